@@ -15,10 +15,10 @@ struct FirewallWatchTests {
         watch.manifest = {
             [.init(system: SystemName("firewall"), resource: ResourceID(kind: Firewall.kind, name: "inet trivet"))]
         }
+        watch.isGone = { _ in !isThere.withLock { $0 } }
         watch.run = { command in
-            if command.executable == "systemctl" { isThere.withLock { $0 = true } }
-            let isGone = command.executable == "nft" && !isThere.withLock { $0 }
-            return CommandResult(status: isGone ? 1 : 0, errors: isGone ? "Error: No such file or directory" : "")
+            isThere.withLock { $0 = command.arguments == ["restart", "trivet-firewall.service"] }
+            return CommandResult(status: 0)
         }
         await watch.look()
         await watch.look()

@@ -158,17 +158,10 @@ struct MountMemoTests {
     }
 }
 
-struct MountToucherTests {
+struct MountProbeTests {
     @Test(arguments: [("/", true), ("/no/such/place", false), ("/etc/passwd", false)])
-    func `what is no directory on a file system that answers cannot be used`(root: String, works: Bool) async throws {
-        let toucher = MountToucher(root: root)
-        try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { try await toucher.run() }
-            for _ in 0..<2 {
-                let result = try await toucher.touch()
-                #expect(result.succeeded == works && result.errors.isEmpty == works)
-            }
-            group.cancelAll()
-        }
+    func `what is no directory on a file system that answers cannot be used`(root: String, works: Bool) async {
+        let touch = await HostMountProbe(root: root).touch()
+        #expect((touch == .works) == works && touch != .hangs)
     }
 }

@@ -1,4 +1,5 @@
 @testable import Agent
+import Hosts
 import Planning
 import Testing
 
@@ -10,21 +11,21 @@ struct UnitHealthTests {
 
     @Test(
         arguments: [
-            ("active\nactive\n", "", []),
-            ("active\nfailed\n", "", ["docker-registry.service is failed"]),
-            ("active\n", "", []),
+            (["active", "active"], false, []),
+            (["active", "failed"], false, ["docker-registry.service is failed"]),
+            (nil, false, []),
             (
-                "inactive\nactivating\n", "Error: No such file or directory\n",
+                ["inactive", "activating"], true,
                 ["chrony.service is inactive", "the firewall's table inet trivet is gone"]
             ),
-            ("active\nactive\n", "Operation not permitted", []),
-        ] as [(String, String, [String])]
+        ] as [([String]?, Bool, [String])]
     )
-    func `what Trivet set up and does not run is named`(states: String, nft: String, problems: [String]) async {
-        let health = UnitHealth(manifest: { Self.manifest }) { command in
-            command.executable == "nft"
-                ? CommandResult(status: nft.isEmpty ? 0 : 1, errors: nft) : CommandResult(status: 3, output: states)
-        }
+    func `what Trivet set up and does not run is named`(states: [String]?, isGone: Bool, problems: [String]) async {
+        let health = UnitHealth(
+            manifest: { Self.manifest },
+            states: { units in states.map { zip(units, $0).reduce(into: [:]) { $0[$1.0] = [.active: $1.1] } } },
+            isGone: { _ in isGone }
+        )
         #expect(await health.problems() == problems)
     }
 }

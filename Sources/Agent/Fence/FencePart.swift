@@ -13,20 +13,16 @@ struct Fence: Sendable {
     let watch: MountWatch
     let neighbours: Neighbours
     fileprivate let context: AgentContext
-    private let runner: VolumeRunner
-    private let toucher: MountToucher
     private let config: @Sendable () throws -> VolumeConfig
     private let ceph: Ceph.Client
     let known = KnownFiles()
 
     init(_ context: AgentContext) {
         let settings = context.settings
-        let toucher = MountToucher(root: VolumeConfig.root)
-        let runner = VolumeRunner { _ in try await toucher.touch() }
-        let files = VolumeFiles(runner: runner, configPath: context.paths.volumeConfig)
+        let files = VolumeFiles(runner: VolumeRunner(), configPath: context.paths.volumeConfig)
         config = { try files.config() }
         ceph = .local(CephNames.fenceUser)
-        watch = MountWatch(probe: HostMountProbe(root: VolumeConfig.root, runner: runner))
+        watch = MountWatch(probe: HostMountProbe(root: VolumeConfig.root))
         neighbours = Neighbours(
             settings: settings,
             docker: context.docker,
@@ -45,8 +41,6 @@ struct Fence: Sendable {
             journal: context.journal,
             engine: { try files.config().engine }
         )
-        self.runner = runner
-        self.toucher = toucher
         self.context = context
     }
 
@@ -64,8 +58,6 @@ struct Fence: Sendable {
         let users = VolumeUsers(docker: docker)
         let quick = ceph.within(.seconds(5))
         return [
-            toucher,
-            runner,
             MountCare(
                 watch: watch,
                 gate: gate,

@@ -6,7 +6,8 @@ internal import Systems
 /// Brings the firewall back when somebody flushed its rules, such as another program's start.
 struct FirewallWatch: Service {
     let journal: Journal
-    var manifest: @Sendable () -> [Facts.Record] = { (try? Manifest.read()) ?? [] }
+    var manifest: @Sendable () -> [Facts.Record] = { HostManifest.records() }
+    var isGone: @Sendable (_ table: String) -> Bool = { Netfilter.lacks($0) }
     var run: @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }
     var clock: any Clock<Duration> = ContinuousClock()
 
@@ -18,18 +19,12 @@ struct FirewallWatch: Service {
 
     func look() async {
         for table in manifest().map(\.resource).filter({ $0.kind == Firewall.kind }).map(\.name)
-        where await isGone(table) {
+        where isGone(table) {
             _ = await run(Command("systemctl", ["restart", Firewall.unit], timeout: 20))
             let detail =
-                await isGone(table)
+                isGone(table)
                 ? "its table \(table) was gone, and cannot be loaded" : "its table \(table) was gone"
             await journal.note(what: "firewall loaded again", subject: table, detail: detail)
         }
-    }
-
-    private func isGone(_ table: String) async -> Bool {
-        let words = ["-t", "list", "table"] + table.split(separator: " ").map(String.init)
-        guard let answer = await run(Command("nft", words, timeout: 5)) else { return false }
-        return !answer.succeeded && answer.errors.contains("No such file")
     }
 }

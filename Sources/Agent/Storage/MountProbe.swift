@@ -45,16 +45,14 @@ enum MountTouch: Sendable, Equatable {
 
 struct HostMountProbe: MountProbe {
     let root: String
-    /// They touch the files by a ``MountToucher``.
-    let runner: VolumeRunner
+    private let reader = FileSystemReader(mostStuck: 1)
     var sockets = "/run/ceph"
     /// Where the kernel tells of its own Ceph clients.
     var kernel = "/sys/kernel/debug/ceph"
     private let mounts: MountMemo<MountedFiles?>
 
-    init(root: String, runner: VolumeRunner) {
+    init(root: String) {
         self.root = root
-        self.runner = runner
         mounts = MountMemo { MountedFiles(in: $0, at: root) }
     }
 
@@ -62,24 +60,25 @@ struct HostMountProbe: MountProbe {
 
     func identity(of mount: MountedFiles) -> MountIdentity? { mount.type == "ceph" ? kernelClient() : fuseClient() }
 
-    /// A child, because whoever touches a file system that hangs may hang for ever.
+    /// Asks the file system and then the directory, which alone may be answered from a cache.
     func touch() async -> MountTouch {
-        guard !runner.isHung else { return .hangs }
         do {
-            let result = try await runner.run(Command("stat", ["--file-system", root], timeout: 3))
-            return result.succeeded ? .works : .fails(Failure.tail(result.errors, lines: 1))
+            return try await reader.read(within: 3.3) { [root] () -> MountTouch in
+                _ = try FileSystem.facts(root)
+                return FileSystem.isDirectory(root) ? .works : .fails("it is no directory")
+            } ?? .hangs
         } catch {
-            return .hangs
+            return .fails((error as? Failure)?.words ?? "\(error)")
         }
     }
 
     func osds() -> [Int] {
-        let names = (try? FileManager.default.contentsOfDirectory(atPath: "/var/lib/ceph/osd")) ?? []
+        let names = (try? FileSystem.names(in: "/var/lib/ceph/osd")) ?? []
         return names.compactMap { $0.split(separator: "-").last.flatMap { Int($0) } }.sorted()
     }
 
     private func fuseClient() -> MountIdentity? {
-        let names = (try? FileManager.default.contentsOfDirectory(atPath: sockets)) ?? []
+        let names = (try? FileSystem.names(in: sockets)) ?? []
         for name in names where name.hasPrefix("ceph-client.") && name.hasSuffix(".asok") {
             guard let mounted = Ceph.AdminSocket("\(sockets)/\(name)").mounted(), mounted.metadata.place == root else {
                 continue
@@ -91,7 +90,7 @@ struct HostMountProbe: MountProbe {
 
     /// A directory for each client, called `FSID.client123`; one that is mounted no more may still be there.
     private func kernelClient() -> MountIdentity? {
-        let names = (try? FileManager.default.contentsOfDirectory(atPath: kernel)) ?? []
+        let names = (try? FileSystem.names(in: kernel)) ?? []
         let clients = names.compactMap { name -> (Int, MountIdentity)? in
             guard let number = name.components(separatedBy: ".client").last.flatMap({ Int($0) }),
                 let identity = HostFacts.text("\(kernel)/\(name)/status").flatMap(Self.identity)

@@ -18,13 +18,14 @@ package enum HostFile {
         guard file >= 0 else { return nil }
         defer { close(file) }
         var content: [UInt8] = []
-        var chunk = [UInt8](repeating: 0, count: 1 << 16)
+        var chunk = [UInt8](repeating: 0, count: 1 << 12)
         while true {
             let count = unsafe Glibc.read(file, &chunk, chunk.count)
             if count < 0, errno == EINTR { continue }
             guard count >= 0, content.count <= limit else { return nil }
             guard count > 0 else { return content }
             content += chunk[..<count]
+            if count == chunk.count, count < 1 << 16 { chunk += chunk }
         }
     }
 

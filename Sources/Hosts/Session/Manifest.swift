@@ -3,7 +3,7 @@ package import Planning
 
 /// What Trivet has made on this host, so that it can go when it leaves the estate.
 package enum Manifest {
-    static let path = "/var/lib/trivet/manifest.json"
+    package static let path = "/var/lib/trivet/manifest.json"
 
     package static func read() throws -> [Facts.Record] {
         guard let content = HostFile.read(path) else { return [] }

@@ -1,0 +1,51 @@
+import CLinux
+import Glibc
+import Planning
+
+/// System calls that read directories and file systems. On one that may hang they are made through ``FileSystemReader``.
+package enum FileSystem {
+    private static let nameOffset = MemoryLayout<dirent>.offset(of: \.d_name) ?? 19
+
+    /// The kernel's number for the kind of file system, and its bytes.
+    package static func facts(_ path: String) throws -> (kind: Int, size: Int) {
+        var facts = statfs()
+        guard unsafe statfs(path, &facts) == 0 else { throw HostFile.systemFailure("reading \(path)") }
+        return (Int(facts.f_type), Int(truncatingIfNeeded: facts.f_blocks) &* Int(facts.f_frsize))
+    }
+
+    /// Sorted; none where the directory does not exist. Links are no directories.
+    package static func names(in path: String, directoriesOnly: Bool = false) throws -> [String] {
+        guard let directory = unsafe opendir(path) else {
+            guard errno == ENOENT else { throw HostFile.systemFailure("reading \(path)") }
+            return []
+        }
+        defer { unsafe closedir(directory) }
+        var names: [String] = []
+        while true {
+            errno = 0
+            guard let entry = unsafe readdir(directory) else { break }
+            let name = unsafe String(
+                cString: (UnsafeRawPointer(entry) + nameOffset).assumingMemoryBound(to: CChar.self)
+            )
+            let kind = unsafe Int(entry.pointee.d_type)
+            guard name != ".", name != ".." else { continue }
+            if !directoriesOnly || kind == DT_DIR || kind == DT_UNKNOWN && isDirectory("\(path)/\(name)") {
+                names.append(name)
+            }
+        }
+        guard errno == 0 else { throw HostFile.systemFailure("reading \(path)") }
+        return names.sorted()
+    }
+
+    package static func isDirectory(_ path: String) -> Bool {
+        var facts = stat()
+        return unsafe stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR
+    }
+
+    /// An extended attribute that holds a number.
+    package static func number(_ attribute: String, of path: String) -> Int? {
+        var bytes = [UInt8](repeating: 0, count: 32)
+        let count = unsafe getxattr(path, attribute, &bytes, 32)
+        return count > 0 ? Int(String(decoding: bytes[..<count], as: UTF8.self)) : nil
+    }
+}
