@@ -93,7 +93,8 @@ let package = Package(
                 "CSQLite", "Systems", "Hosts", "Engines", "Systemd", "Planning", "Estate", hummingbird, hummingbirdCore,
                 hummingbirdTLS, httpClient, httpTypes, nioCore, nioPosix, nioSSL, nioTLS, lifecycle, logging, x509,
                 asn1, crypto, cryptoExtras,
-            ]
+            ],
+            files: ["Backups/placing.sh", "Backups/saving.sh", "Volumes/volumes.sh"]
         ),
         module(
             "Console",

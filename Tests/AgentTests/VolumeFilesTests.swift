@@ -128,7 +128,7 @@ struct VolumeFilesTests {
             let failure = await #expect(throws: Failure.self) { try await files.runner.run(Self.stuck) }
             #expect(failure?.kind == .timeout && failure?.words == nil)
             #expect(files.runner.isHung)
-            #expect(try await files.list(within: 60) == [])
+            #expect(try await files.exists("a", within: 60) == false)
         }
     }
 
@@ -137,7 +137,7 @@ struct VolumeFilesTests {
             await withDiscardingTaskGroup { group in
                 for _ in 0..<8 { group.addTask { _ = try? await files.runner.run(Self.stuck) } }
             }
-            let failure = await #expect(throws: Failure.self) { try await files.list(within: 60) }
+            let failure = await #expect(throws: Failure.self) { try await files.exists("a", within: 60) }
             #expect(failure?.kind == .timeout)
         }
     }

@@ -1,4 +1,5 @@
 internal import Estate
+internal import Hosts
 internal import Planning
 internal import Systems
 
@@ -6,22 +7,26 @@ extension VolumeFiles {
     /// Volume → its snapshots in the order of their names.
     func snapshots(within seconds: Double) async throws -> [String: [String]] {
         guard try config().engine == .ceph else { return [:] }
-        let result = try await succeed("reading the snapshots") { $0.snapshots(within: seconds) }
-        return result.lines.reduce(into: [String: [String]]()) { all, line in
-            let words = line.split(separator: " ", maxSplits: 1).map(String.init)
-            if words.count == 2 { all[words[0], default: []].append(words[1]) }
-        }.mapValues { $0.sorted() }
+        return try await read(within: seconds) { root in
+            try Self.volumes(root).reduce(into: [String: [String]]()) { all, name in
+                // Those that CephFS shows of a directory above begin with `_`.
+                let own = try FileSystem.names(in: "\(root)/volumes/\(name)/.snap").filter { !$0.hasPrefix("_") }
+                if !own.isEmpty { all[name] = own }
+            }
+        }
     }
 
     func makeSnapshot(_ snapshot: String, of name: String) async throws {
         try refuseOnDirectory()
-        try await succeed("the snapshot \(snapshot) of \(name)") { $0.makeSnapshot(snapshot, of: name, within: 60) }
+        try await succeed("the snapshot \(snapshot) of \(name)") {
+            $0.keeping("make_snapshot", [name, snapshot], within: 60)
+        }
     }
 
     func removeSnapshot(_ snapshot: String, of name: String) async throws {
         try refuseOnDirectory()
         try await succeed("taking away the snapshot \(snapshot) of \(name)") {
-            $0.removeSnapshot(snapshot, of: name, within: 60)
+            $0.keeping("remove_snapshot", [name, snapshot], within: 60)
         }
     }
 

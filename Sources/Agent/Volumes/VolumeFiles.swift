@@ -1,9 +1,10 @@
 internal import Estate
 internal import FoundationEssentials
+internal import Hosts
 internal import Planning
 internal import Systems
 
-/// The directories of the volumes, touched by ``VolumeRunner`` alone.
+/// The directories of the volumes, changed through ``VolumeRunner`` alone.
 struct VolumeFiles: Sendable {
     struct Measure: Sendable, Equatable {
         var size: Int?
@@ -15,6 +16,7 @@ struct VolumeFiles: Sendable {
     var configPath = VolumeConfig.path
     var mounts: @Sendable () -> MountTable = { MountTable.own() }
 
+    let reader = FileSystemReader(mostStuck: 8)
     private let memo = FileMemo<VolumeConfig>()
 
     /// Never an old one: an apply may have written it just now.
@@ -38,48 +40,36 @@ struct VolumeFiles: Sendable {
 
     /// Whether the volume is there, on the file system that the estate wants.
     func exists(_ name: String, within seconds: Double) async throws -> Bool {
-        let status = try await perform { $0.look(name, within: seconds) }.status
+        let status = try await perform { $0.command("has_volume", [name], within: seconds) }.status
         if status == VolumeScripts.Refusal.missing.rawValue { return false }
         try Self.expect(status == 0, "looking for the volume \(name)", status: status)
         return true
     }
 
     func make(_ name: String, quota: Int?, within seconds: Double) async throws {
-        try await succeed("making the volume \(name)") { $0.make(name, quota: quota, within: seconds) }
-    }
-
-    func list(within seconds: Double) async throws -> [String] {
-        try await succeed("listing the volumes") { $0.list(within: seconds) }.lines.filter(VolumeName.isValid).sorted()
-    }
-
-    func measure(within seconds: Double) async throws -> [String: Measure] {
-        let result = try await succeed("measuring the volumes") { $0.measure(within: seconds) }
-        return result.lines.reduce(into: [:]) { all, line in
-            let words = line.split(separator: " ").map(String.init)
-            guard words.count == 3, VolumeName.isValid(words[0]) else { return }
-            all[words[0]] = Measure(size: Int(words[1]), quota: Int(words[2]).flatMap { $0 > 0 ? $0 : nil })
+        try await succeed("making the volume \(name)") { scripts in
+            guard let quota else { return scripts.command("make_volume", [name, ""], within: seconds) }
+            return scripts.keeping("make_volume", [name, String(quota)], within: seconds)
         }
     }
 
     func setQuota(_ name: String, bytes: Int) async throws {
-        try await succeed("setting the quota of \(name)") { $0.setQuota("volumes/\(name)", bytes: bytes, within: 30) }
-    }
-
-    /// The registry's files, and how much the whole file system holds; nil while there are none.
-    func measureRegistry(within seconds: Double) async throws -> (files: Measure, total: Int)? {
-        let result = try await succeed("measuring the registry") { $0.measureRegistry(within: seconds) }
-        let numbers = result.output.split(whereSeparator: \.isWhitespace).compactMap { Int($0) }
-        guard numbers.count == 3 else { return nil }
-        return (Measure(size: numbers[0], quota: numbers[1] > 0 ? numbers[1] : nil), numbers[2])
+        try await succeed("setting the quota of \(name)") {
+            $0.keeping("set_quota", ["volumes/\(name)", String(bytes)], within: 30)
+        }
     }
 
     func setRegistryQuota(bytes: Int) async throws {
-        try await succeed("setting the quota of the registry") { $0.setQuota("registry", bytes: bytes, within: 30) }
+        try await succeed("setting the quota of the registry") {
+            $0.keeping("set_quota", ["registry", String(bytes)], within: 30)
+        }
     }
 
     /// Nil when there was no such volume.
     func remove(_ name: String, now: Int) async throws -> TrashName? {
-        let result = try await succeed("removing the volume \(name)") { $0.remove(name, at: now, within: 60) }
+        let result = try await succeed("removing the volume \(name)") {
+            $0.command("remove_volume", [name, String(now)], within: 60)
+        }
         return result.lines.first.flatMap { Int($0) }.map { TrashName(name: name, seconds: $0) }
     }
 
@@ -88,21 +78,19 @@ struct VolumeFiles: Sendable {
         let quota = try config().engine == .ceph ? try await measure(within: 30)[name]?.quota : nil
         if let quota { try await setQuota(other, bytes: quota) }
         try await succeed("putting \(other) in the place of \(name)") {
-            $0.replace(name, by: other, keeping: aside, within: 60)
+            $0.command("replace_volume", [name, other, aside], within: 60)
         }
     }
 
-    func trash(within seconds: Double) async throws -> [TrashName] {
-        try await succeed("reading the trash") { $0.trash(within: seconds) }.lines.compactMap(TrashName.init).sorted()
-    }
-
     func restore(_ trash: TrashName) async throws {
-        try await succeed("restoring the volume \(trash.name)") { $0.restore(trash, within: 60) }
+        try await succeed("restoring the volume \(trash.name)") {
+            $0.command("restore_removed", [trash.name, String(trash.seconds)], within: 60)
+        }
     }
 
     /// What is large takes long; whoever else asks is not held up by it.
     func purge(_ trash: TrashName) async throws {
-        try await succeed("purging \(trash.text)") { $0.purge(trash, within: 3600) }
+        try await succeed("purging \(trash.text)") { $0.keeping("purge", [trash.text], within: 3600) }
     }
 
     private func perform(_ command: (VolumeScripts) -> Command) async throws -> CommandResult {
@@ -139,7 +127,7 @@ struct VolumeFiles: Sendable {
 
 extension VolumeFiles {
     /// The kernel's own list of mounts says what is there without touching it.
-    private func checkMount(_ config: VolumeConfig) throws {
+    func checkMount(_ config: VolumeConfig) throws {
         let type = mounts().type(at: config.root)
         let isCeph = type == "ceph" || (type?.hasPrefix("fuse.ceph") ?? false)
         switch config.engine {
@@ -153,7 +141,7 @@ extension VolumeFiles {
     }
 
     /// What the script saw when it stood there.
-    private func check(_ refusal: VolumeScripts.Refusal, _ config: VolumeConfig) throws {
+    func check(_ refusal: VolumeScripts.Refusal, _ config: VolumeConfig) throws {
         switch refusal {
         case .noRoot: throw Self.wrongPlace("\(config.root) is not there")
         case .otherFileSystem: throw Self.wrongPlace("\(config.root) is not on the file system that the estate wants")

@@ -1,0 +1,13 @@
+# shellcheck shell=sh
+# Puts a restored file into its volume, in a mount namespace of its own. The volume's links are its containers', which may lead them
+# anywhere at any moment: none is followed. A volume with a quota takes nothing by its name alone, so all is there before anything
+# else goes aside.
+made=$1 into=$3 directory=$4 last=$5 place=/run/trivet/restored
+mkdir -p -m 700 "$place" && mount --bind "$2" "$place" && mount -o remount,bind,nosymfollow "$place" || exit 1
+cd "$place/$directory" || exit 84
+[ ! -e "./$into" ] && [ ! -L "./$into" ] || exit 85
+trap 'rm -rf "./.$into"' EXIT
+cp -aT "$made" "./.$into" || exit 1
+[ -n "$directory" ] || { mv -nT "./.$into" "./$into"; exit; }
+if [ -e "./$last" ] || [ -L "./$last" ]; then mv -T "./$last" "./$into" || exit 1; fi
+mv -T "./.$into" "./$last" || { mv -T "./$into" "./$last"; exit 1; }

@@ -1,0 +1,117 @@
+# shellcheck shell=sh
+# Backups of volumes and of the registry. The functions are called as those of volumes.sh are, which stands before them.
+: "${restic:?}" "${placing:?}" "${engine=}"
+
+find_registry() {
+    place=registry
+    [ "$engine" = ceph ] || { cd /var/lib && place=docker-registry; } || exit 1
+}
+
+# A file system without room stops all that write there.
+need_room() {
+    if [ -n "$path" ]; then
+        all=$("$restic" ls --json --recursive "$snapshot" "/$top/$path") || exit
+        size=$(printf '%s\n' "$all" | grep -o '"size":[0-9]*' | awk -F : '{ all += $2 } END { printf "%.0f", all }')
+        # It is copied into its place.
+        size=$((size * 2))
+    else
+        all=$("$restic" stats --json --mode restore-size "$snapshot") || exit
+        size=${all#*'"total_size":'} size=${size%%[!0-9]*}
+    fi
+    [ $((size + size / 10)) -lt "$(df --output=avail -B1 "$aside" | tail -n 1)" ] || exit 92
+}
+
+# save_directory NAME HOST TAG
+save_directory() {
+    [ -d "volumes/$1" ] || exit 84
+    cd volumes && exec "$restic" backup --json --host "$2" --tag "$3" -- "$1"
+}
+
+# save_snapshot NAME HOST TAG: all files are of one moment. Each backup has a snapshot of its own, since another host may have been
+# asked for the same when this one did not answer. It is read at the same place each time, by which restic knows its files again.
+save_snapshot() {
+    [ -d "volumes/$1" ] || exit 84
+    now=$(date +%s) own="volumes/$1/.snap/trivet-backup-" saved="/run/trivet/saved/$1"
+    # Those that were cut off have left theirs.
+    for old in "$own"*; do
+        begun=${old#"$own"}
+        case $begun in *[!0-9]*) continue ;; esac
+        [ $((now - begun)) -lt 172800 ] || rmdir "$old"
+    done
+    mkdir "$own$now" || exit 1
+    mkdir -p -m 700 "$saved/backup" && mount --bind "$own$now" "$saved/backup" &&
+        (cd "$saved" && exec "$restic" backup --json --host "$2" --tag "$3" backup)
+    status=$?
+    umount "$saved/backup"
+    rmdir "$own$now"
+    exit $status
+}
+
+# save_registry HOST TAG: uploads under way are of no use later.
+save_registry() {
+    find_registry
+    [ -d $place/docker ] || exit 84
+    exec "$restic" backup --json --host "$1" --tag "$2" --exclude _uploads $place
+}
+
+# restore_volume NAME SNAPSHOT FOLDER PATH INTO DIRECTORY: made aside, and swapped in when all of it is there.
+restore_volume() {
+    name=$1 snapshot=$2 top=$3 path=$4 into=$5
+    [ -z "$path" ] || [ -d "volumes/$name" ] || exit 84
+    [ -n "$path" ] || [ ! -e "volumes/$into" ] || exit 85
+    mkdir -p -m 700 .making || exit 1
+    aside=".making/restore-$name"
+    rm -rf --one-file-system "$aside" && mkdir -m 700 "$aside" || exit 1
+    need_room
+    "$restic" restore "$snapshot" --target "$aside" ${path:+--include "/$top/$path"} || exit
+    made="$PWD/$aside/$top${path:+/$path}"
+    [ -e "$made" ] || exit 84
+    if [ -n "$path" ]; then
+        unshare --mount sh -c "$placing" trivet-file "$made" "volumes/$name" "$into" "$6" "${path##*/}"
+    else
+        mv -nT "$made" "volumes/$into"
+    fi && rm -rf --one-file-system "$aside"
+}
+
+# restore_registry SNAPSHOT FOLDER: only where nothing was pushed yet, since an older name for an image must not take the place of a
+# newer one. The registry's own user may change its directory at any moment: no link in it is followed.
+restore_registry() {
+    find_registry
+    snapshot=$1 path=
+    mount --bind "$place" "$place" && mount -o remount,bind,nosymfollow "$place" || exit 1
+    [ ! -e "$place/docker" ] && [ ! -L "$place/docker" ] || exit 85
+    aside="$place/.restoring"
+    rm -rf --one-file-system "$aside" && mkdir "$aside" || exit 1
+    need_room
+    "$restic" restore "$1" --target "$aside" || exit
+    # Its user has another number on each host.
+    chown -R --reference="$place" "$aside/$2/docker" && mv -nT "$aside/$2/docker" "$place/docker" &&
+        rm -rf --one-file-system "$aside"
+}
+
+# prove NAME TAG: restores two hundred files, and compares each byte of those that were not written since.
+prove() {
+    name=$1 tag=$2 place=/var/lib/trivet/proof
+    trap 'rm -rf "$place"' EXIT
+    rm -rf "$place" && mkdir -m 700 "$place" || exit 1
+    "$restic" cat config > /dev/null || exit 97
+    "$restic" ls --long --tag "$tag" latest | grep '^-' | shuf -n 200 > "$place/files" || exit 1
+    [ -s "$place/files" ] || { echo 'it has no files'; exit 0; }
+    # Behind the time begins the path, in which nothing may stand for anything else.
+    set --
+    while IFS= read -r line; do
+        path=/${line#*:*:[0-9][0-9] /}
+        set -- "$@" --include "$(printf %s "$path" | sed 's/[][*?\]/\\&/g')"
+    done < "$place/files"
+    "$restic" restore --tag "$tag" latest --target "$place/all" "$@" || exit
+    cd "$place/all"/* || exit 1
+    seen=0 same=0 other=0
+    find . -type f > "$place/files"
+    while IFS= read -r file; do
+        seen=$((seen + 1)) live="$OLDPWD/volumes/$name/$file"
+        [ -f "$live" ] && [ "$(stat -c '%s %Y' "$file")" = "$(stat -c '%s %Y' "$live")" ] || continue
+        if cmp -s "$file" "$live"; then same=$((same + 1)); else other=$((other + 1)); printf '%s differs\n' "$file"; fi
+    done < "$place/files"
+    echo "$seen files restored, $same are there now as they were"
+    [ $seen -gt 0 ] && [ $other = 0 ] || exit 93
+}

@@ -1,0 +1,77 @@
+internal import Estate
+internal import Hosts
+internal import Planning
+internal import Systems
+
+/// What is asked again and again is read by system calls.
+extension VolumeFiles {
+    func list(within seconds: Double) async throws -> [String] {
+        try await read(within: seconds) { try Self.volumes($0) }
+    }
+
+    func measure(within seconds: Double) async throws -> [String: Measure] {
+        guard try config().engine == .ceph else { return try await walk(within: seconds) }
+        return try await read(within: seconds) { root in
+            try Self.volumes(root).reduce(into: [String: Measure]()) { $0[$1] = Self.measure("\(root)/volumes/\($1)") }
+        }
+    }
+
+    /// The registry's files, and how much the whole file system holds; nil while there are none.
+    func measureRegistry(within seconds: Double) async throws -> (files: Measure, total: Int)? {
+        let seen = try await read(within: seconds) {
+            (files: Self.measure("\($0)/registry"), total: try FileSystem.facts($0).size)
+        }
+        return seen.files.size == nil ? nil : seen
+    }
+
+    func trash(within seconds: Double) async throws -> [TrashName] {
+        if try await read(within: seconds, { FileSystem.isDirectory("\($0)/.bin") }) {
+            try await succeed("moving the trash") { $0.command("migrate_trash", within: seconds) }
+        }
+        let names = try await read(within: seconds) { try FileSystem.names(in: "\($0)/.trash", directoriesOnly: true) }
+        return names.compactMap(TrashName.init).sorted()
+    }
+
+    static func volumes(_ root: String) throws -> [String] {
+        try FileSystem.names(in: "\(root)/volumes", directoriesOnly: true).filter(VolumeName.isValid)
+    }
+
+    /// - Parameter body: gets the root.
+    func read<Value: Sendable>(within seconds: Double, _ body: @escaping @Sendable (String) throws -> Value)
+        async throws -> Value
+    {
+        let config = try config()
+        try checkMount(config)
+        let value: Value? = try await reader.read(within: seconds) {
+            let value = try body(config.root)
+            // Afterwards: a mount that went meanwhile must not pass for one without volumes.
+            if let refusal = Self.refusal(config) { try check(refusal, config) }
+            return value
+        }
+        guard let value else { throw VolumeRunner.silence(seconds: Int(seconds.rounded(.up))) }
+        return value
+    }
+
+    private static func refusal(_ config: VolumeConfig) -> VolumeScripts.Refusal? {
+        let (cephFS, fuse) = (0xC3_6400, 0x6573_5546)
+        guard let kind = try? FileSystem.facts(config.root).kind else { return .noRoot }
+        guard kind == fuse || (kind == cephFS) == (config.engine == .ceph) else { return .otherFileSystem }
+        return config.engine == .ceph || FileSystem.isDirectory("\(config.root)/volumes") ? nil : .noVolumes
+    }
+
+    private static func measure(_ directory: String) -> Measure {
+        Measure(
+            size: FileSystem.number("ceph.dir.rbytes", of: directory),
+            quota: FileSystem.number("ceph.quota.max_bytes", of: directory).flatMap { $0 > 0 ? $0 : nil }
+        )
+    }
+
+    /// A plain directory does not know its size.
+    private func walk(within seconds: Double) async throws -> [String: Measure] {
+        let result = try await succeed("measuring the volumes") { $0.command("measure", within: seconds) }
+        return result.lines.reduce(into: [:]) { all, line in
+            let words = line.split { $0 == "\t" || $0 == "/" }.map(String.init)
+            if words.count == 3, VolumeName.isValid(words[2]) { all[words[2]] = Measure(size: Int(words[0])) }
+        }
+    }
+}

@@ -1,0 +1,120 @@
+# shellcheck shell=sh
+# What changes the file system of the volumes. Each function is called through `arrive` or `keep`, which go to the root and make sure
+# that it is on the expected file system. All paths are relative to it, so nothing is written below a mount point that lost its mount.
+# VolumeScripts.Refusal explains the exit codes from 81 on.
+: "${file_system:?}"
+
+# arrive ROOT ENGINE FUNCTION ARGUMENTS…: c36400 is CephFS in the kernel, 65735546 any FUSE.
+arrive() {
+    cd -- "$1" 2>/dev/null || exit 81
+    engine=$2
+    case $(stat -f -c %t .) in
+        c36400) found=ceph ;;
+        65735546) found=$engine ;;
+        *) found=directory ;;
+    esac
+    [ "$found" = "$engine" ] || exit 82
+    if [ ! -d volumes ]; then
+        [ "$engine" = ceph ] || exit 83
+        mkdir -m 700 volumes 2>/dev/null || [ -d volumes ] || exit 83
+    fi
+    shift 2
+    "$@"
+}
+
+# keep ROOT ENGINE FUNCTION ARGUMENTS…: on a mount of its own that may change quotas and snapshots, made as the host's is.
+keep() {
+    place=/run/trivet/keeper
+    mkdir -p -m 700 "$place" || exit 81
+    kind=$(stat -f -c %t -- "$1")
+    case $kind in
+        c36400|00c36400) mount -t ceph :/ "$place" -o name=trivet-keeper,fs="$file_system",ms_mode=prefer-crc || exit 82 ;;
+        65735546)
+            ceph-fuse -f --id trivet-keeper --client_fs "$file_system" "$place" > /dev/null 2>&1 &
+            while [ "$(stat -f -c %t "$place")" != $kind ]; do kill -0 $! 2> /dev/null || exit 82; sleep 0.05; done ;;
+        *) exit 82 ;;
+    esac
+    trap 'cd /; umount "$place"; wait' EXIT
+    cd "$place" && [ -d volumes ] || exit 83
+    engine=$2
+    shift 2
+    "$@"
+}
+
+has_volume() { [ -d "volumes/$1" ] || exit 84; }
+
+# make_volume NAME QUOTA: made aside and swapped in, so that there is never a volume without its quota.
+make_volume() {
+    [ -d "volumes/$1" ] && exit 0
+    mkdir -p -m 700 .making || exit 1
+    mkdir -m 755 ".making/$1" 2>/dev/null || [ -d ".making/$1" ] || exit 1
+    if [ -n "$2" ] && [ "$engine" = ceph ]; then
+        setfattr -n ceph.quota.max_bytes -v "$2" ".making/$1" || exit 86
+    fi
+    mv -nT ".making/$1" "volumes/$1" 2>/dev/null
+    [ -d "volumes/$1" ]
+}
+
+# Prints `BYTES<tab>volumes/NAME/` for each volume in a plain directory.
+measure() {
+    for place in volumes/*/; do [ ! -d "$place" ] || nice -n 15 du -s -x -B1 "$place" 2>/dev/null || true; done
+}
+
+# set_quota DIRECTORY BYTES
+set_quota() {
+    [ -d "$1" ] || exit 84
+    setfattr -n ceph.quota.max_bytes -v "$2" "$1" || exit 86
+}
+
+# remove_volume NAME SECONDS: prints the seconds in its new name; nothing when there is no such volume.
+remove_volume() {
+    [ -d "volumes/$1" ] || exit 0
+    mkdir -p -m 700 .trash || exit 1
+    at=$2
+    while [ -e ".trash/$1@$at" ]; do at=$((at + 1)); done
+    mv -T "volumes/$1" ".trash/$1@$at" && echo "$at"
+}
+
+# replace_volume NAME OTHER ASIDE: cut off between its two steps, it goes on when it is run again.
+replace_volume() {
+    [ -d "volumes/$2" ] || exit 84
+    [ ! -e "volumes/$3" ] || exit 85
+    [ ! -d "volumes/$1" ] || mv -T "volumes/$1" "volumes/$3" || exit 1
+    mv -T "volumes/$2" "volumes/$1" || { [ ! -d "volumes/$3" ] || mv -T "volumes/$3" "volumes/$1"; exit 1; }
+}
+
+# Format 1 had the trash in another place.
+migrate_trash() {
+    mkdir -p -m 700 .trash
+    for one in .bin/*@*; do [ ! -d "$one" ] || mv -nT "$one" ".trash/${one#.bin/}"; done
+    rmdir .bin 2>/dev/null || true
+}
+
+# restore_removed NAME SECONDS
+restore_removed() {
+    [ -d ".trash/$1@$2" ] || exit 84
+    [ ! -e "volumes/$1" ] || exit 85
+    mv -nT ".trash/$1@$2" "volumes/$1"
+}
+
+# purge NAME@SECONDS: its snapshots first, since a directory with snapshots cannot go.
+purge() {
+    [ -d ".trash/$1" ] || exit 0
+    if [ "$engine" = ceph ]; then
+        for one in ".trash/$1/.snap"/[!_]*; do [ ! -d "$one" ] || rmdir "$one" || exit 1; done
+    fi
+    rm -rf --one-file-system ".trash/$1"
+}
+
+# make_snapshot NAME SNAPSHOT
+make_snapshot() {
+    [ -d "volumes/$1" ] || exit 84
+    [ ! -e "volumes/$1/.snap/$2" ] || exit 85
+    mkdir "volumes/$1/.snap/$2"
+}
+
+# remove_snapshot NAME SNAPSHOT
+remove_snapshot() {
+    [ -d "volumes/$1/.snap/$2" ] || exit 84
+    rmdir "volumes/$1/.snap/$2"
+}
