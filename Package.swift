@@ -90,7 +90,7 @@ let package = Package(
         module(
             "Agent",
             [
-                "CSQLite", "Systems", "Hosts", "Engines", "Systemd", "Planning", "Estate", hummingbird, hummingbirdCore,
+                "CSQLite", "Router", "Systems", "Hosts", "Engines", "Systemd", "Planning", "Estate", hummingbird, hummingbirdCore,
                 hummingbirdTLS, httpClient, httpTypes, nioCore, nioPosix, nioSSL, nioTLS, lifecycle, logging, x509,
                 asn1, crypto, cryptoExtras,
             ],
@@ -119,7 +119,7 @@ let package = Package(
             "Systems",
             ["Engines", "Planning", "Estate"],
             files: [
-                "All/packages.sh", "Backups/backups.sh", "Database/load.sh", "Monitoring/Rules/alerts.yml",
+                "All/packages.sh", "Backups/backups.sh", "Database/load.sh", "Database/member.sh", "Monitoring/Rules/alerts.yml",
                 "Monitoring/Rules/galera-alerts.yml", "Monitoring/Rules/mariadb-alerts.yml", "Registry/image.sh",
                 "Storage/ceph.sh", "Storage/speaker.py", "Volumes/transfer.sh",
             ]

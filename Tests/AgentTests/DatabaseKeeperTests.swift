@@ -10,13 +10,13 @@ import Testing
 /// A host's MariaDB and the other members, as a test puts them.
 final class MemberWorld: Sendable {
     struct State {
-        /// What the look at the own host prints.
-        var look = ""
+        /// What the look at the own host finds.
+        var look = HostDatabase(unit: .absent)
         var others: [String: HostDatabase] = [:]
         var refusal: String?
         var isSilent = false
         var asked: [String] = []
-        /// Scripts that were run, by what is in them.
+        /// Scripts that were run, by their functions.
         var done: [String] = []
         var fails = false
         var pulse: Int?
@@ -50,10 +50,11 @@ final class MemberWorld: Sendable {
             host: "a",
             config: { Self.cluster },
             dependencies: DatabaseKeeper.Dependencies(
-                run: { command in
+                run: { self.run($0) },
+                look: {
                     let told = await itself.withLock(\.self)?.state()?.unit
                     self.change { $0.toldMeanwhile.append(told) }
-                    return self.run(command)
+                    return self.state.withLock { $0.look }
                 },
                 pulse: { self.state.withLock { $0.pulse } },
                 others: { self.state.withLock { $0.others } },
@@ -70,15 +71,12 @@ final class MemberWorld: Sendable {
 
     private func run(_ command: Command) -> CommandResult {
         state.withLock { state in
-            if command == DatabaseObservation.look { return CommandResult(status: 0, output: state.look) }
-            let script = command.arguments.joined(separator: "\n")
-            let marks = [
-                ("safe_to_bootstrap: 1", "bootstrap"), ("pc.bootstrap", "revive"), ("--no-block", "join"),
-                ("mv -T", "aside"), ("KILL HARD", "end"),
-                ("touch /run/trivet/database.wanted\nsystemctl kill", "leave"),
-                ("systemctl kill", "stop"),
+            let function = String(command.arguments.last?.split(separator: "\n").last?.prefix { $0 != " " } ?? "")
+            let short = [
+                "recover": "bootstrap", "join_cluster": "join", "set_aside": "aside", "end_connections": "end",
+                "note_forks": "note",
             ]
-            state.done.append(marks.first { script.contains($0.0) }?.1 ?? "note")
+            state.done.append(short[function] ?? function)
             return CommandResult(status: state.fails ? 1 : 0, errors: state.fails ? "no room" : "")
         }
     }
@@ -90,32 +88,10 @@ final class MemberWorld: Sendable {
         }
     }
 
-    static func down(_ change: Int) -> String {
-        """
-        unit\tLoadState\tloaded
-        unit\tActiveState\tfailed
-        position\tabc\t\(change)
+    static func down(_ change: Int) -> HostDatabase { HostDatabase(unit: .failed, position: .init("abc", change)) }
 
-        """
-    }
-
-    static func running(_ change: Int, isPrimary: Bool = true) -> String {
-        """
-        unit\tLoadState\tloaded
-        unit\tActiveState\tactive
-        status\twsrep_on\tON
-        status\twsrep_cluster_status\t\(isPrimary ? "Primary" : "non-Primary")
-        status\twsrep_ready\tON
-        status\twsrep_local_state\t4
-        status\twsrep_cluster_size\t3
-        status\twsrep_cluster_state_uuid\tabc
-        status\twsrep_last_committed\t\(change)
-
-        """
-    }
-
-    static func other(_ change: Int) -> HostDatabase {
-        HostDatabase(unit: .failed, position: .init("abc", change))
+    static func running(_ change: Int, isPrimary: Bool = true) -> HostDatabase {
+        HostDatabase(unit: .running, live: .init(isPrimary: isPrimary, size: 3, position: .init("abc", change)))
     }
 
     static func synced(_ change: Int) -> HostDatabase {
@@ -127,7 +103,7 @@ final class MemberWorld: Sendable {
     @Test func `after an outage of all the newest starts the cluster, with the others' votes`() async throws {
         let world = try MemberWorld {
             $0.look = MemberWorld.down(9)
-            $0.others = ["b": MemberWorld.other(8), "c": MemberWorld.other(9)]
+            $0.others = ["b": MemberWorld.down(8), "c": MemberWorld.down(9)]
         }
         await world.keeper().pass()
         #expect(world.state.withLock { $0.asked } == ["b", "c"])
@@ -138,7 +114,7 @@ final class MemberWorld: Sendable {
     @Test func `the others wait for it`() async throws {
         let world = try MemberWorld {
             $0.look = MemberWorld.down(8)
-            $0.others = ["b": MemberWorld.other(9), "c": MemberWorld.other(9)]
+            $0.others = ["b": MemberWorld.down(9), "c": MemberWorld.down(9)]
         }
         await world.keeper().pass()
         #expect(world.state.withLock { $0.done }.isEmpty)
@@ -148,7 +124,7 @@ final class MemberWorld: Sendable {
     func `without the votes nothing starts, and they are asked for again`(refusal: String?) async throws {
         let world = try MemberWorld {
             $0.look = MemberWorld.down(9)
-            $0.others = ["b": MemberWorld.other(9), "c": MemberWorld.other(9)]
+            $0.others = ["b": MemberWorld.down(9), "c": MemberWorld.down(9)]
             $0.refusal = refusal
             $0.isSilent = refusal == nil
         }
@@ -167,8 +143,9 @@ final class MemberWorld: Sendable {
     @Test func `a majority waits three minutes for who is away`() async throws {
         let members = ["u1", "u2", "u3"]
         let world = try MemberWorld {
-            $0.look = MemberWorld.down(9) + "view\t3\tu1\tu1,u2,u3\n"
-            var other = MemberWorld.other(9)
+            $0.look = MemberWorld.down(9)
+            $0.look.view = .init(number: 3, members: ["u1", "u2", "u3"], own: "u1")
+            var other = MemberWorld.down(9)
             other.view = .init(number: 3, members: members, own: "u2")
             $0.others = ["b": other]
         }
@@ -206,7 +183,7 @@ final class MemberWorld: Sendable {
             world.change { $0.now += 1 }
         }
         // Now they have looked again.
-        world.change { $0.others = ["b": MemberWorld.other(9), "c": MemberWorld.other(9)] }
+        world.change { $0.others = ["b": MemberWorld.down(9), "c": MemberWorld.down(9)] }
         for _ in 0..<16 {
             await keeper.pass()
             world.change { $0.now += 1 }
@@ -284,7 +261,7 @@ final class MemberWorld: Sendable {
     @Test func `an order of the operator asks nobody, and is refused while somebody can write`() async throws {
         let world = try MemberWorld {
             $0.look = MemberWorld.down(3)
-            $0.others = ["b": MemberWorld.other(9)]
+            $0.others = ["b": MemberWorld.down(9)]
         }
         let order = DatabaseOrder(without: ["b", "c"], isForced: true, who: "ada")
         try await world.keeper().recover(order)

@@ -105,28 +105,32 @@ import Testing
         #expect(world.formation.refusals(world.seen).first?.words?.contains("monitors are gone") ?? false)
     }
 
-    static func judge(_ lines: [String], serial: String = "") -> Result<DiskWipe.Portrait, Failure> {
-        let look = CommandResult(status: 0, output: lines.joined(separator: "\n"))
-        return DiskWipe.judge(disk, look: look, serial: CommandResult(status: 0, output: serial))
+    static func judge(_ contents: [String], of host: HostCeph = HostCeph(), serial: String = "") throws
+        -> DiskWipe.Portrait
+    {
+        var host = host
+        host.disks[disk] = .init(device: "7:0", bytes: 1000, contents: contents)
+        return try DiskWipe.judge(disk, of: host, serial: CommandResult(status: 0, output: serial)).get()
     }
 
     @Test func `before a disk is wiped its serial number is asked for, and of one without its size`() throws {
-        let lines = ["disk\t/dev/vdb\t7:0\t1000", "holds\t/dev/vdb\text4"]
-        #expect(try Self.judge(lines, serial: "S1\n").get().mark == .serial("S1"))
-        #expect(try Self.judge(lines).get().mark == .size(1000))
-        #expect(try Self.judge(lines).get().contents == ["ext4"])
+        #expect(try Self.judge(["ext4"], serial: "S1\n").mark == .serial("S1"))
+        #expect(try Self.judge(["ext4"]).mark == .size(1000))
+        #expect(try Self.judge(["ext4"]).contents == ["ext4"])
     }
 
     @Test(arguments: ["mounted at /srv", "in use by dm-0"])
     func `a disk in use is not wiped`(use: String) {
-        let lines = ["disk\t/dev/vdb\t7:0\t1000", "holds\t/dev/vdb\t\(use)"]
-        #expect(throws: Failure.self) { try Self.judge(lines).get() }
+        #expect(throws: Failure.self) { try Self.judge([use]) }
     }
 
     @Test func `the disk of a living OSD is not wiped, that of a stopped one is`() throws {
-        let lines = ["osd\t3\tu\tf\t7:0", "disk\t/dev/vdb\t7:0\t1000"]
-        #expect(throws: Failure.self) { try Self.judge(lines + ["unit\tceph-osd@3\tactive\tenabled"]).get() }
-        let stopped = try Self.judge(lines + ["unit\tceph-osd@3\tinactive\tdisabled"]).get()
-        #expect(stopped.contents == ["osd.3, which is stopped"])
+        var host = HostCeph(
+            services: ["ceph-osd@3": .init()],
+            osds: [.init(id: 3, uuid: "u", fsid: "f", device: "7:0")]
+        )
+        #expect(throws: Failure.self) { try Self.judge([], of: host) }
+        host.services["ceph-osd@3"]?.isActive = false
+        #expect(try Self.judge([], of: host).contents == ["osd.3, which is stopped"])
     }
 }

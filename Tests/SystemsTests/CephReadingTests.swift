@@ -5,28 +5,6 @@ import Testing
 @testable import Systems
 
 @Suite struct CephReadingTests {
-    @Test func `what a host says of itself is read`() {
-        let lines = [
-            "seed", "monitor\ta\t\(CephWorld.fsid)", "monitor\told\t", "unit\tceph-mon@a\tactive\tenabled",
-            "unit\tceph-osd@0\tfailed\tdisabled", "key\tclient.admin\tabc", "osd\t0\tu-0\t\(CephWorld.fsid)\t7:0",
-            "osd\t1\tu-1\t\(CephWorld.fsid)\t", "unfinished\t/dev/vdc\tu-2", "disk\t/dev/vdb\t7:0\t8589934592",
-            "holds\t/dev/vdb\text4 called my data", "label\t/dev/vdb\tu-0\t0\t\(CephWorld.fsid)",
-            "disk\t/dev/vdc\t7:1\t1",
-            "label\t/dev/vdc\tu-2",
-        ]
-        let host = CephObservation.read(CommandResult(status: 0, output: lines.joined(separator: "\n")))
-        #expect(host.hasSeed)
-        #expect(host.monitors.map(\.fsid) == [CephWorld.fsid, nil])
-        #expect(host.services["ceph-mon@a"] == HostCeph.Service())
-        #expect(host.services["ceph-osd@0"] == HostCeph.Service(isActive: false, isEnabled: false))
-        #expect(host.keys == ["client.admin": "abc"])
-        #expect(host.osds.map(\.device) == ["7:0", nil])
-        #expect(host.disks["/dev/vdb"]?.contents == ["ext4 called my data"])
-        #expect(host.disks["/dev/vdb"]?.label?.osd == 0)
-        #expect(host.disks["/dev/vdc"]?.label == HostCeph.Disk.Label(uuid: "u-2"))
-        #expect(host.unfinished == ["/dev/vdc": "u-2"])
-    }
-
     @Test func `what the monitors say is read`() throws {
         let answers = [
             #"{"fsid":"f","health":{"checks":{"OSD_DOWN":{"summary":{"message":"1 osds down"},"muted":false}},"mutes":[{"code":"X"}]},"quorum_names":["a"],"pgmap":{"pgs_by_state":[{"state_name":"active+clean","count":60},{"state_name":"peering","count":4}],"bytes_used":5}}"#,
@@ -65,15 +43,6 @@ import Testing
         let answers = CommandResult(status: 0, output: #"[{"status":-2,"output":"","words":"no such user"}]"#)
         #expect(CephSpeaker.answers(answers)?.first?.succeeded == false)
         #expect(CephSpeaker.answers(CommandResult(status: 75)) == nil)
-    }
-
-    @Test func `a look and the monitors' answers come as one`() {
-        let script = CephObservation.look(disks: ["/dev/vdb"], asking: CephCluster.questions)
-        #expect(script.arguments.last?.contains(#""prefix":"osd dump""#) ?? false)
-        let both = CommandResult(status: 0, output: "seed\nanswers\t[{\"status\":0,\"output\":\"x\",\"words\":\"\"}]\n")
-        #expect(CephObservation.answers(both) == [CephAnswer(output: "x")])
-        #expect(CephObservation.read(both).hasSeed)
-        #expect(CephObservation.answers(CommandResult(status: 0, output: "answers\t\n")) == nil)
     }
 
     @Test func `keys never stand among the arguments of a command`() throws {

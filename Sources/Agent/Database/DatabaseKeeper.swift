@@ -12,6 +12,7 @@ actor DatabaseKeeper: Service {
     /// What it touches.
     struct Dependencies: Sendable {
         var run: @Sendable (Command) async throws -> CommandResult = { try await Shell.run($0) }
+        var look: @Sendable () async -> HostDatabase? = { try? await MemberLook().read() }
         /// The server's process; nil when there is none. Asked every second, so it must cost nothing.
         var pulse: @Sendable () -> Int? = { ServerPulse.read() }
         /// What the other members say of themselves; who does not answer is absent.
@@ -153,10 +154,10 @@ actor DatabaseKeeper: Service {
         defer { isLooking = false }
         lookedAt = now()
         let found = dependencies.pulse()
-        let result = try? await dependencies.run(DatabaseObservation.look)
+        let member = await dependencies.look()
         // Both at once: until then what is known is of the server before.
         pulse = found
-        own = result.flatMap { $0.succeeded ? present(DatabaseObservation.read($0)) : nil }
+        own = member.map(present)
     }
 
     private func watch(_ cluster: DatabaseCluster) async {

@@ -57,5 +57,5 @@ actor UpdateWatch: Service {
 
     private static let lists = "/var/lib/apt/lists"
 
-    private static func modified(_ path: String) -> Double { FileStatus(path)?.modified ?? 0 }
+    private static func modified(_ path: String) -> Double { FileStamp(path)?.modified ?? 0 }
 }

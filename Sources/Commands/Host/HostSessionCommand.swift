@@ -17,6 +17,7 @@ struct HostSessionCommand: AsyncParsableCommand {
 /// Hands requests on to this host's agent.
 private struct AgentBridge: AgentGateway {
     func send(_ request: AgentRequest, onChunk: @Sendable (String) async throws -> Void) async throws {
+        if let answer = try await HostLooks.answer(request) { return try await onChunk(answer) }
         // Its client would wait for the socket longer than anybody waits for the answer.
         guard HostFile.exists("/etc/trivet/agent.json") else {
             throw Failure(.refused, "nothing was applied to it yet", next: "`trivet plan`, then `trivet apply`")

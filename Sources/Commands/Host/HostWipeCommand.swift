@@ -30,9 +30,9 @@ struct HostWipeCommand: AsyncParsableCommand {
         try await Sessions.with([host], connector: workspace.connector) { sessions in
             guard let session = sessions.open.first else { throw Failures(all: sessions.failures) }
             try await session.lock(LockHolder(who: Operator.name, what: "trivet host wipe"))
-            let look = try await session.run(CephObservation.look(disks: [disk]))
+            let look = try await CephObservation(disks: [disk], on: host.name, of: sessions)
             let serial = try await session.run(DiskWipe.serial(of: disk))
-            let portrait = try DiskWipe.judge(disk, look: look, serial: serial).mapError { $0.on(name) }.get()
+            let portrait = try DiskWipe.judge(disk, of: look.host, serial: serial).mapError { $0.on(name) }.get()
             try confirm(portrait)
             let wiped = try await session.run(DiskWipe.wipe(disk))
             guard wiped.succeeded else {

@@ -9,6 +9,9 @@ package struct FileStamp: Sendable, Equatable {
     private let seconds: time_t
     private let nanoseconds: Int
 
+    /// Seconds since 1970.
+    package var modified: Double { Double(seconds) + Double(nanoseconds) / 1e9 }
+
     /// Nil when nothing lies at the path.
     package init?(_ path: String) {
         var facts = stat()

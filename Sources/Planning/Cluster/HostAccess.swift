@@ -21,14 +21,22 @@ package protocol HostAccess: Sendable {
 /// Takes lines about work that is under way.
 package typealias Reporter = @Sendable (String) async -> Void
 
-/// A request to the agent of a host.
+/// A request to the agent of a host, or to another receiver there.
 package struct AgentRequest: Codable, Sendable, Equatable {
+    package enum Receiver: String, Codable, Sendable {
+        case agent
+        /// The host's end of the session reads them as the agent does, which may not run yet.
+        case database, ceph
+    }
+
+    package var receiver: Receiver
     package var method: String
     /// With its query, such as `/v1/logs?service=site_web`.
     package var path: String
     package var body: String?
 
-    package init(_ method: String, _ path: String, body: String? = nil) {
+    package init(_ method: String, _ path: String, body: String? = nil, to receiver: Receiver = .agent) {
+        self.receiver = receiver
         self.method = method
         self.path = path
         self.body = body

@@ -128,6 +128,19 @@ struct QueryConnection: Sendable {
         deadline: Duration,
         on group: any EventLoopGroup
     ) async throws -> QueryConnection {
+        try await open(user: user, password: password, tls: tls, deadline: deadline, on: group) {
+            $0.connect(host: member.address, port: member.port)
+        }
+    }
+
+    static func open(
+        user: String,
+        password: String,
+        tls: NIOSSLContext?,
+        deadline: Duration,
+        on group: any EventLoopGroup,
+        connect: @escaping @Sendable (ClientBootstrap) -> EventLoopFuture<any Channel>
+    ) async throws -> QueryConnection {
         let request = MemberLogin.Request(
             user: user,
             password: password,
@@ -143,14 +156,14 @@ struct QueryConnection: Sendable {
             let late = loop.scheduleTask(in: patience) {
                 ready.fail(ErrorAnswer(2013, "08S01", "no login within the deadline"))
             }
-            return ClientBootstrap(group: loop)
+            let bootstrap = ClientBootstrap(group: loop)
                 .connectTimeout(patience)
                 .channelInitializer { channel in
                     channel.eventLoop.makeCompletedFuture {
                         try channel.pipeline.syncOperations.addHandler(client.value)
                     }
                 }
-                .connect(host: member.address, port: member.port)
+            return connect(bootstrap)
                 .flatMapErrorThrowing { error in
                     ready.fail(error)
                     throw error
@@ -182,6 +195,9 @@ struct QueryConnection: Sendable {
     func version() async throws -> String? {
         try await channel.eventLoop.submit { [client] in client.value.greeting?.version }.get()
     }
+
+    /// Says goodbye first: the server logs each connection that just ends.
+    func quit() { channel.writeAndFlush(Command.text(.quit, "")).whenComplete { _ in close() } }
 
     func close() { channel.close(promise: nil) }
 }

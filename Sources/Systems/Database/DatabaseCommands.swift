@@ -2,131 +2,48 @@ package import FoundationEssentials
 package import Estate
 package import Planning
 
-/// What is done on a host for its MariaDB. Each may be cut off anywhere and run again.
+/// What is done on a host for its MariaDB: calls of the functions in `member.sh`.
 package enum DatabaseCommands {
     /// Makes a first cluster of the data that Debian's package made, or that a single server has.
-    package static let bootstrap = shell(
-        """
-        \(calm)
-        systemctl stop mariadb.service
-        \(newCluster)
-        """
-    )
+    package static let bootstrap = call("bootstrap")
 
     /// Starts a new cluster's life from this host's data.
     ///
     /// - Parameter forks: of all members, this one's too; every host that goes on notes them.
-    package static func recover(noting forks: [HostDatabase.Fork]) -> Command {
-        shell(
-            """
-            \(noteForks)
-            \(calm)
-            rm -f \(DatabaseNames.data)/gvwstate.dat
-            sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' \(DatabaseNames.data)/grastate.dat
-            \(newCluster)
-            """,
-            [text(forks)]
-        )
-    }
-
-    package static func revive(noting forks: [HostDatabase.Fork]) -> Command {
-        // From MariaDB 11 on the provider's options are variables of their own.
-        shell(
-            """
-            \(noteForks)
-            \(DatabaseScripts.client) -e "SET GLOBAL wsrep_provider_pc_bootstrap = ON" ||
-                \(DatabaseScripts.client) -e "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'"
-            """,
-            [text(forks)]
-        )
-    }
-
-    package static func note(_ forks: [HostDatabase.Fork]) -> Command { shell(noteForks, [text(forks)]) }
+    package static func recover(noting forks: [HostDatabase.Fork]) -> Command { call("recover", text(forks)) }
+    package static func revive(noting forks: [HostDatabase.Fork]) -> Command { call("revive", text(forks)) }
+    package static func note(_ forks: [HostDatabase.Fork]) -> Command { call("note_forks", text(forks)) }
 
     /// Does not wait until it has joined.
-    package static func join(donors: [String]) -> Command {
-        shell("\(calm)\n\(donorOption)\n\(startInTurn)", [donors.joined(separator: ",")])
-    }
+    package static func join(donors: [String]) -> Command { call("join_cluster", donors.joined(separator: ",")) }
 
-    package static let restartAlone = shell("systemctl restart mariadb.service")
-
-    package static func restart(donors: [String]) -> Command {
-        shell("\(calm)\n\(donorOption)\nsystemctl restart mariadb.service", [donors.joined(separator: ",")])
-    }
+    package static let restartAlone = Command("systemctl", ["restart", DatabaseNames.unit], timeout: 900)
+    package static func restart(donors: [String]) -> Command { call("restart", donors.joined(separator: ",")) }
 
     /// One that waits for others does not listen; there is nothing it could lose.
-    package static let stop = shell(
-        """
-        mkdir -p /run/trivet
-        patience=30
-        [ "$(systemctl is-active mariadb.service)" != activating ] || patience=5
-        timeout $patience systemctl stop mariadb.service || {
-            systemctl kill --signal=KILL mariadb.service
-            systemctl stop mariadb.service
-        }
-        touch \(DatabaseScripts.wanted)
-        """
-    )
+    package static let stop = call("stop")
 
     /// It cannot write what an orderly stop has to, and all wait meanwhile. What it acknowledged is on the disk.
-    package static let leave = shell(
-        """
-        mkdir -p /run/trivet
-        touch \(DatabaseScripts.wanted)
-        systemctl kill --signal=KILL mariadb.service
-        systemctl stop mariadb.service
-        """
-    )
+    package static let leave = call("leave")
 
     /// Ends the connections of a host that is lost, which keep locks until somebody does.
     ///
     /// - Parameter address: the host's private one.
-    package static func endConnections(from address: String) -> Command {
-        shell(
-            """
-            \(DatabaseScripts.client) -e "SELECT CONCAT('KILL HARD CONNECTION ', ID, ';')
-                FROM information_schema.PROCESSLIST WHERE HOST LIKE '$1:%'" | \(DatabaseScripts.client) --force
-            """,
-            [address]
-        )
-    }
+    package static func endConnections(from address: String) -> Command { call("end_connections", address) }
 
     /// - Parameter stamp: ends the name of the directory, such as `20261126-101500`.
-    package static func setAside(_ stamp: String) -> Command {
-        shell(
-            """
-            mkdir -p /run/trivet
-            systemctl stop mariadb.service
-            touch \(DatabaseScripts.wanted)
-            # The place itself goes and comes with the mode and the owner it had.
-            mv -T \(DatabaseNames.data) "\(DatabaseNames.data).aside-$1"
-            install -d -o mysql -g mysql -m 0755 \(DatabaseNames.data)
-            rm -f \(DatabaseNames.position)
-            """,
-            [stamp]
-        )
-    }
+    package static func setAside(_ stamp: String) -> Command { call("set_aside", stamp) }
 
     /// Has the server carry statements out, given by standard input.
     package static func run(within seconds: Int = 10, _ statements: Secret) -> Command {
-        var command = shell("exec \(DatabaseScripts.client(within: seconds))")
-        command.input = statements.reveal()
-        return command
+        Command("sh", ["-c", "exec \(client(within: seconds))"], input: statements.reveal(), timeout: 900)
     }
 
     /// Brings the server's own tables to its version, where it says that they are behind.
-    package static let upgradeTables = shell(
-        """
-        [ -S \(DatabaseNames.socket) ] || exit 0
-        upgrade() { mariadb-upgrade --no-defaults --user=root --socket=\(DatabaseNames.socket) "$@"; }
-        # Debian does it in the background of each start.
-        for _ in $(seq 60); do
-            upgrade --check-if-upgrade-is-needed --silent || exit 0
-            sleep 1
-        done
-        upgrade
-        """
-    )
+    package static let upgradeTables = call("upgrade_tables")
+
+    /// Finds out how far data goes that was left in the middle, which may take as long as a start.
+    package static let findPosition = call("find_position", timeout: 600)
 
     package static func stamp(_ date: Date) -> String {
         date.ISO8601Format().filter { $0.isNumber || $0 == "T" }.replacing("T", with: "-")
@@ -138,49 +55,18 @@ package enum DatabaseCommands {
         // Texts and numbers always encode.
         return forks.isEmpty ? "" : String(decoding: (try? encoder.encode(forks)) ?? Data(), as: UTF8.self)
     }
-}
 
-/// Pieces of scripts.
-extension DatabaseCommands {
-    private static func shell(_ script: String, _ arguments: [String] = []) -> Command {
-        Command("sh", ["-euc", script, "sh"] + arguments, timeout: 900)
+    /// Answers statements as the server's root, on its socket.
+    static func client(within seconds: Int = 10) -> String {
+        "timeout \(seconds) mariadb --no-defaults --batch --raw --skip-column-names --connect-timeout=3 --user=root --socket=\(DatabaseNames.socket)"
     }
 
-    /// It is the agent who starts a member, when it knows from whom the member gets what it lacks.
-    private static let calm = """
-        mkdir -p /run/trivet
-        rm -f \(DatabaseScripts.newCluster) \(DatabaseNames.position)
-        systemctl disable -q mariadb.service
-        systemctl reset-failed mariadb.service 2> /dev/null || true
-        """
-
-    private static let newCluster = """
-        trap 'rm -f \(DatabaseScripts.newCluster)' EXIT
-        echo "_WSREP_NEW_CLUSTER='--wsrep-new-cluster'" > \(DatabaseScripts.newCluster)
-        exec 9> \(DatabaseScripts.lock)
-        flock -w 300 9
-        exec 9>&-
-        systemctl start mariadb.service
-        """
-
-    private static let donorOption =
-        "printf 'MYSQLD_OPTS=%s\\n' \"${1:+--wsrep-sst-donor=$1,}\" > \(DatabaseNames.options)"
-
-    private static let startInTurn = """
-        exec 9> \(DatabaseScripts.lock)
-        flock -w 300 9
-        exec 9>&-
-        # One that runs is in no cluster yet, and one that starts is left alone.
-        [ "$(systemctl is-active mariadb.service)" = activating ] || systemctl restart --no-block mariadb.service
-        """
-
-    private static let noteForks = """
-        if [ -n "$1" ]; then
-            printf '%s\\n' "$1" > \(DatabaseNames.forks).new
-            sync \(DatabaseNames.forks).new
-            mv \(DatabaseNames.forks).new \(DatabaseNames.forks)
-        else
-            rm -f \(DatabaseNames.forks)
-        fi
-        """
+    static func call(_ function: String, _ arguments: String..., timeout: Double = 900) -> Command {
+        let values: KeyValuePairs = [
+            "data": DatabaseNames.data, "socket": DatabaseNames.socket, "forks": DatabaseNames.forks,
+            "position": DatabaseNames.position, "wanted": DatabaseNames.wanted, "new_cluster": DatabaseNames.newCluster,
+            "options": DatabaseNames.options, "client": client(),
+        ]
+        return ShellFile(PackageResources.member_sh).call(function, arguments, values: values, timeout: timeout)
+    }
 }

@@ -23,9 +23,17 @@ package enum DatabaseNames {
     /// Options for the next start, such as whom to ask for the data.
     static let options = "/run/trivet/database.env"
     /// Where members went on without others, see ``HostDatabase/Fork``.
-    static let forks = "/var/lib/trivet/database-forks.json"
+    package static let forks = "/var/lib/trivet/database-forks.json"
     /// A position that was found, until the server has run again.
-    static let position = "/run/trivet/database.position"
+    package static let position = "/run/trivet/database.position"
+    /// The server has run since the host started.
+    package static let ran = "/run/trivet/database.ran"
+    /// Trivet stopped the server, so it is started again.
+    package static let wanted = "/run/trivet/database.wanted"
+    /// Debian's: a start with it makes a new cluster.
+    package static let newCluster = "/run/mariadb-wsrep-new-cluster"
+    /// The server reads these when it starts, and only then.
+    package static let startFiles = [settings, dropIn]
 
     /// Takes the data for a joining member, as MariaDB's own system user on the socket.
     static let transferUser = "mysql"

@@ -54,7 +54,7 @@ package struct DatabaseWork: Sendable {
         let hosts = hosts
         let members = hosts.reachable.filter { host in goal.cluster.members.contains { $0.host == host } }
         let (seen, _) = await hosts.each(members) { host in
-            DatabaseObservation.read(try await hosts.run(DatabaseObservation.look, on: host))
+            try await DatabaseObservation.member(on: host, of: hosts)
         }
         var contents: DatabaseContents?
         for host in members where contents == nil && seen[host]?.isSynced == true {

@@ -86,7 +86,7 @@ package enum DatabaseSystem: System {
         [Service]
         Type=oneshot
         RemainAfterExit=yes
-        ExecStart=/bin/sh -c '! systemctl -q is-active mariadb || \(DatabaseScripts.client) -e "SET wsrep_on = OFF; FLUSH SSL"'
+        ExecStart=/bin/sh -c '! systemctl -q is-active mariadb || \(DatabaseCommands.client()) -e "SET wsrep_on = OFF; FLUSH SSL"'
 
         [Install]
         WantedBy=multi-user.target
@@ -123,7 +123,7 @@ package enum DatabaseSystem: System {
 
     private static let single = Unit(
         DatabaseNames.unit,
-        watches: DatabaseScripts.files,
+        watches: DatabaseNames.startFiles,
         ready: Command("mariadb-admin", ["--no-defaults", "--socket=\(DatabaseNames.socket)", "ping"]),
         caution: "the databases cannot be used for a moment"
     )

@@ -40,6 +40,11 @@ package enum CephCommands {
         call("remove_server", [server.rawValue, host])
     }
 
+    /// Prints what is on a disk, one thing a line.
+    package static func contents(of disk: String) -> Command {
+        file.call("contents", [disk], shell: ["sh"], timeout: 30)
+    }
+
     /// Looks at the disk once more and notes that it is being made into an OSD; prints the OSD's UUID.
     package static func beginOSD(on disk: String) -> Command { call("begin_osd", [disk]) }
 

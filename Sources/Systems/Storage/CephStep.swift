@@ -52,14 +52,10 @@ struct CephWork: Sendable {
         let (looks, _) = await hosts.each { name in
             let disks = goal.member(name)?.disks ?? []
             let questions = name == speaker ? CephCluster.questions : []
-            let look = try await hosts.run(CephObservation.look(disks: disks, asking: questions), on: name)
-            guard look.succeeded else {
-                throw Failure(.failed, "looking at its disks failed", words: Failure.tail(look.errors))
-            }
-            return look
+            return try await CephObservation(disks: disks, asking: questions, on: name, of: hosts)
         }
-        let read = looks.mapValues(CephObservation.read)
-        var cluster = speaker.flatMap { looks[$0] }.flatMap(CephObservation.answers).flatMap { CephCluster($0) }
+        let read = looks.mapValues(\.host)
+        var cluster = speaker.flatMap { looks[$0]?.answers }.flatMap { CephCluster($0) }
         for name in speakers.dropFirst() where cluster == nil && !(read[name]?.monitors.isEmpty ?? true) {
             cluster = await Self.ask(CephCluster.questions, name, of: hosts, patience: 5).flatMap { CephCluster($0) }
         }

@@ -28,14 +28,13 @@ package enum DiskWipe {
     }
 
     /// - Parameters:
-    ///   - look: the answer to ``CephObservation/look(disks:)`` for this disk.
+    ///   - host: as it was seen with this disk.
     ///   - serial: the answer to ``serial(of:)``.
     /// - Returns: why it must not be wiped, or what one should know before.
-    package static func judge(_ disk: String, look: CommandResult, serial: CommandResult) -> Result<Portrait, Failure> {
-        let host = CephObservation.read(look)
-        guard look.succeeded, let found = host.disks[disk] else {
+    package static func judge(_ disk: String, of host: HostCeph, serial: CommandResult) -> Result<Portrait, Failure> {
+        guard let found = host.disks[disk] else {
             return .failure(
-                Failure(.invalid, "there is no disk \(disk)", words: look.errors, next: "ls -l /dev/disk/by-id there")
+                Failure(.invalid, "there is no disk \(disk)", next: "ls -l /dev/disk/by-id there")
             )
         }
         let osd = host.osds.first { $0.device == found.device }

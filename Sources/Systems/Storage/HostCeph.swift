@@ -1,7 +1,7 @@
 /// What a host has of Ceph. A host that cannot be reached has none.
-package struct HostCeph: Sendable, Equatable {
+package struct HostCeph: Sendable, Equatable, Codable {
     /// A monitor's data.
-    package struct Monitor: Sendable, Equatable {
+    package struct Monitor: Sendable, Equatable, Codable {
         package var name: String
         /// The cluster that Trivet made it for; nil when it is unfinished or somebody else's.
         package var fsid: String?
@@ -13,7 +13,7 @@ package struct HostCeph: Sendable, Equatable {
     }
 
     /// An OSD's directory.
-    package struct OSD: Sendable, Equatable {
+    package struct OSD: Sendable, Equatable, Codable {
         package var id: Int
         package var uuid: String
         package var fsid: String
@@ -32,9 +32,9 @@ package struct HostCeph: Sendable, Equatable {
     }
 
     /// A device of the estate file.
-    package struct Disk: Sendable, Equatable {
+    package struct Disk: Sendable, Equatable, Codable {
         /// What says that a disk is one of Ceph's.
-        package struct Label: Sendable, Equatable {
+        package struct Label: Sendable, Equatable, Codable {
             package var uuid: String
             /// Nil while it is not ready, and when nothing there can read it.
             package var osd: Int?
@@ -60,7 +60,7 @@ package struct HostCeph: Sendable, Equatable {
         }
     }
 
-    package struct Service: Sendable, Equatable {
+    package struct Service: Sendable, Equatable, Codable {
         package var isActive: Bool
         package var isEnabled: Bool
 

@@ -1,0 +1,21 @@
+internal import FoundationEssentials
+package import Planning
+internal import Systems
+
+/// Answers what a session asks about a host's engines, in the session's own process.
+package enum HostLooks {
+    /// JSON; nil for a request to the agent.
+    package static func answer(_ request: AgentRequest) async throws -> String? {
+        switch request.receiver {
+        case .agent: return nil
+        case .database: return try text(await MemberLook().read())
+        case .ceph:
+            let question = try JSONDecoder().decode(CephObservation.Question.self, from: Data((request.body ?? "").utf8))
+            return try text(await CephLook().answer(question))
+        }
+    }
+
+    private static func text(_ value: some Encodable) throws -> String {
+        String(decoding: try JSONEncoder().encode(value), as: UTF8.self)
+    }
+}
