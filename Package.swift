@@ -142,9 +142,9 @@ let package = Package(
         tests("Estate", exclude: ["Golden"]),
         tests("Planning", ["Estate"]),
         tests("Hosts", ["Engines", "Planning", "Estate"]),
-        tests("Systems", ["Engines", "Planning", "Estate"], exclude: ["Golden"]),
+        tests("Systems", ["TestSupport", "Engines", "Planning", "Estate"], exclude: ["Golden"]),
         tests("Console", ["Systems", "Hosts", "Planning", "Estate"]),
-        tests("Converge", ["Systems", "Hosts", "Engines", "Planning", "Estate"]),
+        tests("Converge", ["TestSupport", "Systems", "Hosts", "Engines", "Planning", "Estate"]),
         tests("Trust", ["Systems", "Hosts", "Planning", "Estate", crypto]),
         tests("Engines", ["TestSupport", httpClient, nioCore, nioHTTP, nioPosix]),
         tests(

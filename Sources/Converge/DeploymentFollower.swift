@@ -18,7 +18,7 @@ package struct DeploymentFollower: Sendable {
         var all: [String: RollOutFollower] = [:]
         if let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)) {
             for name in plan.steps.filter({ $0.resource.kind == Stack.kind }).map(\.resource.name) {
-                all[name] = try? await RollOutFollower.begin(RollOut(stack: name), on: manager, of: hosts, time: time)
+                all[name] = await RollOutFollower.begin(RollOut(stack: name), on: manager, of: hosts, time: time)
             }
         }
         return DeploymentFollower(hosts: hosts, time: time, rollOuts: all)

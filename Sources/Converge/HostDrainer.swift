@@ -1,3 +1,4 @@
+import Engines
 import Estate
 import FoundationEssentials
 package import Planning
@@ -89,20 +90,15 @@ package struct HostDrainer: Sendable {
 
     /// Whether a reboot of it was begun and has not ended.
     package func isRebooting() async throws -> Bool {
-        HostReboot.note(in: try await manager.ask(HostReboot.labels(of: node.id))) != nil
+        try await manager.listing { _ in false }.nodes.contains { $0.id == node.id && HostReboot.note(of: $0) != nil }
     }
 
     private func look() async throws -> HostDrain.Seen? {
-        guard let nodes = SwarmObservation.nodes(in: try await manager.ask(SwarmObservation.nodes)),
-            let current = nodes.first(where: { $0.id == node.id })
-        else { return nil }
-        var seen = HostDrain.read(
-            isDrained: current.isDrained,
-            tasks: try await manager.ask(HostDrain.tasks(of: node.id)),
-            services: try await manager.ask(HostDrain.services)
-        )
+        let swarm = try await manager.listing()
+        guard let current = swarm.nodes.first(where: { $0.id == node.id }) else { return nil }
+        var seen = HostDrain.read(current, in: swarm)
         // What Swarm lists on a host that is down does not end before it is back.
-        if !current.ready { seen?.running = [] }
+        if !current.isReady { seen.running = [] }
         return seen
     }
 
@@ -129,8 +125,7 @@ package struct HostDrainer: Sendable {
 
     private func unfinished(_ seen: HostDrain.Seen) async -> Failure {
         let services = seen.short.compactMap { $0.split(separator: " ").first.map(String.init) }
-        let complaints = services.isEmpty ? nil : try? await manager.ask(HostDrain.complaints(of: services))
-        let words = (complaints?.lines ?? []).filter { !$0.hasSuffix(": ") && !$0.hasSuffix(":") }
+        let words = (try? await manager.listing { services.contains($0.spec.name) }).map(HostDrain.complaints) ?? []
         let left = seen.running.map { "\($0) still runs there" } + seen.short.map { "\($0) runs elsewhere" }
         return Failure(
             .timeout,

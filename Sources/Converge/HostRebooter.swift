@@ -1,3 +1,4 @@
+import Engines
 import Estate
 import FoundationEssentials
 package import Planning
@@ -183,18 +184,15 @@ package struct HostRebooter: Sendable {
         else { return nil }
         // An earlier life of the host may stand beside it.
         let id = swarm[host]?.member?.node ?? nodes.first { $0.name == host }?.id
-        guard let node = nodes.first(where: { $0.id == id }),
-            let labels = try? await hosts.run(HostReboot.labels(of: node.id), on: manager), labels.succeeded,
-            let tasks = try? await hosts.run(HostDrain.tasks(of: node.id), on: manager),
-            let services = try? await hosts.run(HostDrain.services, on: manager),
-            let drain = HostDrain.read(isDrained: node.isDrained, tasks: tasks, services: services)
+        guard let listing = try? await SwarmListing(of: hosts.docker(on: manager)),
+            let node = listing.nodes.first(where: { $0.id == id })
         else { return nil }
         let boot = try? await hosts.run(HostReboot.boot, on: host)
         let seen = HostReboot.Seen(
-            note: HostReboot.note(in: labels),
+            note: HostReboot.note(of: node),
             boot: boot?.lines.first,
-            drain: drain,
-            isReady: node.ready,
+            drain: HostDrain.read(node, in: listing),
+            isReady: node.isReady,
             lacks: await lacks(hosts, manager),
             ceph: hasCeph ? await CephMonitors.cluster(through: hosts).map { HostCephState(of: host, in: $0) } : nil,
             updates: updates

@@ -15,9 +15,9 @@ package struct RollOutFollower: Sendable {
         on manager: String,
         of hosts: any HostAccess,
         time: Stopwatch = Stopwatch()
-    ) async throws -> RollOutFollower {
+    ) async -> RollOutFollower {
         let manager = SwarmManager(manager, of: hosts)
-        let earlier = RollOut.identifiers(try await manager.ask(rollOut.tasks))
+        let earlier = (try? await manager.listing(where: rollOut.follows).taskIdentifiers) ?? []
         return RollOutFollower(manager: manager, hosts: hosts, rollOut: rollOut, earlier: earlier, time: time)
     }
 
@@ -73,7 +73,9 @@ package struct RollOutFollower: Sendable {
         late: (String) -> Value
     ) async throws -> Value {
         try await time.poll(within: timeout, every: .milliseconds(700), telling: report) {
-            do { return try await look() } catch let failure as Failure where failure.isLostAnswer {
+            do { return try await look() } catch let failure as Failure
+                where failure.isLostAnswer || failure.kind == .refused
+            {
                 return .waiting("a Swarm manager with a quorum")
             }
         } late: {
@@ -91,9 +93,8 @@ package struct RollOutFollower: Sendable {
         _ report: Reporter
     ) async throws -> String? {
         try await poll(within: timeout, telling: { await report("waiting for the version before: \($0)") }) {
-            let services = try await manager.ask(rollOut.services)
-            let tasks = try await manager.ask(rollOut.tasks)
-            let lack = rollOut.lack(of: service, services: services, tasks: tasks)
+            let swarm = try await manager.listing(where: rollOut.follows)
+            let lack = rollOut.lack(of: service, in: swarm)
             return lack == nil || stopping() ? .done(lack) : .waiting(lack)
         } late: {
             $0
@@ -101,13 +102,12 @@ package struct RollOutFollower: Sendable {
     }
 
     private func look(_ heard: inout Heard) async throws -> RollOut.Judgement {
-        let services = try await manager.ask(rollOut.services)
-        let tasks = try await manager.ask(rollOut.tasks)
-        heard.complaints.merge(rollOut.complaints(tasks, earlier: earlier)) { $0.followed(by: $1) }
-        for young in rollOut.young(tasks, earlier: earlier) {
+        let swarm = try await manager.listing(where: rollOut.follows)
+        heard.complaints.merge(rollOut.complaints(swarm, earlier: earlier)) { $0.followed(by: $1) }
+        for young in rollOut.young(swarm, earlier: earlier) {
             heard.said[young.service, default: .init()].take(await listen(to: young.task, on: young.node))
         }
-        return rollOut.judge(services: services, tasks: tasks, earlier: earlier)
+        return rollOut.judge(swarm, earlier: earlier)
     }
 
     /// What a task's container and its health check say, on their own host.

@@ -1,3 +1,4 @@
+import Engines
 package import Planning
 package import Systems
 
@@ -8,7 +9,6 @@ package struct ServiceChanger: Sendable {
     private let nodes: [SwarmNode]
     private let time: Stopwatch
     private let report: Reporter
-    private var away: Set<String> { Set(nodes.filter { !$0.ready }.map(\.name)) }
 
     package static func find(
         among hosts: any HostAccess,
@@ -29,8 +29,13 @@ package struct ServiceChanger: Sendable {
     }
 
     package func service(_ name: String) async throws -> ServiceChange.Service {
-        guard let service = ServiceChange.Service(try await manager.ask(ServiceChange.look(at: name))) else {
-            let known = (try? await manager.ask(ServiceChange.names).lines) ?? []
+        let all = try await manager.services()
+        guard
+            let service = all.first(where: { $0.spec.name == name || $0.id.hasPrefix(name) && name.count >= 12 }).map(
+                ServiceChange.Service.init
+            )
+        else {
+            let known = all.map(\.spec.name).sorted()
             throw Failure.unknown("there is no service", [name], among: known, listing: "`trivet status` lists them")
         }
         return service
@@ -50,8 +55,8 @@ package struct ServiceChanger: Sendable {
         let service = try await service(name)
         if let refusal = change.refusal(among: nodes) { throw refusal }
         guard let command = try change.command(for: service) else { return service }
-        let rollOut = RollOut(change, of: service.name, away: away)
-        let follower = try await RollOutFollower.begin(rollOut, on: manager.host, of: hosts, time: time)
+        let rollOut = RollOut(change, of: service.name)
+        let follower = await RollOutFollower.begin(rollOut, on: manager.host, of: hosts, time: time)
         guard !stopping() else { throw Failure(.interrupted, "\(service.name) was not changed") }
         let result = try await send(command, change, on: service.name)
         guard result.succeeded else {
@@ -82,15 +87,8 @@ package struct ServiceChanger: Sendable {
     }
 
     package func users(of volume: String) async throws -> [String] {
-        let result = try await manager.ask(ServiceChange.mounts)
-        guard result.succeeded else {
-            throw Failure(
-                .refused,
-                "Docker does not tell which services use \(volume)",
-                host: manager.host,
-                words: Failure.tail(result.errors)
-            )
-        }
-        return ServiceChange.users(of: volume, in: result.output)
+        try await manager.services().map(\.spec)
+            .filter { $0.taskTemplate?.containerSpec?.mounts?.contains { $0.source == volume } ?? false }
+            .map(\.name).sorted()
     }
 }

@@ -1,3 +1,4 @@
+import Engines
 package import Planning
 import Synchronization
 import Systems
@@ -15,11 +16,21 @@ package final class SwarmManager: Sendable {
         current = Mutex(host)
     }
 
-    /// Asks again where the answer was lost.
     package func ask(_ command: Command) async throws -> CommandResult {
-        do { return try await hosts.run(command, on: host) } catch let failure as Failure where failure.isLostAnswer {
+        try await again { try await hosts.run(command, on: $0) }
+    }
+
+    func services() async throws -> [Docker.Service] { try await again { try await hosts.docker(on: $0).services() } }
+
+    func listing(where isWanted: (Docker.Service) -> Bool = { _ in true }) async throws -> SwarmListing {
+        try await again { try await SwarmListing(of: hosts.docker(on: $0), where: isWanted) }
+    }
+
+    /// Asks again where the answer was lost.
+    private func again<Value>(_ ask: (_ host: String) async throws -> Value) async throws -> Value {
+        do { return try await ask(host) } catch let failure as Failure where failure.isLostAnswer {
             try await replace(after: failure)
-            return try await hosts.run(command, on: host)
+            return try await ask(host)
         }
     }
 

@@ -1,12 +1,14 @@
+import Engines
 import Planning
 import Synchronization
 import Systems
+import TestSupport
 import Testing
 
 @testable import Agent
 
 @Suite struct NodeKeeperTests {
-    /// Docker on the host of node `a`, as its command line answers.
+    /// Docker on the host of node `a`.
     final class Swarm: Sendable {
         let leader: String
         let labels: Mutex<[String: String]>
@@ -19,33 +21,27 @@ import Testing
 
         func run(_ command: Command) -> CommandResult {
             let words = command.arguments
-            let output: String
-            if words.first == "info" {
-                output = #"{"NodeID":"a","LocalNodeState":"active","ControlAvailable":true}"#
-            } else if words.prefix(2) == ["node", "ls"] {
-                output = ["a", "b", "c"].map { id in
-                    let availability = drained.withLock { $0.contains(id) } ? "Drain" : "Active"
-                    let role = id == leader ? "Leader" : "Reachable"
-                    return """
-                        {"ID":"\(id)","Hostname":"\(id)","Status":"Ready","ManagerStatus":"\(role)","Availability":"\(availability)"}
-                        """
-                }.joined(separator: "\n")
-            } else if words.prefix(2) == ["node", "inspect"] {
-                let label = labels.withLock { $0[words.last ?? ""] }
-                output = label.map { #"{"\#(HostReboot.label)":"\#($0)"}"# } ?? "{}"
-            } else if words.prefix(2) == ["node", "update"] {
-                let id = words.last ?? ""
-                let label = words.first { $0.hasPrefix(HostReboot.label + "=") }?.split(separator: "=").last
-                labels.withLock { $0[id] = label.map(String.init) }
-                drained.withLock { if label == nil { $0.remove(id) } else { $0.insert(id) } }
-                output = id
-            } else {
-                output = ""
-            }
-            return CommandResult(status: 0, output: output + "\n")
+            let id = words.last ?? ""
+            let label = words.first { $0.hasPrefix(HostReboot.label + "=") }?.split(separator: "=").last
+            labels.withLock { $0[id] = label.map(String.init) }
+            drained.withLock { if label == nil { $0.remove(id) } else { $0.insert(id) } }
+            return CommandResult(status: 0)
         }
 
-        var keeper: NodeKeeper { NodeKeeper { self.run($0) } }
+        func answer(_ target: String) -> String {
+            guard target != "/info" else { return #"{"Swarm":{"NodeID":"a"}}"# }
+            let nodes = ["a", "b", "c"].map { id in
+                SwarmSample.node(
+                    id,
+                    isLeader: id == leader,
+                    isDrained: drained.withLock { $0.contains(id) },
+                    note: labels.withLock { $0[id] }
+                )
+            }
+            return SwarmSample(nodes: nodes).answer(target).replacing("id-", with: "")
+        }
+
+        var keeper: NodeKeeper { NodeKeeper(docker: Docker.Client(remote: { self.answer($0) })) { self.run($0) } }
     }
 
     @Test func `a node is drained with its note, and active again at the end`() async throws {

@@ -1,6 +1,7 @@
 import Estate
 import Planning
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Converge
@@ -14,9 +15,11 @@ import Testing
         if command.arguments.contains("node") {
             return #"{"ID":"1","Hostname":"a","Status":"Ready","ManagerStatus":"Leader"}"#
         }
-        return command.executable == "sh"
-            ? #"[{"Spec":{"Name":"site_web","Mode":{"Replicated":{"Replicas":1}}},"UpdateStatus":{"State":"updating"}}]"#
-            : ""
+        return ""
+    } agent: {
+        SwarmSample(services: ["blog_app", "site_web"].map { SwarmSample.service($0, update: "updating") }).answer(
+            $0.path
+        )
     }
 
     private static func follow(stopping: Bool) async -> (failures: [Failure], said: [String]) {
@@ -53,7 +56,7 @@ import Testing
 
     @Test func `each stack that changes is waited for in its turn, and each that is late is named`() async {
         let (failures, said) = await Self.follow(stopping: false)
-        #expect(said == ["blog: waiting for site_web 0 of 1", "site: waiting for web 0 of 1"])
+        #expect(said == ["blog: waiting for app 0 of 1", "site: waiting for web 0 of 1"])
         #expect(failures.map(\.kind) == [.timeout, .timeout])
     }
 }

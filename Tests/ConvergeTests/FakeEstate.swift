@@ -4,6 +4,7 @@ import FoundationEssentials
 import Planning
 import Synchronization
 import Systems
+import TestSupport
 
 @testable import Converge
 
@@ -96,8 +97,6 @@ final class FakeEstate: HostAccess {
                 )
             case _ where "\(command)".contains("\ninstall'"): state.upgrade(host)
             case "docker": docker(command.arguments, host, &state)
-            case "sh" where command.arguments.contains { $0.contains(".Mounts") }:
-                CommandResult(status: 0, output: state.services.map { "\($0) \($1.volume ?? "")\n" }.sorted().joined())
             default: CommandResult(status: 0)
             }
         }
@@ -105,6 +104,7 @@ final class FakeEstate: HostAccess {
 
     func agent(_ request: AgentRequest, on host: String, within seconds: Double) async throws -> String {
         try hear("\(request.method) \(request.path)", on: host) { state in
+            guard request.receiver != .docker else { return swarm(state).answer(request.path) }
             let body = Data((request.body ?? "").utf8)
             func text(_ value: some Encodable) throws -> String {
                 String(decoding: try StatusCoding.encoder().encode(value), as: UTF8.self)
@@ -160,10 +160,13 @@ extension FakeEstate {
         var isRunning = true
 
         var row: String {
-            #"{"ID":"\#(id)","Name":"\#(name)","Node":"\#(host)","DesiredState":"Running","#
-                + (isRunning
-                    ? #""CurrentState":"Running 1 minute ago","Error":""}"#
-                    : #""CurrentState":"Pending 1 minute ago","Error":"no suitable node"}"#)
+            SwarmSample.task(
+                id,
+                isRunning ? "running" : "pending",
+                name: name,
+                host: host,
+                error: isRunning ? "" : "no suitable node"
+            )
         }
     }
 
@@ -179,6 +182,27 @@ extension FakeEstate {
         }
     }
 
+    private func swarm(_ state: State) -> SwarmSample {
+        let ghosts = state.ghosts.flatMap { host, names in
+            names.map { SwarmSample.task("ghost", "running", name: $0, host: host, desired: "shutdown") }
+        }
+        return SwarmSample(
+            services: state.services.map { name, service in
+                let count = tasks(state).count { $0.name.hasPrefix("\(name).") && $0.isRunning }
+                return SwarmSample.service(name, replicas: service.replicas, running: count, volume: service.volume)
+            },
+            tasks: tasks(state).map(\.row) + ghosts,
+            nodes: reachable.map {
+                SwarmSample.node(
+                    $0,
+                    isDown: state.down.contains($0),
+                    isDrained: state.drained.contains($0),
+                    note: state.notes["id-\($0)"]
+                )
+            }
+        )
+    }
+
     private func docker(_ words: [String], _ host: String, _ state: inout State) -> CommandResult {
         let last = words.last ?? ""
         let output: [String]
@@ -186,12 +210,6 @@ extension FakeEstate {
         case ["info", "--format"]:
             output = [#"{"NodeID":"id-\#(host)","LocalNodeState":"active","ControlAvailable":true}"#]
         case ["node", "ls"]: output = nodes(state)
-        case ["node", "inspect"]:
-            output = [state.notes[last].map { #"{"\#(HostReboot.label)":"\#($0)"}"# } ?? "{}"]
-        case ["node", "ps"]:
-            let host = String(words[2].dropFirst(3))
-            let ghosts = (state.ghosts[host] ?? []).map { Task(id: "ghost", name: $0, host: host) }
-            output = (tasks(state).filter { $0.host == host } + ghosts).map(\.row)
         case ["node", "update"]:
             let host = String(last.dropFirst(3))
             if words.contains("drain") { state.drained.insert(host) }
@@ -201,18 +219,6 @@ extension FakeEstate {
             }
             if words.contains("--label-rm") { state.notes[last] = nil }
             output = [last]
-        case ["service", "ls"]:
-            output = state.services.map { name, service in
-                let count = tasks(state).count { $0.name.hasPrefix("\(name).") && $0.isRunning }
-                return #"{"Name":"\#(name)","Mode":"replicated","Replicas":"\#(count)/\#(service.replicas)"}"#
-            }
-        case ["service", "inspect"]:
-            guard let service = state.services[last] else { return CommandResult(status: 1, errors: "no such service") }
-            output =
-                words.contains("--format")
-                ? ["\(last) \(service.replicas)"]
-                : [#"[{"Spec":{"Name":"\#(last)","Mode":{"Replicated":{"Replicas":\#(service.replicas)}}}}]"#]
-        case ["service", "ps"]: output = tasks(state).filter { $0.name.hasPrefix("\(words[2]).") }.map(\.row)
         case ["service", "update"]:
             if let flag = words.firstIndex(of: "--replicas") {
                 state.services[last]?.replicas = Int(words[flag + 1]) ?? 0

@@ -24,7 +24,7 @@ import Testing
     }
 
     @Test func `a host that dies meanwhile is drained once its services run elsewhere`() async throws {
-        let estate = Self.estate([("docker node ps", .death("b"))])
+        let estate = Self.estate([("GET /tasks", .death("b"))])
         #expect(try await Self.drain(estate) == [])
         #expect(estate.now.ghosts == ["b": ["site_web.2"]])
     }

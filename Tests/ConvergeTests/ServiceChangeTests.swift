@@ -3,6 +3,7 @@ import Hosts
 import Planning
 import Synchronization
 import Systems
+import TestSupport
 import Testing
 
 @testable import Converge
@@ -10,17 +11,20 @@ import Testing
 /// Changes of one service, from the operator's end to the scripts that hosts run.
 @Suite struct `Following a service` {
     /// Its new task finds no host.
-    private static let stuck = FakeHosts(["a"]) { command in
-        command.arguments.contains("inspect")
-            ? #"[{"Spec":{"Name":"site_web","Mode":{"Replicated":{"Replicas":1}}},"UpdateStatus":{"State":"updating"}}]"#
-            : #"{"ID":"2","Name":"site_web.1","Node":"","DesiredState":"Running","CurrentState":"Pending 1 second ago","#
-                + #""Error":"no suitable node"}"#
-    }
+    private static let stuck = FakeHosts(
+        ["a"],
+        agent: {
+            SwarmSample(
+                services: [SwarmSample.service("site_web", update: "updating")],
+                tasks: [SwarmSample.task("2", "pending", host: "", error: "no suitable node")]
+            ).answer($0.path)
+        }
+    )
 
     private static func restart(stopping: Bool = false) async throws -> (Failure?, said: [String]) {
         let rollOut = RollOut(.restart, of: "site_web")
         let time = ExecutionTests.stopwatch()
-        let follower = try await RollOutFollower.begin(rollOut, on: "a", of: stuck, time: time)
+        let follower = await RollOutFollower.begin(rollOut, on: "a", of: stuck, time: time)
         let said = Mutex<[String]>([])
         let failure = await follower.follow(timeout: .seconds(300), stopping: { stopping }) { line in
             said.withLock { $0.append(line) }
@@ -45,25 +49,22 @@ import Testing
     @Test func `a failed version is reported when the one before serves again`() async throws {
         let looks = Mutex(0)
         // First the new version fails, then the version before is held back for two looks.
-        let hosts = FakeHosts(["a"]) { command in
-            guard !command.arguments.contains("inspect"), !command.arguments.contains(where: { $0.contains("inspect") })
-            else {
-                return #"[{"Spec":{"Name":"site_web","Mode":{"Replicated":{"Replicas":1}}},"#
-                    + #""UpdateStatus":{"State":"rollback_started","Message":"it failed"}}]"#
+        let hosts = FakeHosts(
+            ["a"],
+            agent: { request in
+                let look = looks.withLock { looks in
+                    if request.path.hasPrefix("/tasks") { looks += 1 }
+                    return looks
+                }
+                let state = look < 5 ? "ready" : "running"
+                return SwarmSample(
+                    services: [SwarmSample.service("site_web", update: "rollback_started")],
+                    tasks: [SwarmSample.task("\(look)", state, desired: state)]
+                ).answer(request.path)
             }
-            guard command.arguments.contains("ps") else { return "" }
-            let look = looks.withLock { looks in
-                looks += 1
-                return looks
-            }
-            let state =
-                look < 5
-                ? #""DesiredState":"Ready","CurrentState":"Ready""#
-                : #""DesiredState":"Running","CurrentState":"Running""#
-            return #"{"ID":"\#(look)","Name":"site_web.1","Node":"a","Error":"",\#(state)}"#
-        }
+        )
         let time = ExecutionTests.stopwatch()
-        let follower = try await RollOutFollower.begin(RollOut(stack: "site"), on: "a", of: hosts, time: time)
+        let follower = await RollOutFollower.begin(RollOut(stack: "site"), on: "a", of: hosts, time: time)
         let said = Mutex<[String]>([])
         let failure = await follower.follow(timeout: .seconds(300), stopping: { false }) { line in
             said.withLock { $0.append(line) }

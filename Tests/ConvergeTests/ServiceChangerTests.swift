@@ -44,9 +44,12 @@ import Testing
     @Test func `a manager that dies during a roll-out is waited for, and another one tells how it went`() async {
         let estate = FakeEstate { state in
             state.services = ["site_web": .init()]
-            state.troubles = [("service inspect -- site_web", .death("a"))]
         }
-        #expect(await Self.failure(.scale(3), on: estate) { false } == nil)
+        let failure = await Self.failure(.scale(3), on: estate) {
+            estate.change { if $0.services["site_web"]?.replicas == 3 { $0.down = ["a"] } }
+            return false
+        }
+        #expect(failure == nil && estate.now.down == ["a"])
         #expect(estate.now.services["site_web"]?.replicas == 3)
     }
 }

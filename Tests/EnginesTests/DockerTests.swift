@@ -150,23 +150,6 @@ struct DockerTests {
         #expect(posts.dropFirst().first?.body.contains(#""Labels":{"again":"again"}"#) == true)
         #expect(posts.last?.target == "/v1.44/services/s1/update?version=8&rollback=previous")
     }
-
-    @Test func `a node is drained with the rest of its spec kept`() async throws {
-        let (stub, docker) = Self.docker { request in
-            request.method == "GET"
-                ? .json(
-                    #"{"ID":"n1","Version":{"Index":4},"Spec":{"Role":"manager","Availability":"active","Labels":{"a":"b"}}}"#
-                )
-                : .json("{}")
-        }
-        defer { stub.stop() }
-        try await docker.setAvailability("drain", node: "n1")
-        let body = try #require(stub.requests.last?.body)
-        #expect(
-            body.contains(#""Availability":"drain""#) && body.contains(#""Role":"manager""#)
-                && body.contains(#""a":"b""#)
-        )
-    }
 }
 
 extension DockerTests {

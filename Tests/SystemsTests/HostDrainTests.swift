@@ -1,55 +1,54 @@
 import FoundationEssentials
 import Planning
 import Systems
+import TestSupport
 import Testing
 
 @Suite struct HostDrainTests {
-    static func task(_ name: String, _ state: String) -> String {
-        #"{"ID":"1","Name":"\#(name)","Node":"a","DesiredState":"Running","CurrentState":"\#(state)","Error":""}"#
-    }
-
-    static func service(_ name: String, _ replicas: String, mode: String = "replicated") -> String {
-        #"{"ID":"1","Name":"\#(name)","Mode":"\#(mode)","Replicas":"\#(replicas)","Image":"x","Ports":""}"#
-    }
+    static func task(_ name: String, _ state: String) -> String { SwarmSample.task("1", state, name: name) }
 
     static func step(_ tasks: [String], _ services: [String], isDrained: Bool = true) throws -> HostDrain.Step {
-        let tasks = CommandResult(status: 0, output: tasks.joined(separator: "\n"))
-        let services = CommandResult(status: 0, output: services.joined(separator: "\n"))
-        let seen = try #require(HostDrain.read(isDrained: isDrained, tasks: tasks, services: services))
-        return HostDrain.next(seen)
+        let swarm = SwarmSample(services: services, tasks: tasks, nodes: [SwarmSample.node("a", isDrained: isDrained)])
+            .listing
+        return HostDrain.next(HostDrain.read(try #require(swarm.nodes.first), in: swarm))
     }
 
     @Test func `a host that is not drained is drained first, whatever it runs`() throws {
         #expect(try Self.step([], [], isDrained: false) == .drain)
-        #expect(try Self.step([Self.task("web.1", "Running 1 hour ago")], [], isDrained: false) == .drain)
+        #expect(try Self.step([Self.task("web.1", "running")], [], isDrained: false) == .drain)
     }
 
-    @Test(arguments: ["Running 1 hour ago", "Starting 1 second ago", "Preparing 1 second ago", "Ready now"])
+    @Test(arguments: ["running", "starting", "preparing", "ready"])
     func `a task that has not ended is waited for`(state: String) throws {
-        let step = try Self.step([Self.task("site_web.1", state)], [Self.service("site_web", "2/2")])
+        let step = try Self.step(
+            [Self.task("site_web.1", state)],
+            [SwarmSample.service("site_web", replicas: 2, running: 2)]
+        )
         #expect(step == .wait("site_web.1 to end there"))
     }
 
-    @Test(arguments: ["Shutdown 1 second ago", "Failed 1 day ago", "Rejected 1 day ago", "Complete 1 day ago"])
+    @Test(arguments: ["shutdown", "failed", "rejected", "complete"])
     func `it is done when all has ended there and runs elsewhere`(state: String) throws {
-        #expect(try Self.step([Self.task("site_web.1", state)], [Self.service("site_web", "2/2")]) == .done)
+        #expect(
+            try Self.step([Self.task("site_web.1", state)], [SwarmSample.service("site_web", replicas: 2, running: 2)])
+                == .done
+        )
     }
 
     @Test func `a service that does not run elsewhere yet is waited for`() throws {
-        let services = [Self.service("site_web", "1/2"), Self.service("site_feeder", "0/1 (max 1 per node)")]
-        let tasks = ["site_web.1", "site_feeder.1"].map { Self.task($0, "Shutdown 1 second ago") }
+        let services = [
+            SwarmSample.service("site_web", replicas: 2, running: 1),
+            SwarmSample.service("site_feeder", replicas: 1, running: 0),
+        ]
+        let tasks = ["site_web.1", "site_feeder.1"].map { Self.task($0, "shutdown") }
         #expect(try Self.step(tasks, services) == .wait("site_feeder 0 of 1, site_web 1 of 2 to run elsewhere"))
     }
 
     @Test func `a service that was never there, and a global one, keep nobody waiting`() throws {
-        let services = [Self.service("other_app", "0/1"), Self.service("probe", "2/3", mode: "global")]
-        #expect(try Self.step([Self.task("probe.n1", "Shutdown 1 second ago")], services) == .done)
-    }
-
-    @Test func `a manager that does not answer says nothing`() {
-        let (lost, good) = (CommandResult(status: 1, errors: "no leader"), CommandResult(status: 0))
-        #expect(HostDrain.read(isDrained: true, tasks: lost, services: good) == nil)
-        #expect(HostDrain.read(isDrained: true, tasks: good, services: lost) == nil)
+        let services = [
+            SwarmSample.service("other_app", replicas: 1, running: 0), SwarmSample.service("probe", replicas: nil),
+        ]
+        #expect(try Self.step([Self.task("probe.0", "shutdown")], services) == .done)
     }
 }
 

@@ -1,4 +1,5 @@
 import Planning
+import TestSupport
 import Testing
 
 @testable import Systems
@@ -134,13 +135,8 @@ import Testing
         Note(boot: "b-1", upgrades: true, isItsOwn: true),
     ])
     func `the note is read as it was written`(note: Note) {
-        let labels = CommandResult(status: 0, output: #"{"a":"b","trivet.reboot":"\#(note.text)"}"# + "\n")
-        #expect(HostReboot.note(in: labels) == note)
-    }
-
-    @Test(arguments: ["{}", "null", ""])
-    func `a node without the label has no note`(output: String) {
-        #expect(HostReboot.note(in: CommandResult(status: 0, output: output)) == nil)
+        let swarm = SwarmSample(nodes: [SwarmSample.node("a", note: note.text), SwarmSample.node("b")])
+        #expect(swarm.listing.nodes.map(HostReboot.note) == [note, nil])
     }
 
     @Test func `Ceph's state of a host is that of its own daemons`() throws {

@@ -1,45 +1,43 @@
 import Planning
 import Systems
+import TestSupport
 import Testing
 
+extension SwarmSample {
+    var listing: SwarmListing {
+        SwarmListing(services: list("/services"), tasks: list("/tasks"), nodes: list("/nodes"))
+    }
+}
+
 @Suite struct RollOutTests {
-    static func services(update: String? = nil, replicas: Int = 2) -> CommandResult {
-        let status = update.map { #","UpdateStatus":{"State":"\#($0)","Message":"told so"}"# } ?? ""
-        return CommandResult(
-            status: 0,
-            output: #"[{"Spec":{"Name":"site_web","Mode":{"Replicated":{"Replicas":\#(replicas)}}}\#(status)}]"#
-        )
+    static func services(update: String? = nil, replicas: Int = 2) -> [String] {
+        [SwarmSample.service("site_web", replicas: replicas, update: update)]
     }
 
-    static func task(_ id: String, _ state: String, desired: String = "Running", error: String = "") -> String {
-        #"{"ID":"\#(id)","Name":"site_web.1","Node":"a","DesiredState":"\#(desired)","CurrentState":"\#(state)","Error":"\#(error)"}"#
-    }
-
-    static func judge(_ services: CommandResult, _ tasks: [String], earlier: Set<String> = []) -> RollOut.Judgement {
-        let listed = CommandResult(status: 0, output: tasks.joined(separator: "\n"))
-        return RollOut(stack: "site").judge(services: services, tasks: listed, earlier: earlier)
+    static func judge(_ services: [String], _ tasks: [String], earlier: Set<String> = []) -> RollOut.Judgement {
+        RollOut(stack: "site").judge(SwarmSample(services: services, tasks: tasks).listing, earlier: earlier)
     }
 
     @Test func `all replicas running is done`() {
-        let tasks = [Self.task("1", "Running 3 seconds ago"), Self.task("2", "Running 1 second ago")]
+        let tasks = [SwarmSample.task("1", "running"), SwarmSample.task("2", "running")]
         #expect(Self.judge(Self.services(), tasks) == .done)
         #expect(Self.judge(Self.services(update: "completed"), tasks) == .done)
     }
 
     @Test func `an update under way is waited for`() {
-        let tasks = [Self.task("1", "Running 3 seconds ago"), Self.task("2", "Running 1 second ago")]
+        let tasks = [SwarmSample.task("1", "running"), SwarmSample.task("2", "running")]
         #expect(Self.judge(Self.services(update: "updating"), tasks) == .waiting("web to stay up"))
         #expect(Self.judge(Self.services(update: "updating"), tasks, earlier: ["1"]) == .waiting("web 1 of 2"))
     }
 
     @Test func `no more tasks are counted than there are to be`() {
-        let tasks = ["1", "2", "3"].map { Self.task($0, "Running 1 second ago") }
+        let tasks = ["1", "2", "3"].map { SwarmSample.task($0, "running") }
         #expect(Self.judge(Self.services(update: "updating", replicas: 1), tasks) == .waiting("web to stay up"))
     }
 
     @Test func `the network of a removed stack of the same name is no failure of the new one`() {
         let words = "invalid config for network site_default: no configured subnet contains IP address 10.201.4.6"
-        let tasks = ["1", "2"].map { Self.task($0, "Rejected 1 second ago", desired: "Shutdown", error: words) }
+        let tasks = ["1", "2"].map { SwarmSample.task($0, "rejected", desired: "shutdown", error: words) }
         #expect(Self.judge(Self.services(), tasks) == .waiting("web 0 of 2"))
     }
 
@@ -47,26 +45,25 @@ import Testing
         func lack(_ state: String, _ tasks: [String], replicas: Int) -> String? {
             RollOut(stack: "site").lack(
                 of: "web",
-                services: Self.services(update: state, replicas: replicas),
-                tasks: CommandResult(status: 0, output: tasks.joined(separator: "\n"))
+                in: SwarmSample(services: Self.services(update: state, replicas: replicas), tasks: tasks).listing
             )
         }
-        let (ready, running) = (Self.task("1", "Ready 9 seconds ago", desired: "Ready"), Self.task("1", "Running"))
+        let (ready, running) = (SwarmSample.task("1", "ready", desired: "ready"), SwarmSample.task("1", "running"))
         #expect(lack("rollback_started", [ready], replicas: 1) == "web 0 of 1")
         #expect(lack("rollback_started", [running], replicas: 1) == nil)
-        #expect(lack("rollback_started", [running, Self.task("2", "Running")], replicas: 2) == "web 2 of 2")
-        #expect(lack("rollback_completed", [running, Self.task("2", "Running")], replicas: 2) == nil)
+        #expect(lack("rollback_started", [running, SwarmSample.task("2", "running")], replicas: 2) == "web 2 of 2")
+        #expect(lack("rollback_completed", [running, SwarmSample.task("2", "running")], replicas: 2) == nil)
     }
 
     @Test func `a task that cannot be placed says why`() {
-        let tasks = [Self.task("1", "Pending 5 seconds ago", error: "no suitable node")]
+        let tasks = [SwarmSample.task("1", "pending", error: "no suitable node")]
         #expect(Self.judge(Self.services(), tasks) == .waiting("web 0 of 2 (no suitable node)"))
     }
 
     @Test func `two failed tasks are a failure, told in the task's words`() {
         let failed = [
-            Self.task("1", "Rejected 1 second ago", desired: "Shutdown", error: "No such image"),
-            Self.task("2", "Rejected 3 seconds ago", desired: "Shutdown", error: "No such image"),
+            SwarmSample.task("1", "rejected", desired: "shutdown", error: "No such image"),
+            SwarmSample.task("2", "rejected", desired: "shutdown", error: "No such image"),
         ]
         #expect(
             Self.judge(Self.services(), failed) == .failed(.init(service: "web", reason: "No such image", task: "1"))
@@ -75,10 +72,10 @@ import Testing
     }
 
     @Test func `what a task complained of is kept by its service`() {
-        let tasks = CommandResult(
-            status: 0,
-            output: Self.task("1", "Rejected 1 second ago", desired: "Shutdown", error: "No such image")
-        )
+        let tasks = SwarmSample(
+            services: Self.services(),
+            tasks: [SwarmSample.task("1", "rejected", desired: "shutdown", error: "No such image")]
+        ).listing
         let complaints = RollOut(stack: "site").complaints(tasks, earlier: [])
         #expect(complaints == ["web": RollOut.Complaint(task: "1", node: "a", words: "No such image")])
         #expect(RollOut(stack: "site").complaints(tasks, earlier: ["1"]).isEmpty)
@@ -103,17 +100,20 @@ import Testing
         _ change: ServiceChange,
         _ tasks: [String],
         replicas: Int = 1,
-        away: Set<String> = []
+        isDown: Bool = false
     ) -> RollOut.Judgement {
-        RollOut(change, of: "site_web", away: away).judge(
-            services: services(replicas: replicas),
-            tasks: CommandResult(status: 0, output: tasks.joined(separator: "\n")),
+        RollOut(change, of: "site_web").judge(
+            SwarmSample(
+                services: services(replicas: replicas),
+                tasks: tasks,
+                nodes: [SwarmSample.node("a", isDown: isDown)]
+            ).listing,
             earlier: ["1"]
         )
     }
 
     @Test func `a restart is done when new tasks run, and a move when they run on the host`() {
-        let (old, new) = (Self.task("1", "Running 3 hours ago"), Self.task("2", "Running 1 second ago"))
+        let (old, new) = (SwarmSample.task("1", "running"), SwarmSample.task("2", "running"))
         #expect(Self.judge(.restart, [old]) == .waiting("site_web 0 of 1"))
         #expect(Self.judge(.restart, [new]) == .done)
         #expect(Self.judge(.move(to: "b"), [new]) == .waiting("site_web 0 of 1"))
@@ -121,9 +121,9 @@ import Testing
     }
 
     @Test func `a pause is done when the last task has stopped, but for those of hosts that are down`() {
-        let ending = Self.task("1", "Running 3 hours ago", desired: "Shutdown")
+        let ending = SwarmSample.task("1", "running", desired: "shutdown")
         #expect(Self.judge(.pause, [ending], replicas: 0) == .waiting("site_web to stop"))
-        #expect(Self.judge(.pause, [ending], replicas: 0, away: ["a"]) == .done)
+        #expect(Self.judge(.pause, [ending], replicas: 0, isDown: true) == .done)
         #expect(Self.judge(.pause, [], replicas: 0) == .done)
     }
 

@@ -1,4 +1,6 @@
+import Engines
 import Planning
+import TestSupport
 import Testing
 
 @testable import Systems
@@ -54,16 +56,15 @@ import Testing
         #expect(throws: Never.self) { try ServiceChange.restart.command(for: agent) }
     }
 
-    @Test(arguments: [
-        ("site_web 2 \n", web), ("site_web 0 2\n", paused),
-        ("a each \n", ServiceChange.Service(name: "a", replicas: nil)),
-    ])
-    func `Docker tells how many it has`(answer: String, service: ServiceChange.Service) {
-        #expect(ServiceChange.Service(CommandResult(status: 0, output: answer)) == service)
-    }
-
-    @Test func `Docker tells which services have a volume`() {
-        let mounts = "site_web site_pages site_data\nsite_feeder site_pages\nblog_app blog_site_pages\nalone\n"
-        #expect(ServiceChange.users(of: "site_pages", in: mounts) == ["site_feeder", "site_web"])
+    @Test func `Docker tells how many it has`() {
+        let paused = SwarmSample.service("site_web", replicas: 0).replacing(
+            #""Labels":{"#,
+            with: #""Labels":{"trivet.paused":"2","#
+        )
+        let swarm = SwarmSample(services: [
+            SwarmSample.service("site_web", replicas: 2), paused, SwarmSample.service("a", replicas: nil),
+        ])
+        let services: [Docker.Service] = swarm.list("/services")
+        #expect(services.map(ServiceChange.Service.init) == [Self.web, Self.paused, .init(name: "a", replicas: nil)])
     }
 }

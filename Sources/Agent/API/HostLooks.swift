@@ -1,16 +1,26 @@
+internal import Engines
 internal import FoundationEssentials
 package import Planning
 internal import Systems
 
 /// Answers what a session asks about a host's engines, in the session's own process.
 package enum HostLooks {
+    private static let docker = Docker.Client(deadline: .seconds(20))
+
     /// JSON; nil for a request to the agent.
     package static func answer(_ request: AgentRequest) async throws -> String? {
         switch request.receiver {
         case .agent: return nil
+        case .docker:
+            do { return try await docker.relay(request.path) } catch let failure as Docker.Failure {
+                throw Failure(.refused, "Docker does not tell what runs", words: "\(failure)", next: "trivet status")
+            }
         case .database: return try text(await MemberLook().read())
         case .ceph:
-            let question = try JSONDecoder().decode(CephObservation.Question.self, from: Data((request.body ?? "").utf8))
+            let question = try JSONDecoder().decode(
+                CephObservation.Question.self,
+                from: Data((request.body ?? "").utf8)
+            )
             return try text(await CephLook().answer(question))
         }
     }

@@ -1,3 +1,4 @@
+internal import Engines
 internal import FoundationEssentials
 internal import Hosts
 internal import Hummingbird
@@ -8,31 +9,36 @@ internal import Systems
 /// Drains nodes for hosts that upgrade themselves, and makes them active again. Only the Swarm's leader does it, one host at a
 /// time: so two never go at once.
 actor NodeKeeper {
+    private let docker: Docker.Client
     private let run: @Sendable (Command) async -> CommandResult?
 
-    init(run: @escaping @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }) { self.run = run }
+    init(
+        docker: Docker.Client,
+        run: @escaping @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }
+    ) {
+        self.docker = docker
+        self.run = run
+    }
 
     /// Nil where this host is not the leader's, and when Docker refuses it. Peers may ask for it: a host that a person drained stays
     /// drained, and a reboot that a command has begun is not touched.
     func perform(_ order: OwnUpgrade.Order) async -> OwnUpgrade.Node? {
-        let info = await run(SwarmObservation.info)
-        guard case .member(let own) = SwarmObservation.read(info: info, state: nil, nodes: nil),
-            let nodes = SwarmObservation.nodes(in: await run(SwarmObservation.nodes)),
-            nodes.contains(where: { $0.leader && $0.id == own.node }), nodes.contains(where: { $0.id == order.node })
+        guard let own = try? await docker.info().swarm?.nodeID, let nodes = try? await docker.nodes(),
+            nodes.contains(where: { $0.manager?.leader == true && $0.id == own }),
+            let node = nodes.first(where: { $0.id == order.node })
         else { return nil }
         switch order.step {
         case .look: break
         case .begin(let label):
             let wanted = HostReboot.Note(label: label)
-            let isDrained = nodes.contains { $0.id == order.node && $0.isDrained }
-            guard wanted.isItsOwn, wanted.staysDrained || !isDrained, await note(of: order.node)?.isItsOwn ?? true
+            guard wanted.isItsOwn, wanted.staysDrained || !node.isDrained, HostReboot.note(of: node)?.isItsOwn ?? true
             else { return nil }
             for other in nodes where other.id != order.node {
-                guard other.ready, !other.isDrained, await note(of: other.id) == nil else { return nil }
+                guard other.isReady, !other.isDrained, HostReboot.note(of: other) == nil else { return nil }
             }
             guard await succeeds(HostReboot.begin(wanted, node: order.node)) else { return nil }
         case .finish(let resuming):
-            guard let begun = await note(of: order.node), begun.isItsOwn,
+            guard let begun = HostReboot.note(of: node), begun.isItsOwn,
                 await succeeds(HostReboot.finish(node: order.node, resuming: resuming && !begun.staysDrained))
             else { return nil }
         }
@@ -40,15 +46,13 @@ actor NodeKeeper {
     }
 
     private func look(_ id: String) async -> OwnUpgrade.Node? {
-        guard let node = SwarmObservation.nodes(in: await run(SwarmObservation.nodes))?.first(where: { $0.id == id }),
-            let tasks = await run(HostDrain.tasks(of: id)), let services = await run(HostDrain.services),
-            let drain = HostDrain.read(isDrained: node.isDrained, tasks: tasks, services: services)
+        guard let swarm = try? await SwarmListing(of: docker), let node = swarm.nodes.first(where: { $0.id == id })
         else { return nil }
-        return OwnUpgrade.Node(label: await note(of: id)?.text, isReady: node.ready, drain: drain)
-    }
-
-    private func note(of node: String) async -> HostReboot.Note? {
-        await run(HostReboot.labels(of: node)).flatMap(HostReboot.note)
+        return OwnUpgrade.Node(
+            label: HostReboot.note(of: node)?.text,
+            isReady: node.isReady,
+            drain: HostDrain.read(node, in: swarm)
+        )
     }
 
     private func succeeds(_ command: Command) async -> Bool { await run(command)?.succeeded ?? false }

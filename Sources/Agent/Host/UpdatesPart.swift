@@ -10,9 +10,10 @@ struct UpdatesPart: AgentPart {
     let services: [any Service]
     let peerOrders: Set<String>
     let news: NewsBoard<PackageUpdates?>
-    private let nodes = NodeKeeper()
+    private let nodes: NodeKeeper
 
     init(_ context: AgentContext, leaveDatabase: @escaping @Sendable () async -> Void) {
+        nodes = NodeKeeper(docker: context.docker)
         let watch = UpdateWatch(path: context.paths.updates)
         let agent = AgentClient(socket: context.paths.socket, http: context.http)
         news = watch.news

@@ -4,8 +4,6 @@ internal import FoundationEssentials
 internal import Systems
 
 extension Docker.Node {
-    var name: String { description?.hostname ?? id }
-
     func address(_ settings: AgentSettings) -> String? {
         NodeAddress.choose(status: status?.address, manager: manager?.address, estate: settings.address(of: name))
     }

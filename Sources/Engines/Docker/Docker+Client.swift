@@ -9,6 +9,16 @@ package enum Docker {
         let socket: String
         let version = VersionPrefix()
         let last = LastAnswers()
+        private(set) var remote: Remote?
+
+        /// Gets a path with its query from ``relay(_:)`` on another host.
+        package typealias Remote = @Sendable (String) async throws -> String
+
+        /// Reads from another host's Docker, and can change nothing.
+        package init(remote: @escaping Remote) {
+            self.init(socket: "")
+            self.remote = remote
+        }
 
         package init(
             http: HTTPClient = .shared,
@@ -26,8 +36,15 @@ package enum Docker {
 
 extension Docker.Client {
     func get<Value: Decodable & Sendable>(_ path: String, query: [(String, String)] = []) async throws -> Value {
+        if let remote {
+            return try decode(Array(await remote(path + Wire.query(query)).utf8), operation: "GET \(path)")
+        }
         let body = try await call(.get, path, query: query)
         return try last.value(of: body, to: path + Wire.query(query)) { try decode(body, operation: "GET \(path)") }
+    }
+
+    package func relay(_ target: String) async throws -> String {
+        String(decoding: try await call(.get, target), as: UTF8.self)
     }
 
     func call(

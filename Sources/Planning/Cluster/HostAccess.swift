@@ -27,6 +27,8 @@ package struct AgentRequest: Codable, Sendable, Equatable {
         case agent
         /// The host's end of the session reads them as the agent does, which may not run yet.
         case database, ceph
+        /// Docker's API, for reading.
+        case docker
     }
 
     package var receiver: Receiver

@@ -1,3 +1,4 @@
+package import Engines
 import FoundationEssentials
 package import Planning
 
@@ -151,15 +152,8 @@ extension HostReboot {
     package static let boot = Command("cat", ["/proc/sys/kernel/random/boot_id"], timeout: 10)
     package static let reboot = Command("systemctl", ["reboot"], timeout: 20)
 
-    package static func labels(of node: String) -> Command {
-        Command("docker", ["node", "inspect", "--format", "{{json .Spec.Labels}}", node], timeout: 20)
-    }
-
     /// - Returns: nil where the label is not.
-    package static func note(in labels: CommandResult) -> Note? {
-        let all = try? JSONDecoder().decode([String: String].self, from: Data(labels.output.utf8))
-        return all?[label].map(Note.init(label:))
-    }
+    package static func note(of node: Docker.Node) -> Note? { node.spec?.labels?[label].map(Note.init(label:)) }
 
     package static func begin(_ note: Note, node: String) -> Command {
         let change = ["--label-add", "\(label)=\(note.text)", "--availability", "drain"]

@@ -1,4 +1,5 @@
-import FoundationEssentials
+package import Engines
+import Estate
 package import Planning
 
 /// Follows a stack to the end of its deployment, or a service to the end of a change. Pure: what Swarm says goes in, the judgement
@@ -37,47 +38,29 @@ package struct RollOut: Sendable {
     /// As many tasks of a service may fail before it is given up.
     private static let patience = 2
 
-    package var services: Command {
+    package func follows(_ service: Docker.Service) -> Bool {
         switch subject {
-        case .stack(let name):
-            let script = "docker stack services -q \(Command.quoted(name)) | xargs -r docker service inspect"
-            return Command("sh", ["-c", script], timeout: 20)
-        case .service(let name, _): return Command("docker", ["service", "inspect", "--", name], timeout: 20)
+        case .stack(let name): service.spec.labels?[Labels.stack] == name
+        case .service(let name, _): service.spec.name == name
         }
     }
 
-    package var tasks: Command {
-        let (kind, name) =
-            switch subject {
-            case .stack(let name): ("stack", name)
-            case .service(let name, _): ("service", name)
-            }
-        return Command("docker", [kind, "ps", name, "--no-trunc", "--format", "{{json .}}"], timeout: 20)
-    }
-
     package let subject: Subject
-    /// Hosts that are down: what Swarm lists there does not end before they are back.
-    private let away: Set<String>
 
     package init(stack: String) {
         subject = .stack(stack)
-        away = []
     }
 
-    package init(_ change: ServiceChange, of service: String, away: Set<String> = []) {
+    package init(_ change: ServiceChange, of service: String) {
         subject = .service(service, change)
-        self.away = away
     }
 
-    /// - Parameters:
-    ///   - services: the answer to ``services``.
-    ///   - tasks: the answer to ``tasks``.
-    ///   - earlier: tasks that were there before it began; their failures do not count.
-    package func judge(services: CommandResult, tasks: CommandResult, earlier: Set<String>) -> Judgement {
-        guard let seen = Self.read(services, tasks) else { return .waiting("Swarm to answer") }
+    /// - Parameter earlier: tasks that were there before it began; their failures do not count.
+    package func judge(_ swarm: SwarmListing, earlier: Set<String>) -> Judgement {
+        guard !swarm.services.isEmpty else { return .waiting("Swarm to answer") }
         var missing: [String] = []
-        for (service, rows) in seen {
-            switch judge(service, rows, earlier: earlier) {
+        for service in swarm.services {
+            switch judge(service, swarm.tasks(of: service), earlier: earlier) {
             case .done: continue
             case .waiting(let what): missing.append(what)
             case .failed(let defeat): return .failed(defeat)
@@ -87,38 +70,29 @@ package struct RollOut: Sendable {
     }
 
     /// What a service that was rolled back still lacks; nil once its version before serves.
-    package func lack(of name: String, services: CommandResult, tasks: CommandResult) -> String? {
-        guard let seen = Self.read(services, tasks) else { return "Swarm to answer" }
-        guard let (service, rows) = seen.first(where: { short($0.0.Spec.Name) == name }) else { return nil }
-        let (running, wanted) = (rows.count(where: \.isServing), service.wanted(among: rows))
+    package func lack(of name: String, in swarm: SwarmListing) -> String? {
+        guard let service = swarm.services.first(where: { short($0.spec.name) == name }) else { return nil }
+        let tasks = swarm.tasks(of: service)
+        let (running, wanted) = (tasks.count(where: \.isServing), service.wanted(among: tasks))
         // Of several tasks some may still be of the version that failed.
-        let isWhole = running >= wanted && (wanted < 2 || service.UpdateStatus?.State != "rollback_started")
+        let isWhole = running >= wanted && (wanted < 2 || service.updateStatus?.state != "rollback_started")
         return isWhole ? nil : "\(name) \(running) of \(wanted)"
-    }
-
-    /// Each service with its tasks; nil where Swarm does not answer.
-    private static func read(_ services: CommandResult, _ tasks: CommandResult) -> [(Service, [Row])]? {
-        let rows = tasks.lines.compactMap { try? JSONDecoder().decode(Row.self, from: Data($0.utf8)) }
-        let inspected = try? JSONDecoder().decode([Service].self, from: Data(services.output.utf8))
-        return inspected?.map { service in (service, rows.filter { $0.service == service.Spec.Name }) }
     }
 
     /// What ended or waiting tasks complain of, by service; later ones of a service count. Swarm forgets tasks soon, so
     /// a follower keeps what it has seen.
-    package func complaints(_ tasks: CommandResult, earlier: Set<String>) -> [String: Complaint] {
-        let rows = tasks.lines.compactMap { try? JSONDecoder().decode(Row.self, from: Data($0.utf8)) }
-        return rows.reversed().reduce(into: [:]) { all, row in
-            guard !earlier.contains(row.ID), !row.Error.isEmpty else { return }
-            let complaint = Complaint(task: row.ID, node: row.Node, words: row.Error)
-            all[short(row.service)] = all[short(row.service)]?.followed(by: complaint) ?? complaint
+    package func complaints(_ swarm: SwarmListing, earlier: Set<String>) -> [String: Complaint] {
+        swarm.tasks.reversed().reduce(into: [:]) { all, task in
+            guard !earlier.contains(task.id), !task.error.isEmpty else { return }
+            let complaint = Complaint(task: task.id, node: task.host, words: task.error)
+            all[short(task.service)] = all[short(task.service)]?.followed(by: complaint) ?? complaint
         }
     }
 
     /// Tasks on their way up. Swarm forgets one that does not get there, and gives out no log of it before it does.
-    package func young(_ tasks: CommandResult, earlier: Set<String>) -> [Young] {
-        let rows = tasks.lines.compactMap { try? JSONDecoder().decode(Row.self, from: Data($0.utf8)) }
-        return rows.filter { !earlier.contains($0.ID) && $0.CurrentState.hasPrefix("Starting") }
-            .map { Young(service: short($0.service), task: $0.ID, node: $0.Node) }
+    package func young(_ swarm: SwarmListing, earlier: Set<String>) -> [Young] {
+        swarm.tasks.filter { !earlier.contains($0.id) && $0.state == "starting" }
+            .map { Young(service: short($0.service), task: $0.id, node: $0.host) }
     }
 
     /// A task that starts, and the host name of its node.
@@ -189,45 +163,41 @@ package struct RollOut: Sendable {
         package func followed(by next: Complaint) -> Complaint { next.node.isEmpty && !node.isEmpty ? self : next }
     }
 
-    /// The tasks of a stack at this moment.
-    package static func identifiers(_ tasks: CommandResult) -> Set<String> {
-        Set(tasks.lines.compactMap { try? JSONDecoder().decode(Row.self, from: Data($0.utf8)).ID })
-    }
-
-    private func judge(_ service: Service, _ rows: [Row], earlier: Set<String>) -> Judgement {
-        let name = short(service.Spec.Name)
-        let failed = rows.filter { !earlier.contains($0.ID) && $0.hasFailed }
-        let words = failed.first?.Error
-        let state = service.UpdateStatus?.State
+    private func judge(_ service: Docker.Service, _ tasks: [SwarmListing.Task], earlier: Set<String>) -> Judgement {
+        let name = short(service.spec.name)
+        let failed = tasks.filter { !earlier.contains($0.id) && $0.hasFailed }
+        let words = failed.first?.error
+        let state = service.updateStatus?.state
         if let ending = state.flatMap({ Self.endings[$0] }) {
-            let reason = words ?? service.UpdateStatus?.Message ?? "Swarm gives no reason"
+            let reason = words ?? service.updateStatus?.message ?? "Swarm gives no reason"
             let isRolledBack = state != "paused" && state != "rollback_paused"
             return .failed(
                 Defeat(
                     service: name,
                     reason: "\(ending): \(reason)",
-                    task: failed.first?.ID,
+                    task: failed.first?.id,
                     isRolledBack: isRolledBack
                 )
             )
         }
-        let running = rows.filter { $0.isServing && isAsked($0, earlier) }
-        let (count, wanted) = (running.count, service.wanted(among: rows))
+        let running = tasks.filter { $0.isServing && isAsked($0, earlier) }
+        let (count, wanted) = (running.count, service.wanted(among: tasks))
         if state == "updating" {
-            let new = isOfStack ? running.count { !earlier.contains($0.ID) } : count
+            let new = isOfStack ? running.count { !earlier.contains($0.id) } : count
             // Swarm takes an update for good only when its tasks have run for a while.
             if new >= wanted { return .waiting("\(name) to stay up") }
-            return .waiting("\(name) \(new) of \(wanted)\(Self.complaint(rows))")
+            return .waiting("\(name) \(new) of \(wanted)\(Self.complaint(tasks))")
         }
         if count >= wanted {
-            let isEnding = rows.contains { $0.CurrentState.hasPrefix("Running") && !away.contains($0.Node) }
+            // What Swarm lists on a host that is down does not end before it is back.
+            let isEnding = tasks.contains { $0.state == "running" && $0.node?.status?.state != "down" }
             guard wanted == 0, case .service = subject, isEnding else { return .done }
             return .waiting("\(name) to stop")
         }
         if failed.count >= Self.patience {
-            return .failed(Defeat(service: name, reason: words ?? "its tasks fail", task: failed.first?.ID))
+            return .failed(Defeat(service: name, reason: words ?? "its tasks fail", task: failed.first?.id))
         }
-        return .waiting("\(name) \(count) of \(wanted)\(Self.complaint(rows))")
+        return .waiting("\(name) \(count) of \(wanted)\(Self.complaint(tasks))")
     }
 
     /// States of an update that does not come to its end.
@@ -237,58 +207,34 @@ package struct RollOut: Sendable {
     ]
 
     /// Why a task finds no host.
-    private static func complaint(_ rows: [Row]) -> String {
-        let stuck = rows.first {
-            $0.DesiredState == "Running" && $0.CurrentState.hasPrefix("Pending") && !$0.Error.isEmpty
+    private static func complaint(_ tasks: [SwarmListing.Task]) -> String {
+        let stuck = tasks.first {
+            $0.desired == "running" && $0.state == "pending" && !$0.error.isEmpty
         }
-        return stuck.map { " (\($0.Error))" } ?? ""
+        return stuck.map { " (\($0.error))" } ?? ""
     }
 
     /// Whether a running task is one that the change is to bring.
-    private func isAsked(_ row: Row, _ earlier: Set<String>) -> Bool {
+    private func isAsked(_ task: SwarmListing.Task, _ earlier: Set<String>) -> Bool {
         switch subject {
-        case .service(_, .restart): !earlier.contains(row.ID)
-        case .service(_, .move(let host)): row.Node == host
+        case .service(_, .restart): !earlier.contains(task.id)
+        case .service(_, .move(let host)): task.host == host
         default: true
         }
     }
+}
 
-    private struct Service: Decodable {
-        struct ServiceSpec: Decodable {
-            var Name: String
-            var Mode: ServiceMode?
-        }
-        struct ServiceMode: Decodable { var Replicated: Count? }
-        struct Count: Decodable { var Replicas: Int? }
-        struct Update: Decodable {
-            var State: String?
-            var Message: String?
-        }
-        var Spec: ServiceSpec
-        var UpdateStatus: Update?
-
-        /// A global service has a task on each host that takes it.
-        func wanted(among rows: [Row]) -> Int {
-            Spec.Mode?.Replicated.map { $0.Replicas ?? 1 }
-                ?? Set(rows.filter { ["Running", "Ready"].contains($0.DesiredState) }.map(\.Node)).count
-        }
+extension Docker.Service {
+    /// A global service has a task on each host that takes it.
+    fileprivate func wanted(among tasks: [SwarmListing.Task]) -> Int {
+        spec.mode?.replicated.map { $0.replicas ?? 1 }
+            ?? Set(tasks.filter { ["running", "ready"].contains($0.desired) }.map(\.host)).count
     }
+}
 
-    private struct Row: Decodable {
-        var ID: String
-        var Name: String
-        var Node: String
-        var DesiredState: String
-        var CurrentState: String
-        var Error: String
-
-        /// `site_web.1` and, of a global service, `site_web.NODE`.
-        var service: String { Name.lastIndex(of: ".").map { String(Name[..<$0]) } ?? Name }
-        var isServing: Bool { DesiredState == "Running" && CurrentState.hasPrefix("Running") }
-        /// Its host may still have the network that a removed stack of the same name had; the next task finds the new one.
-        var hasFailed: Bool {
-            !Error.isEmpty && !Error.contains("no configured subnet contains IP address")
-                && ["Failed", "Rejected", "Complete", "Shutdown"].contains { CurrentState.hasPrefix($0) }
-        }
+extension SwarmListing.Task {
+    /// Its host may still have the network that a removed stack of the same name had; the next task finds the new one.
+    fileprivate var hasFailed: Bool {
+        hasEnded && !error.isEmpty && !error.contains("no configured subnet contains IP address")
     }
 }

@@ -1,3 +1,4 @@
+package import Engines
 import Estate
 package import Planning
 
@@ -24,37 +25,11 @@ package enum ServiceChange: Sendable, Equatable {
             self.paused = paused
         }
 
-        /// - Parameter answer: that to ``ServiceChange/look(at:)``.
-        package init?(_ answer: CommandResult) {
-            let words = answer.lines.first?.split(separator: " ").map(String.init) ?? []
-            guard answer.succeeded, words.count >= 2 else { return nil }
-            self.init(name: words[0], replicas: Int(words[1]), paused: words.count > 2 ? Int(words[2]) : nil)
+        package init(_ service: Docker.Service) {
+            name = service.spec.name
+            replicas = service.spec.mode?.replicated.map { $0.replicas ?? 1 }
+            paused = service.spec.labels?[Labels.paused].flatMap { Int($0) }
         }
-    }
-
-    package static let names = Command("docker", ["service", "ls", "--format", "{{.Name}}"], timeout: 20)
-
-    package static func look(at name: String) -> Command {
-        let replicas = "{{with .Spec.Mode.Replicated}}{{.Replicas}}{{else}}each{{end}}"
-        let format = "{{.Spec.Name}} \(replicas) {{with index .Spec.Labels \"\(Labels.paused)\"}}{{.}}{{end}}"
-        return Command("docker", ["service", "inspect", "--format", format, "--", name], timeout: 20)
-    }
-
-    /// `SERVICE VOLUME …` a line.
-    package static let mounts = Command(
-        "sh",
-        [
-            "-c", "docker service ls -q | xargs -r docker service inspect --format \"$1\"", "trivet-service",
-            "{{.Spec.Name}}{{range .Spec.TaskTemplate.ContainerSpec.Mounts}} {{.Source}}{{end}}",
-        ],
-        timeout: 20
-    )
-
-    package static func users(of volume: String, in mounts: String) -> [String] {
-        mounts.split(separator: "\n").compactMap { line in
-            let words = line.split(separator: " ").map(String.init)
-            return words.dropFirst().contains(volume) ? words[0] : nil
-        }.sorted()
     }
 
     /// What begins it; nil where it is so already. It waits for no task: a ``RollOut`` follows them.

@@ -4,11 +4,6 @@ extension Docker.Client {
     /// `GET /nodes`
     package func nodes() async throws -> [Docker.Node] { try await get("/nodes") }
 
-    /// `POST /nodes/{id}/update`: `active`, `pause` or `drain`; read again when it changed in between.
-    package func setAvailability(_ availability: String, node: String) async throws {
-        try await change("/nodes/\(node)") { spec in spec["Availability"] = .string(availability) }
-    }
-
     /// Reads an object, changes its spec and writes it; from the start again when somebody else wrote first.
     func change(
         _ path: String,

@@ -53,5 +53,9 @@ extension Docker {
         package var description: Description?
         package var status: Status?
         package var manager: Manager?
+
+        package var name: String { description?.hostname ?? id }
+        package var isReady: Bool { status?.state == "ready" }
+        package var isDrained: Bool { spec?.availability == "drain" }
     }
 }

@@ -30,11 +30,13 @@ extension Docker {
             }
             enum CodingKeys: String, CodingKey {
                 case kind = "Type"
+                case source = "Source"
                 case isReadOnly = "ReadOnly"
                 case volume = "VolumeOptions"
             }
             /// `bind`, `volume`, `tmpfs`, `npipe`, `cluster`.
             package var kind: String?
+            package var source: String?
             package var isReadOnly: Bool?
             package var volume: VolumeOptions?
         }

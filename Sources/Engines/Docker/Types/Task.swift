@@ -49,6 +49,7 @@ extension Docker {
             case id = "ID"
             case service = "ServiceID"
             case node = "NodeID"
+            case created = "CreatedAt"
             case slot = "Slot"
             case desiredState = "DesiredState"
             case status = "Status"
@@ -56,6 +57,7 @@ extension Docker {
         package var id: String
         package var service: String?
         package var node: String?
+        package var created: String?
         package var slot: Int?
         package var desiredState: String?
         package var status: Status?

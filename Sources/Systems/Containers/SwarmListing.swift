@@ -1,0 +1,60 @@
+package import Engines
+package import Planning
+
+/// Services, tasks and nodes as a manager lists them, joined by their names.
+package struct SwarmListing: Sendable {
+    struct Task {
+        var id: String
+        var service: String
+        /// `site_web.1` and, of a global service, `site_web.NODE`.
+        var name: String
+        var node: Docker.Node?
+        var desired: String
+        var state: String
+        var error: String
+
+        var host: String { node?.name ?? "" }
+        var isServing: Bool { desired == "running" && state == "running" }
+        var hasEnded: Bool { ["complete", "shutdown", "failed", "rejected", "remove", "orphaned"].contains(state) }
+    }
+
+    package let services: [Docker.Service]
+    package let nodes: [Docker.Node]
+    /// The newest first.
+    let tasks: [Task]
+
+    package var taskIdentifiers: Set<String> { Set(tasks.map(\.id)) }
+
+    /// - Parameter isWanted: chooses the services.
+    package init(of docker: Docker.Client, where isWanted: (Docker.Service) -> Bool = { _ in true }) async throws {
+        let services = try await docker.services().filter(isWanted)
+        let tasks = services.isEmpty ? [] : try await docker.tasks(filters: ["service": services.map(\.id)])
+        self.init(services: services, tasks: tasks, nodes: try await docker.nodes())
+    }
+
+    package init(services: [Docker.Service], tasks: [Docker.Task], nodes: [Docker.Node]) {
+        self.services = services.sorted { $0.spec.name < $1.spec.name }
+        self.nodes = nodes
+        let names = Dictionary(services.map { ($0.id, $0.spec.name) }) { first, _ in first }
+        self.tasks = tasks.sorted { $0.created ?? "" > $1.created ?? "" }.compactMap { task in
+            guard let service = names[task.service ?? ""] else { return nil }
+            return Task(
+                id: task.id,
+                service: service,
+                name: "\(service).\(task.slot.map(String.init) ?? task.node ?? "")",
+                node: nodes.first { $0.id == task.node },
+                desired: task.desiredState ?? "",
+                state: task.status?.state ?? "",
+                error: task.status?.error ?? ""
+            )
+        }
+    }
+
+    func tasks(of service: Docker.Service) -> [Task] { tasks.filter { $0.service == service.spec.name } }
+}
+
+extension HostAccess {
+    package func docker(on host: String) -> Docker.Client {
+        Docker.Client(remote: { try await agent(AgentRequest("GET", $0, to: .docker), on: host, within: 30) })
+    }
+}
