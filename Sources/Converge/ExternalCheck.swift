@@ -16,7 +16,7 @@ enum ExternalCheck {
     )
 
     /// By the names of the stacks that cannot be deployed.
-    static func refusals(_ stacks: [DeployableStack], _ hosts: any HostAccess) async -> [String: Failure] {
+    static func refusals(_ stacks: [Stack], _ hosts: any HostAccess) async -> [String: Failure] {
         guard stacks.contains(where: { !$0.externals.isEmpty }),
             let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)),
             let answer = try? await hosts.run(question, on: manager), answer.succeeded
@@ -25,7 +25,7 @@ enum ExternalCheck {
     }
 
     /// - Parameter there: lines such as `network proxy`.
-    static func refusals(_ stacks: [DeployableStack], there: [String], manager: String) -> [String: Failure] {
+    static func refusals(_ stacks: [Stack], there: [String], manager: String) -> [String: Failure] {
         let made =
             stacks.flatMap(\.networks).map { "network \($0)" } + ["host", "bridge", "none"].map { "network \($0)" }
         let known = Set(there + made)

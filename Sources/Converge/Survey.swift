@@ -11,7 +11,7 @@ package struct Survey: Sendable {
     /// All that is known before a host has been asked.
     package struct Intent: Sendable {
         package var estate: Estate
-        package var stacks: [DeployableStack]
+        package var stacks: [Stack]
         package var certificates: Certificates
         package var logins: SealedText?
         /// Of users of databases, by the names of their secrets.
@@ -28,7 +28,7 @@ package struct Survey: Sendable {
 
         package init(
             estate: Estate,
-            stacks: [DeployableStack],
+            stacks: [Stack],
             certificates: Certificates,
             logins: SealedText?,
             passwords: [String: Secret] = [:],
@@ -194,7 +194,7 @@ enum DeployedStacks: Sendable {
 extension Survey {
     private static func addStacks(
         _ stacks: DeployedStacks,
-        of wanted: [DeployableStack],
+        of wanted: [Stack],
         to plan: inout Plan,
         _ blueprint: inout Blueprint,
         _ hosts: any HostAccess

@@ -4,8 +4,8 @@ import Planning
 import Testing
 
 struct ExternalCheckTests {
-    private func stack(_ name: String, networks: [String] = [], _ externals: [ExternalPart]) -> DeployableStack {
-        var stack = DeployableStack(name: name, yaml: "")
+    private func stack(_ name: String, networks: [String] = [], _ externals: [ExternalPart]) -> Stack {
+        var stack = Stack(name: name, text: "")
         stack.networks = networks
         stack.externals = externals
         return stack

@@ -46,8 +46,8 @@ import Testing
                 let snapshots = volume.snapshots.map { " snapshots \($0.every) s \($0.keep)" } ?? ""
                 return "volume \(volume.name)\(quota)\(volume.exclusive ? " exclusive" : "")\(snapshots)"
             }
-            lines.append(stack.yaml.shown)
-            lines += stack.files.map { "file \($0.name): \($0.content.shown)" }
+            lines.append(stack.text.shown)
+            lines += stack.attachments.map { "file \($0.path): \($0.content.shown)" }
         }
         return lines.joined(separator: "\n")
     }
@@ -66,8 +66,8 @@ import Testing
         let compose = "services: { web: { image: nginx, environment: { URL: 'x://${TOKEN}@db' } } }"
         let reading = read(compose, environment: [value], secrets: ["token": Secret("a\"b$c\n")])
         let stack = try #require(reading.stack)
-        #expect(stack.yaml.shown.contains("URL: \"x://[secret token]@db\""))
-        #expect(stack.yaml.reveal().contains("URL: \"x://a\\\"b$$c\\n@db\""))
+        #expect(stack.text.shown.contains("URL: \"x://[secret token]@db\""))
+        #expect(stack.text.reveal().contains("URL: \"x://a\\\"b$$c\\n@db\""))
         #expect(!"\(stack)".contains("a\"b$c"))
         let other = read(compose, environment: [value], secrets: ["token": Secret("other")])
         #expect(stack.services.map(\.configuration) != other.stack?.services.map(\.configuration))
@@ -177,13 +177,13 @@ import Testing
     ])
     func `a health check has ten seconds to answer, whatever less its file says`(written: String, deployed: String) {
         let health = "healthcheck: { test: 'true', timeout: '\(written)' }"
-        let text = read("services: { a: { image: nginx, \(health) } }").stack?.yaml.shown ?? ""
+        let text = read("services: { a: { image: nginx, \(health) } }").stack?.text.shown ?? ""
         #expect(text.contains("      timeout: \"\(deployed)\"\n"), "\(text)")
     }
 
     @Test func `a health check without a timeout gets none`() {
         let reading = read("services: { a: { image: nginx, healthcheck: { test: 'true' } } }")
-        #expect(reading.stack?.yaml.shown.contains("timeout") == false)
+        #expect(reading.stack?.text.shown.contains("timeout") == false)
     }
 
     /// Else an upgrade of Trivet would replace tasks for a timeout.

@@ -24,7 +24,7 @@ import Testing
     }
 
     private func lines(_ reading: ComposeReading) -> [String] {
-        (reading.stack?.yaml.reveal() ?? "").split(separator: "\n").map { String($0.drop { $0 == " " }) }
+        (reading.stack?.text.reveal() ?? "").split(separator: "\n").map { String($0.drop { $0 == " " }) }
     }
 
     @Test func `an env file asks the project first, then environment, then the files before it`() {
@@ -66,7 +66,7 @@ import Testing
         #expect(lines(read("environment: { A: '\(text)' }")).contains("A: \"\(quoted)\""))
         let secret = read("environment: { A: $TOKEN }", secrets: ["token": Secret(text)])
         #expect(lines(secret).contains("A: \"\(quoted)\""))
-        #expect(secret.stack?.yaml.shown.contains("[secret token]") == true)
+        #expect(secret.stack?.text.shown.contains("[secret token]") == true)
     }
 
     @Test(arguments: [
@@ -89,7 +89,7 @@ import Testing
         let stack = try #require(
             read("secrets: [key]", "secrets: { key: { file: ./key.p12 } }", files: files).stack
         )
-        #expect(stack.files.map { FileText.bytes(of: $0.content.reveal()) } == [bytes])
+        #expect(stack.attachments.map { FileText.bytes(of: $0.content.reveal()) } == [bytes])
         #expect(FileText.text(of: Array("häfen\r\n".utf8)) == "häfen\r\n")
         let marked = Array(FileText.text(of: bytes).utf8)
         #expect(FileText.bytes(of: FileText.text(of: marked)) == marked)

@@ -31,7 +31,7 @@ import Testing
     func `are expanded as Compose does`(text: String, expected: String) throws {
         let reading = command(text)
         #expect(reading.faults == [])
-        let line = reading.stack?.yaml.reveal().split(separator: "\n").first { $0.contains("hostname:") }
+        let line = reading.stack?.text.reveal().split(separator: "\n").first { $0.contains("hostname:") }
         let plain = line?.replacing("\"", with: "").trimmingPrefix("    hostname: ")
         #expect(plain == "x\(expected)")
     }
@@ -67,7 +67,7 @@ import Testing
         ])
         let reading = ComposeReader.read(stack: spec, of: estate, files: files, secrets: [:])
         #expect(reading.faults == [])
-        let line = reading.stack?.yaml.reveal().split(separator: "\n").first { $0.contains("      A:") }
+        let line = reading.stack?.text.reveal().split(separator: "\n").first { $0.contains("      A:") }
         #expect(line?.replacing("\"", with: "") == "      A: \(expected)")
     }
 
@@ -82,6 +82,6 @@ import Testing
             "d/c.yaml": "services: { a: { image: nginx, command: $A-$B } }", "d/.env": "A=file\nB=file\n",
         ])
         let reading = ComposeReader.read(stack: spec, of: estate, files: files, secrets: [:])
-        #expect(reading.stack?.yaml.shown.contains("command: estate-file") == true)
+        #expect(reading.stack?.text.shown.contains("command: estate-file") == true)
     }
 }

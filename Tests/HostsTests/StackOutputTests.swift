@@ -6,6 +6,17 @@ import Planning
 import Testing
 
 struct StackOutputTests {
+    private func deployed(
+        _ text: String,
+        images: [String: String] = [:],
+        over running: [Stack.Observed.Service] = [],
+        docker: String = "26"
+    ) -> String? {
+        let feeder = Stack.Service(name: "feeder", image: "feeder", replicas: 2, configuration: "c")
+        let stack = Stack(name: "s", text: SealedText(text), services: [feeder])
+        return (try? stack.document(images: images, over: running, forDocker: docker)).map { String($0.dropLast()) }
+    }
+
     @Test func `images that Docker did not find in their registry are named once`() {
         let said = """
             Updating service almanac_app (id: q1)
@@ -36,7 +47,7 @@ struct StackOutputTests {
                 healthcheck:
                   start_period: 10s
             """
-        #expect(Stack.yaml(text, forDocker: version) == (knows ? text : expected))
+        #expect(deployed(text, docker: version) == (knows ? text : expected))
     }
 
     @Test func `what is deployed names the images of the plan, each of its service`() {
@@ -46,7 +57,7 @@ struct StackOutputTests {
               web:
                 image: "registry.internal:5000/site:1"
                 command:
-                  - "image: x"
+                  - "image: $$x"
               "2":
                 image: redis
             networks:
@@ -55,9 +66,9 @@ struct StackOutputTests {
             """
         let images = ["web": "registry.internal:5000/site:1@sha256:a"]
         let expected = text.replacing("site:1", with: "site:1@sha256:a")
-        #expect(Stack.yaml(text, with: images) == expected)
-        #expect(Stack.yaml(text, with: ["2": "redis@sha256:b"]) == text.replacing("redis", with: "\"redis@sha256:b\""))
-        #expect(Stack.yaml(text, with: [:]) == text)
+        #expect(deployed(text, images: images) == expected)
+        #expect(deployed(text, images: ["2": "redis@sha256:b"]) == text.replacing("redis", with: "\"redis@sha256:b\""))
+        #expect(deployed(text, images: [:]) == text)
     }
 
     @Test func `a paused service is deployed without a task, and remembers how many it had`() {
@@ -80,13 +91,14 @@ struct StackOutputTests {
         let feeder = """
                 image: feeder
                 deploy:
-                  replicas: 0
                   labels:
-                    trivet.paused: "2"
                     trivet.estate: tern
+                    trivet.paused: "2"
+                  replicas: 0
             """
         let end = text.firstRange(of: "    image: feeder").map { text[..<$0.lowerBound] } ?? ""
-        #expect(Stack.yaml(text, with: [:], paused: ["feeder": 2]) == end + feeder)
+        let paused = Stack.Observed.Service(name: "feeder", image: "", replicas: 2, configuration: "", isPaused: true)
+        #expect(deployed(text, over: [paused]) == end + feeder)
     }
 
     @Test func `the ports of a service are those that Swarm gives its tasks`() throws {
@@ -148,7 +160,7 @@ struct StackOutputTests {
                 healthcheck:
                   timeout: "2000000000ns"
             """
-        #expect(Stack.yaml(text, with: [:], timeouts: kept) == end + feeder)
+        #expect(deployed(text, over: [running("feeder")]) == end + feeder)
     }
 
     @Test func `a stack that comes back at once waits for its new network`() {

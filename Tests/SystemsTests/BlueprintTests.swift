@@ -38,9 +38,9 @@ import Testing
     @Test func `one stack's deployment adds its volumes to what a host knows, and takes nothing from it`() throws {
         var design = Fixtures.design(Fixtures.estate(hosts: 3))
         design.stacks = [
-            DeployableStack(
+            Stack(
                 name: "site",
-                yaml: SealedText(""),
+                text: SealedText(""),
                 volumes: [DeployableVolume(name: "site_pages", quota: 5)]
             )
         ]

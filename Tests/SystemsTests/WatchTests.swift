@@ -113,9 +113,9 @@ struct WatchTests {
         #expect(result.faults.isEmpty, "\(result.faults)")
         let stack = try #require(result.stacks.first)
         #expect(stack.services.map(\.image) == [StackSpec.grafanaImage])
-        #expect(stack.services.map(\.name) == ["server"] && stack.files.count == 2 + Dashboards.all.count)
-        let contents = stack.files.map { $0.content.reveal() }
-        #expect(stack.yaml.shown.contains("10.77.255.1:80") && !stack.yaml.reveal().contains("$"))
+        #expect(stack.services.map(\.name) == ["server"] && stack.attachments.count == 2 + Dashboards.all.count)
+        let contents = stack.attachments.map { $0.content.reveal() }
+        #expect(stack.text.shown.contains("10.77.255.1:80") && !stack.text.reveal().contains("$"))
         #expect(contents.contains { $0.contains("[$__rate_interval]") })
         for content in contents {
             #expect(throws: Never.self) { try JSONSerialization.jsonObject(with: Data(content.utf8)) }

@@ -13,7 +13,7 @@ enum Simulated {
         return "estate: growth\nhosts:\n\(lines.joined())network: { private: 10.0.0.0/24 }\nstacks:\n\(stacks.joined())"
     }
 
-    static func design(_ estate: Estate, stacks: [DeployableStack]) -> Design {
+    static func design(_ estate: Estate, stacks: [Stack]) -> Design {
         let issued = Certificates.Issued(note: "note", until: 0, chain: "", key: SealedText(""))
         let all = Dictionary(uniqueKeysWithValues: Systems.names.map { ($0, issued) })
         let facts = estate.hosts.map { host in

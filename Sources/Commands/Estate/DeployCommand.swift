@@ -46,7 +46,7 @@ struct DeployCommand: AsyncParsableCommand {
 
     /// Ports of `network.open` are the hosts' firewall's, which a deployment leaves as it is.
     private func tellOfClosedPorts(
-        of stack: DeployableStack,
+        of stack: Stack,
         _ intent: Survey.Intent,
         _ workspace: Workspace
     ) async throws {

@@ -168,7 +168,7 @@ struct Workspace: Sendable {
     static let lastImages = "last-images.json"
 
     /// What ran in the same version runs again, and not what its tag leads to by now.
-    private func continued(_ stacks: [DeployableStack]) -> [DeployableStack] {
+    private func continued(_ stacks: [Stack]) -> [Stack] {
         let text = HostFile.text("\(directory)/\(Self.lastImages)") ?? "{}"
         let running = (try? JSONDecoder().decode([String: String].self, from: Data(text.utf8))) ?? [:]
         return stacks.map { stack in

@@ -110,7 +110,7 @@ struct PushedImage: Encodable {
     var host: String
 
     /// - Parameter stacks: those of the estate.
-    static func next(_ image: String, stacks: [DeployableStack]) -> String {
+    static func next(_ image: String, stacks: [Stack]) -> String {
         let tag = ImageReference(image).tag
         let users = stacks.filter { $0.services.contains { ImageReference($0.image).tag == tag } }
         guard users.isEmpty else { return users.map { "trivet deploy \($0.name)" }.joined(separator: ", ") }

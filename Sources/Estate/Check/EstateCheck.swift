@@ -3,7 +3,7 @@ package struct CheckResult: Sendable, Equatable {
     /// Nil when there is any fault in the estate file.
     package var estate: Estate?
     /// Those without faults, sorted by name; rendered with stand-ins for secrets, so not for deployment.
-    package var stacks: [DeployableStack]
+    package var stacks: [Stack]
     /// Of all files: the estate file's first.
     package var faults: [Fault]
     package var notes: [Note]
@@ -65,7 +65,7 @@ package enum EstateCheck {
     }
 
     /// Two stacks may come to one volume, by `name:` or by the underscores of their names.
-    private static func doubled(_ stacks: [DeployableStack], places: Places) -> [Fault] {
+    private static func doubled(_ stacks: [Stack], places: Places) -> [Fault] {
         var owners: [String: String] = [:]
         return stacks.flatMap { stack in
             stack.volumes.compactMap { volume in
@@ -83,7 +83,7 @@ package enum EstateCheck {
     }
 
     /// A port that is open for nobody is a slip, or left over from a stack that went.
-    private static func unused(of estate: Estate, _ stacks: [DeployableStack], places: Places) -> [Fault] {
+    private static func unused(of estate: Estate, _ stacks: [Stack], places: Places) -> [Fault] {
         let services = stacks.flatMap(\.services)
         // A stack with faults may publish it all the same.
         guard stacks.count == estate.stacks.count, !services.contains(where: \.hasHostNetwork) else { return [] }
@@ -99,7 +99,7 @@ package enum EstateCheck {
     }
 
     /// On CephFS another stack's exclusive volume would be wanted on two hosts; Docker does not tell who only reads.
-    private static func borrowed(_ stacks: [DeployableStack]) -> [Fault] {
+    private static func borrowed(_ stacks: [Stack]) -> [Fault] {
         let exclusive = stacks.flatMap { stack in
             stack.volumes.filter(\.exclusive).map { ($0.name, stack.name) }
         }

@@ -23,7 +23,7 @@ package enum ComposeReader {
 
 extension StackConversion {
     /// Nil when the file cannot be read at all.
-    func run() -> DeployableStack? {
+    func run() -> Stack? {
         guard let text = composeText() else { return nil }
         noteOverride()
         loadVariables()

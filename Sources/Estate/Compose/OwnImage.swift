@@ -22,7 +22,7 @@ package struct OwnImage: Sendable, Equatable {
                 remedy: "write `name:tag`"
             )
         }
-        let given = ImageReference(text)
+        let given = ImageReference.parts(of: text)
         let full = given != nil && given?.server == nil ? "\(own.server)/\(text)" : text
         if let trouble = ImageReference.trouble(with: full, in: estate) {
             throw Trouble(problem: trouble.problem, remedy: trouble.remedy)

@@ -2,7 +2,7 @@ extension StackConversion {
     private static let keys = ["services", "networks", "volumes", "configs", "secrets", "version", "name"]
 
     /// The whole document.
-    func convert(_ root: Cursor) -> DeployableStack? {
+    func convert(_ root: Cursor) -> Stack? {
         guard let mapping = root.mapping("`services:` and below it the services") else { return nil }
         for entry in mapping.entries where !entry.key.hasPrefix("x-") { check(topLevel: entry) }
         let parts = StackParts(

@@ -62,7 +62,7 @@ extension StackConversion {
             guard let content = content(of: mapping, kind: kind) else { return .mapping([]) }
             checkSize(of: content, mapping, name, kind)
             let file = "\(kind.folder)/\(name)"
-            deployableFiles.append(DeployableFile(name: file, content: secrets.seal(content)))
+            attachments.append(Stack.Attachment(path: file, content: secrets.seal(content)))
             // Swarm's configs and secrets cannot change: a name that holds the content makes each content its own.
             let base = mapping["name"]?.text("a name") ?? "\(spec.name)_\(name)"
             let driver = mapping["template_driver"]?.value(.text)

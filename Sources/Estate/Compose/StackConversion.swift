@@ -8,7 +8,7 @@ final class StackConversion {
     /// Faults of other files: the estate file's, environment files'.
     var otherFaults: [Fault] = []
     var otherNotes: [Note] = []
-    var deployableFiles: [DeployableFile] = []
+    var attachments: [Stack.Attachment] = []
     private let values: [String: Secret]
     private let places: Places
     private var environment: [String: String] = [:]

@@ -4,7 +4,7 @@ struct StackRendering {
     let parts: StackParts
     let services: [ServiceConversion]
 
-    func render() -> DeployableStack {
+    func render() -> Stack {
         let described = services.map(describe)
         var document = YAMLValue.mapping([.init(key: "version", value: .text("3.12"))])
         document["services"] = .mapping(zip(services, described).map { .init(key: $0.name, value: $1.rendered) })
@@ -13,10 +13,10 @@ struct StackRendering {
         document["configs"] = section(parts.configs)
         document["secrets"] = section(parts.secrets)
         let yaml = YAMLWriter.write(document, doublingDollars: true)
-        var deployable = DeployableStack(
+        var deployable = Stack(
             name: stack.spec.name,
-            yaml: stack.secrets.seal(yaml) { YAMLWriter.escaped($0).replacing("$", with: "$$") },
-            files: stack.deployableFiles.sorted { $0.name < $1.name },
+            text: stack.secrets.seal(yaml) { YAMLWriter.escaped($0).replacing("$", with: "$$") },
+            attachments: stack.attachments.sorted { $0.path < $1.path },
             services: described.map(\.service),
             volumes: parts.volumes.own.values.sorted { $0.name < $1.name }
         )
@@ -53,7 +53,7 @@ struct StackRendering {
         parts.isEmpty ? nil : .mapping(parts.sorted { $0.key < $1.key }.map { .init(key: $0.key, value: $0.value) })
     }
 
-    private func describe(_ service: ServiceConversion) -> (rendered: YAMLValue, service: DeployableService) {
+    private func describe(_ service: ServiceConversion) -> (rendered: YAMLValue, service: Stack.Service) {
         service.settleUpdates()
         var labels: [String: String] = [:]
         for label in service.deploy["labels"]?.entries ?? [] { labels[label.key] = label.value.text }
@@ -74,7 +74,7 @@ struct StackRendering {
         labels[Labels.configuration] = configuration
         service.deploy["labels"] = .texts(labels)
         service.output["deploy"] = sorted(service.deploy)
-        let described = DeployableService(
+        let described = Stack.Service(
             name: service.name,
             image: stack.secrets.shown(service.image),
             replicas: service.replicas,

@@ -45,7 +45,7 @@ enum MonitoringReader {
         let mapping = cursor.mapping(example, known: ["name", "image"])
         let image = mapping?["image"]?.text(
             "an image, such as `image: \(StackSpec.grafanaImage)`",
-            where: { ImageReference($0) != nil },
+            where: { ImageReference.parts(of: $0) != nil },
             { "`\($0)` cannot name an image" }
         )
         return (mapping?.require("name", "write `name: dashboards.weather.example`").flatMap(hostName), image)

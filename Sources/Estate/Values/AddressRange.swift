@@ -1,5 +1,5 @@
 /// An IPv4 address or a range of them in CIDR form, such as `10.0.0.0/24`.
-package struct AddressRange: Sendable, Equatable, Hashable {
+package struct AddressRange: Codable, Sendable, Equatable, Hashable {
     package let base: UInt32
     package let length: Int
 

@@ -1,6 +1,6 @@
 /// Ports of every host at which visitors reach a service that is no web page, such as mail.
 /// They are no key of a stack: `trivet deploy` would have to load the firewall on all hosts, and it needs one manager only.
-package struct OpenPorts: Sendable, Equatable {
+package struct OpenPorts: Codable, Sendable, Equatable {
     package var ports: ClosedRange<Int>
     /// `tcp`, `udp` or `sctp`.
     package var transport: String

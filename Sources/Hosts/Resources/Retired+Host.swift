@@ -1,3 +1,4 @@
+import Estate
 package import Planning
 
 extension Retired: HostResource {

@@ -1,5 +1,5 @@
 import Engines
-import Estate
+package import Estate
 import FoundationEssentials
 package import Planning
 
@@ -41,13 +41,7 @@ extension Stack: HostResource {
         }
         let version = try await Shell.check(Command("docker", ["version", "--format", "{{.Client.Version}}"])).output
         let there = try await deployed()
-        let paused = Set(there.filter(\.isPaused).map(\.name))
-        let yaml = Self.yaml(
-            Self.yaml(text.reveal(), forDocker: version),
-            with: change.images ?? [:],
-            paused: services.filter { paused.contains($0.name) }.reduce(into: [:]) { $0[$1.name] = $1.replicas },
-            timeouts: healthTimeouts(of: there, images: change.images ?? [:])
-        )
+        let yaml = try document(images: change.images ?? [:], over: there, forDocker: version)
         try HostFile.write("\(directory)/stack.yaml", Array(yaml.utf8), mode: "0600")
         let logins = logins?.reveal() ?? "{}"
         try HostFile.write("\(directory)/docker/config.json", Array(logins.utf8), mode: "0600")
@@ -77,18 +71,6 @@ extension Stack: HostResource {
     /// The network of a stack that was removed just now is still listed, and gone when the first service asks for it.
     func lacksNetwork(_ said: CommandResult) -> Bool {
         !said.succeeded && said.errors.contains("network \(name)_") && said.errors.contains(" not found")
-    }
-
-    /// What the host's Docker understands: before 25 (Debian 12's) a form that has no `start_interval`.
-    static func yaml(_ text: String, forDocker version: String) -> String {
-        guard let major = version.split(separator: ".").first.flatMap({ Int($0) }), major < 25 else { return text }
-        var part = Substring()
-        let lines = text.split(separator: "\n", omittingEmptySubsequences: false).compactMap { line -> Substring? in
-            if line == "version: \"3.12\"" { return "version: \"3.9\"" }
-            if line.hasPrefix("    "), line.dropFirst(4).first != " " { part = line }
-            return part == "    healthcheck:" && line.hasPrefix("      start_interval: ") ? nil : line
-        }
-        return lines.joined(separator: "\n")
     }
 
     /// `image NAME could not be accessed on a registry to record its digest. …`: Docker deploys it all the same, and what

@@ -45,31 +45,19 @@ extension Stack {
         }
     }
 
-    /// A stack's text with other images and timeouts of health checks, by service, and with none of the paused ones running. Each service
-    /// begins with its image there.
-    static func yaml(
-        _ text: String,
-        with images: [String: String],
-        paused: [String: Int] = [:],
-        timeouts: [String: Int] = [:]
-    ) -> String {
-        var (service, part) = ("", Substring())
-        let lines = text.split(separator: "\n", omittingEmptySubsequences: false).flatMap { line -> [String] in
-            if line.hasPrefix("  "), line.hasSuffix(":"), line.dropFirst(2).first != " " {
-                service = line.dropFirst(2).dropLast().filter { $0 != "\"" }
-            }
-            if line.hasPrefix("    "), line.dropFirst(4).first != " " { part = line }
-            if part == "    deploy:", let replicas = paused[service] {
-                if line == part { return [String(line), "      replicas: 0"] }
-                if line.hasPrefix("      replicas: ") { return [] }
-                if line == "      labels:" { return [String(line), "        \(Labels.paused): \"\(replicas)\""] }
-            }
-            if part == "    healthcheck:", line.hasPrefix("      timeout: "), let timeout = timeouts[service] {
-                return ["      timeout: \"\(timeout)ns\""]
-            }
-            guard line.hasPrefix("    image: "), let image = images[service] else { return [String(line)] }
-            return ["    image: \"\(image)\""]
+    /// The stack's file with the images of the plan, and with none of the paused services running.
+    func document(images: [String: String], over running: [Observed.Service], forDocker version: String) throws
+        -> String
+    {
+        var document = try StackDocument(text.reveal())
+        document.fit(toDocker: version)
+        for (service, image) in images { document.setImage(image, of: service) }
+        for (service, timeout) in healthTimeouts(of: running, images: images) {
+            document.setHealthTimeout(nanoseconds: timeout, of: service)
         }
-        return lines.joined(separator: "\n")
+        for service in services where running.contains(where: { $0.name == service.name && $0.isPaused }) {
+            if let replicas = service.replicas { document.pause(service.name, replicas: replicas) }
+        }
+        return document.text
     }
 }

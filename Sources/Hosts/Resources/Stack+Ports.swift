@@ -1,4 +1,5 @@
 import Engines
+import Estate
 import Planning
 
 /// Fixed ports of the hosts that are to become ports that Docker chooses.
@@ -14,7 +15,7 @@ extension Stack {
     func freePorts(_ there: [Observed.Service], report: Reporter) async throws {
         for service in services {
             guard let old = there.first(where: { $0.name == service.name }) else { continue }
-            let fixed = service.fixedPorts(in: old)
+            let fixed = service.portsToFree(in: old)
             guard !fixed.isEmpty else { continue }
             await report("freeing \(fixed.compactMap { old.ports?[$0] }.map { "port \($0)" }.joined(separator: ", "))")
             try await Shell.check(withdrawal(of: fixed, from: service.name))

@@ -1,3 +1,5 @@
+package import Estate
+
 /// What a resource is called on its host: its kind and its name, such as `file /etc/docker/daemon.json`.
 package struct ResourceID: Sendable, Hashable, Codable, Comparable, CustomStringConvertible {
     package var kind: String

@@ -1,7 +1,7 @@
 package import Estate
 
-/// A stack as Swarm is to have it; applied on one manager.
-package struct Stack: ResourceValue {
+/// A stack is applied on one manager.
+extension Stack: ResourceValue {
     package static let kind = "stack"
     /// What is seen where nothing of it runs.
     package static let absent = Observation(json: #"{"services":[],"published":{}}"#)
@@ -51,75 +51,6 @@ package struct Stack: ResourceValue {
             self.services = services
             self.published = published
         }
-    }
-
-    package struct Service: Codable, Sendable, Equatable {
-        package var name: String
-        package var image: String
-        package var replicas: Int?
-        package var configuration: String
-        /// Whether each plan asks the registry what the tag leads to. Of other images it is asked when the stack is deployed anyway.
-        package var isFollowed: Bool
-        /// The image with the digest that ran last, in an estate that is recovered: it runs again, whatever the tag leads to now.
-        package var lastImage: String?
-        /// Those of its ports, such as `80/tcp`, for which Docker chooses one of the host: routes lead there.
-        package var chosenPorts: [String]?
-
-        package init(
-            name: String,
-            image: String,
-            replicas: Int?,
-            configuration: String,
-            isFollowed: Bool = false,
-            lastImage: String? = nil,
-            chosenPorts: [String]? = nil
-        ) {
-            self.name = name
-            self.image = image
-            self.replicas = replicas
-            self.configuration = configuration
-            self.isFollowed = isFollowed
-            self.lastImage = lastImage
-            self.chosenPorts = chosenPorts
-        }
-
-        /// Those that still have a fixed port of the host: Swarm looks at the number again only after a service published
-        /// nothing there, and until then no host has room for the next task.
-        package func fixedPorts(in there: Observed.Service) -> [String] {
-            (chosenPorts ?? []).filter { there.ports?[$0] ?? 0 != 0 }
-        }
-    }
-
-    package struct Attachment: Codable, Sendable, Equatable {
-        /// Relative to the stack's file.
-        package var path: String
-        package var content: SealedText
-
-        package init(path: String, content: SealedText) {
-            self.path = path
-            self.content = content
-        }
-    }
-
-    package var name: String
-    package var text: SealedText
-    package var attachments: [Attachment]
-    package var services: [Service]
-    /// Docker's `config.json` with the logins of the estate's registries.
-    package var logins: SealedText?
-
-    package init(
-        name: String,
-        text: SealedText,
-        attachments: [Attachment],
-        services: [Service],
-        logins: SealedText? = nil
-    ) {
-        self.name = name
-        self.text = text
-        self.attachments = attachments
-        self.services = services
-        self.logins = logins
     }
 
     package func change(from observed: Observed, in context: PlanContext) -> Change? {
@@ -186,7 +117,7 @@ package struct Stack: ResourceValue {
             details.append("\(service.name): replicas \(old) → \(new)")
         }
         if let ports = there.ports {
-            for port in service.chosenPorts ?? [] where ports[port] != 0 {
+            for port in service.chosenPorts where ports[port] != 0 {
                 let old = ports[port].map { "\($0) of the host" } ?? "not published"
                 details.append("\(service.name): port \(port): \(old) → one that Docker chooses")
             }
@@ -213,5 +144,13 @@ package struct Stack: ResourceValue {
             : runsAgain(service, observed)
                 ? ", as it ran last" : "; the one that ran last cannot be had from its registry"
         return "\(service.image), \(count)\(history)"
+    }
+}
+
+extension Stack.Service {
+    /// Those that still have a fixed port of the host: Swarm looks at the number again only after a service published
+    /// nothing there, and until then no host has room for the next task.
+    package func portsToFree(in there: Stack.Observed.Service) -> [String] {
+        chosenPorts.filter { there.ports?[$0] ?? 0 != 0 }
     }
 }

@@ -60,7 +60,7 @@ package struct Design: Sendable {
     package var estate: Estate
     /// By host; a host that could not be seen is absent.
     package var facts: [String: Facts]
-    package var stacks: [DeployableStack]
+    package var stacks: [Stack]
     package var certificates: Certificates
     /// Docker's `config.json` for the registries that want a login.
     package var logins: SealedText?
@@ -82,7 +82,7 @@ package struct Design: Sendable {
     package init(
         estate: Estate,
         facts: [String: Facts],
-        stacks: [DeployableStack],
+        stacks: [Stack],
         certificates: Certificates,
         logins: SealedText? = nil,
         configs: [String: VolumeConfig]? = nil,

@@ -54,7 +54,7 @@ package struct VolumeConfig: Sendable, Equatable, Codable {
         self.registry = registry
     }
 
-    package init(estate: Estate, stacks: [DeployableStack]) {
+    package init(estate: Estate, stacks: [Stack]) {
         let storage = estate.storage
         let registry = storage.engine == .ceph ? estate.registry.map { Registry(quota: $0.quota) } : nil
         self = VolumeConfig(engine: storage.engine, keepRemovedDays: storage.keepRemovedDays, registry: registry)
@@ -62,7 +62,7 @@ package struct VolumeConfig: Sendable, Equatable, Codable {
     }
 
     /// With what these stacks say of their volumes; all else stays.
-    package func adopting(_ stacks: [DeployableStack]) -> VolumeConfig {
+    package func adopting(_ stacks: [Stack]) -> VolumeConfig {
         var config = self
         for volume in stacks.flatMap(\.volumes) {
             config.volumes[volume.name] = Entry(

@@ -1,3 +1,4 @@
+import Estate
 package import FoundationEssentials
 import Planning
 

@@ -9,28 +9,12 @@ package enum StacksSystem: System {
 
     package static func items(in design: Design) -> [Item] {
         design.stacks.map { stack in
-            Item(
-                name,
-                .stack(
-                    Stack(
-                        name: stack.name,
-                        text: stack.yaml,
-                        attachments: stack.files.map { Stack.Attachment(path: $0.name, content: $0.content) },
-                        services: stack.services.map {
-                            Stack.Service(
-                                name: $0.name,
-                                image: $0.image,
-                                replicas: $0.replicas,
-                                configuration: $0.configuration,
-                                isFollowed: isFollowed($0.image, in: design),
-                                lastImage: $0.lastImage,
-                                chosenPorts: $0.chosenPorts
-                            )
-                        },
-                        logins: design.logins
-                    )
-                )
-            )
+            var stack = stack
+            stack.logins = design.logins
+            for (index, service) in stack.services.enumerated() {
+                stack.services[index].isFollowed = isFollowed(service.image, in: design)
+            }
+            return Item(name, .stack(stack))
         }
     }
 

@@ -17,7 +17,7 @@ package struct ImageReference: Sendable, Equatable {
     }
 
     /// The image that the tag leads to at some time. Docker adds no tag to a name with a digest.
-    func pinned(to digest: String) -> String { "\(tag ?? "")@\(digest)" }
+    package func pinned(to digest: String) -> String { "\(tag ?? "")@\(digest)" }
 
     /// The registry, as logins name it.
     package static func server(of image: String) -> String {

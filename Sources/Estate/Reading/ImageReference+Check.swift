@@ -1,10 +1,7 @@
-/// The name of an image: `[server/]path[:tag][@digest]`.
-struct ImageReference {
-    /// Nil for the public hub.
-    var server: String?
-    var path: String
-
-    init?(_ text: String) {
+extension ImageReference {
+    /// Of `[server/]path[:tag][@digest]`; nil for any other text. The public hub is no server.
+    static func parts(of text: String) -> (server: String?, path: String)? {
+        var server: String?
         let halves = text.split(separator: "@", omittingEmptySubsequences: false).map(String.init)
         guard halves.count <= 2, text.utf8.count <= 400, halves.count == 1 || Self.isDigest(halves[1]) else {
             return nil
@@ -18,12 +15,12 @@ struct ImageReference {
         guard last.count <= 2, last.count == 1 || Self.isTag(last[1]) else { return nil }
         parts.append(last[0])
         guard parts.allSatisfy(Self.isComponent) else { return nil }
-        path = parts.joined(separator: "/")
+        return (server, parts.joined(separator: "/"))
     }
 
     /// What is wrong with an image in an estate; nil when nothing is.
     static func trouble(with text: String, in estate: Estate) -> (problem: String, remedy: String)? {
-        guard let image = ImageReference(text) else {
+        guard let image = parts(of: text) else {
             return (
                 "`\(text)` cannot name an image",
                 "write `name:tag` or `registry.example.org/name:tag`, the name in lower case"
