@@ -1,4 +1,5 @@
-import Planning
+package import Planning
+import Systems
 
 extension Blueprint {
     /// Only what was asked for; the stages stay in their places.
@@ -44,5 +45,13 @@ extension Blueprint {
         stages.flatMap { stage -> [Item] in
             if case .hosts(let all) = stage { all[host] ?? [] } else { [] }
         }
+    }
+}
+
+extension Selection {
+    /// Of `trivet deploy`.
+    package init(stack: String) {
+        self.init(only: [StacksSystem.name, TunnelSystem.name, VolumesSystem.name])
+        self.stack = stack
     }
 }

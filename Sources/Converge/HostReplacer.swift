@@ -5,10 +5,8 @@ package import Systems
 /// Sees what ``HostReplacement`` decides by.
 package enum HostReplacer {
     /// Nil where the files are not on Ceph.
-    package static func goal(of intent: Survey.Intent) -> CephGoal? {
-        guard intent.estate.storage.engine == .ceph else { return nil }
-        let design = Design(estate: intent.estate, facts: [:], stacks: [], certificates: intent.certificates)
-        return StorageSystem.ceph(of: design)
+    package static func goal(of intent: Design) -> CephGoal? {
+        intent.estate.storage.engine == .ceph ? StorageSystem.ceph(of: intent) : nil
     }
 
     /// - Parameters:

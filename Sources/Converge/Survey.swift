@@ -1,5 +1,4 @@
-package import Engines
-package import Estate
+import Estate
 package import Planning
 package import Systems
 
@@ -8,51 +7,10 @@ package struct Survey: Sendable {
     package var blueprint: Blueprint
     package var plan: Plan
 
-    /// All that is known before a host has been asked.
-    package struct Intent: Sendable {
-        package var estate: Estate
-        package var stacks: [Stack]
-        package var certificates: Certificates
-        package var logins: SealedText?
-        /// Of users of databases, by the names of their secrets.
-        package var passwords: [String: Secret]
-        /// What the estate file names and hosts get, by its path there.
-        package var files: [String: String]
-        /// The operator's directory as backups keep it.
-        package var directory: [String: String]
-        /// The estate's account there; nil without one.
-        package var cloudflare: Cloudflare.Client?
-        /// Whether names that lead elsewhere today may lead here.
-        package var takesOver = false
-        package var selection: Selection
-
-        package init(
-            estate: Estate,
-            stacks: [Stack],
-            certificates: Certificates,
-            logins: SealedText?,
-            passwords: [String: Secret] = [:],
-            files: [String: String] = [:],
-            directory: [String: String] = [:],
-            cloudflare: Cloudflare.Client? = nil,
-            selection: Selection = Selection()
-        ) {
-            self.estate = estate
-            self.stacks = stacks
-            self.certificates = certificates
-            self.logins = logins
-            self.passwords = passwords
-            self.files = files
-            self.directory = directory
-            self.cloudflare = cloudflare
-            self.selection = selection
-        }
-    }
-
     /// Reads every host, changes nothing.
     ///
     /// - Parameter patience: for a Swarm that elects a leader.
-    package static func make(_ intent: Intent, hosts: any HostAccess, patience: Duration = .zero) async throws -> Survey
+    package static func make(_ intent: Design, hosts: any HostAccess, patience: Duration = .zero) async throws -> Survey
     {
         guard !hosts.reachable.isEmpty else {
             // Why is known of each host, and all else would follow from it.
@@ -62,26 +20,17 @@ package struct Survey: Sendable {
         if patience > .zero { await SwarmState.awaitManager(hosts, within: patience) }
         let hosts = RepeatedQuestions(hosts)
         let known = hosts.reachable.compactMap { host in hosts.facts(of: host).map { (host, $0) } }
-        let design = Design(
-            estate: intent.estate,
-            facts: Dictionary(uniqueKeysWithValues: known),
-            stacks: intent.stacks,
-            certificates: intent.certificates,
-            logins: intent.logins,
-            configs: await configs(intent, hosts),
-            passwords: intent.passwords,
-            files: intent.files,
-            directory: intent.directory,
-            cloudflare: intent.cloudflare,
-            takesOver: intent.takesOver
-        )
+        var seen = intent
+        seen.facts = Dictionary(uniqueKeysWithValues: known)
+        seen.configs = await configs(intent, hosts)
+        let design = seen
         let full = Systems.blueprint(design)
         var blueprint = full.selecting(intent.selection)
         blueprint.retire(from: hosts, full: full, selection: intent.selection)
         var plan = Plan(estate: intent.estate.name, steps: [], unseen: hosts.failures)
         let selected = blueprint
         async let outlooks = outlooks(selected, hosts)
-        async let stacks = DeployedStacks.read(selected, design: design, hosts, selection: intent.selection)
+        async let stacks = DeployedStacks.read(selected, design: design, hosts)
         let (read, unread) = await hosts.each { host in try await steps(on: host, of: hosts, blueprint: selected) }
         plan.unseen += unread
         for host in intent.estate.hosts {
@@ -96,7 +45,7 @@ package struct Survey: Sendable {
     }
 
     /// Of a single stack's deployment.
-    private static func configs(_ intent: Intent, _ hosts: any HostAccess) async -> [String: VolumeConfig]? {
+    private static func configs(_ intent: Design, _ hosts: any HostAccess) async -> [String: VolumeConfig]? {
         guard intent.selection.stack != nil else { return nil }
         let (read, _) = await hosts.each { try await hosts.run(Command("cat", [VolumeConfig.path]), on: $0).output }
         return read.compactMapValues(VolumeConfig.init(text:))
@@ -170,9 +119,9 @@ enum DeployedStacks: Sendable {
     static func read(
         _ blueprint: Blueprint,
         design: Design,
-        _ hosts: any HostAccess,
-        selection: Selection
+        _ hosts: any HostAccess
     ) async throws -> DeployedStacks {
+        let selection = design.selection
         let items = blueprint.stages.flatMap { stage -> [Item] in
             if case .estate(let items) = stage { items } else { [] }
         }

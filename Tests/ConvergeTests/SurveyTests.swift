@@ -8,7 +8,7 @@ import Testing
 struct SurveyTests {
     @Test func `hosts that cannot be reached are told of once, and nothing that only follows from it`() async throws {
         let gone = Failure(.unreachable, "it does not answer", host: "kestrel", next: "see that it is on")
-        let intent = Survey.Intent(
+        let intent = Design(
             estate: Estate(name: "tern", hosts: []),
             stacks: [],
             certificates: Certificates(identity: "1", authority: "A", hosts: [:], uploads: "", watch: Secret("")),

@@ -13,7 +13,7 @@ struct ApplyRun: Sendable {
         case name(String)
     }
 
-    var intent: Survey.Intent
+    var intent: Design
     var sessions: Sessions
     var yes: Bool
     /// Seconds.

@@ -47,7 +47,7 @@ struct DeployCommand: AsyncParsableCommand {
     /// Ports of `network.open` are the hosts' firewall's, which a deployment leaves as it is.
     private func tellOfClosedPorts(
         of stack: Stack,
-        _ intent: Survey.Intent,
+        _ intent: Design,
         _ workspace: Workspace
     ) async throws {
         let ports = intent.estate.network.open.filter { open in

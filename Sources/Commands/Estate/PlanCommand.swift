@@ -2,6 +2,7 @@ import ArgumentParser
 import Converge
 import Hosts
 import Planning
+import Systems
 
 /// `trivet plan`
 struct PlanCommand: AsyncParsableCommand {

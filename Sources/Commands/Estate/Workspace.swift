@@ -135,25 +135,25 @@ struct Workspace: Sendable {
     /// The estate with its stacks and secrets, ready to be planned.
     ///
     /// - Throws: ``InvalidEstate`` with every fault of every file.
-    func intent(_ selection: Selection = Selection()) async throws -> Survey.Intent {
+    func intent(_ selection: Selection = Selection()) async throws -> Design {
         let secrets = try await store.load()
-        let checked = try check(secrets: secrets)
-        guard checked.faults.isEmpty, let estate = checked.estate else { throw InvalidEstate(faults: checked.faults) }
-        let reading = EstateReader.read(try text(), file: file)
         let read = ReadFiles(from: files)
-        let stacks = estate.stacks.map { stack in
-            ComposeReader.read(stack: stack, of: estate, files: read.source, secrets: secrets, places: reading.places)
-        }
-        let faults = stacks.flatMap(\.faults)
-        guard faults.isEmpty else { throw InvalidEstate(faults: faults) }
+        let checked = EstateCheck.check(
+            estateText: try text(),
+            file: file,
+            files: read.source,
+            secretNames: Set(secrets.keys),
+            values: secrets
+        )
+        guard checked.faults.isEmpty, let estate = checked.estate else { throw InvalidEstate(faults: checked.faults) }
         let authority = try Authority(directory: directory, secrets: secrets)
         // Through what remembers them: with `directory` they come back after a loss.
         let named: [String: String] = try [estate.edge.acme?.root].compactMap(\.self).reduce(into: [:]) {
             $0[$1] = try read.source.text($1)
         }
-        return Survey.Intent(
+        return Design(
             estate: estate,
-            stacks: continued(stacks.compactMap(\.stack)),
+            stacks: continued(checked.stacks),
             certificates: try authority.certificates(for: estate),
             logins: Logins.configuration(estate.registries, secrets: secrets),
             passwords: passwords(of: estate, secrets),

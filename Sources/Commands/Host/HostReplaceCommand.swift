@@ -56,7 +56,7 @@ struct HostReplaceCommand: AsyncParsableCommand {
     }
 
     /// - Returns: what is left of the dead machine.
-    private func look(_ intent: Survey.Intent, _ sessions: Sessions) async throws -> [String] {
+    private func look(_ intent: Design, _ sessions: Sessions) async throws -> [String] {
         let goal = HostReplacer.goal(of: intent)
         let replacement = HostReplacement(host: name, hasCeph: goal != nil)
         let seen = await HostReplacer.see(name, goal: goal, hosts: sessions)
@@ -64,7 +64,7 @@ struct HostReplaceCommand: AsyncParsableCommand {
         return replacement.remains(seen)
     }
 
-    private func replace(_ intent: Survey.Intent, _ sessions: Sessions) async throws {
+    private func replace(_ intent: Design, _ sessions: Sessions) async throws {
         let remains = try await look(intent, sessions)
         let replacement = HostReplacement(host: name, hasCeph: intent.estate.storage.engine == .ceph)
         var run = ApplyRun(intent: intent, sessions: sessions, yes: yes, timeout: timeout)

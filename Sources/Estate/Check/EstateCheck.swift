@@ -2,7 +2,7 @@
 package struct CheckResult: Sendable, Equatable {
     /// Nil when there is any fault in the estate file.
     package var estate: Estate?
-    /// Those without faults, sorted by name; rendered with stand-ins for secrets, so not for deployment.
+    /// Those without faults, sorted by name; secrets whose values were not given have stand-ins.
     package var stacks: [Stack]
     /// Of all files: the estate file's first.
     package var faults: [Fault]
@@ -16,7 +16,8 @@ package enum EstateCheck {
         estateText: String,
         file: String,
         files: FileSource,
-        secretNames: Set<String>?
+        secretNames: Set<String>?,
+        values: [String: Secret] = [:]
     ) -> CheckResult {
         let (reading, draft) = EstateReader.readDraft(estateText, file: file)
         var faults = reading.faults
@@ -51,7 +52,7 @@ package enum EstateCheck {
                 stack: stack,
                 of: estate,
                 files: files,
-                secrets: standIns,
+                secrets: standIns.merging(values) { $1 },
                 places: reading.places
             )
             result.stacks += compose.stack.map { [$0] } ?? []

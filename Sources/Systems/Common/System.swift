@@ -76,12 +76,13 @@ package struct Design: Sendable {
     package var cloudflare: Cloudflare.Client?
     /// Whether names that lead elsewhere today may lead here.
     package var takesOver: Bool
+    package var selection: Selection
     /// What the systems let Prometheus read; the blueprint asks each for it.
     var scrapeTargets: [ScrapeTarget] = []
 
     package init(
         estate: Estate,
-        facts: [String: Facts],
+        facts: [String: Facts] = [:],
         stacks: [Stack],
         certificates: Certificates,
         logins: SealedText? = nil,
@@ -90,7 +91,8 @@ package struct Design: Sendable {
         files: [String: String] = [:],
         directory: [String: String] = [:],
         cloudflare: Cloudflare.Client? = nil,
-        takesOver: Bool = false
+        takesOver: Bool = false,
+        selection: Selection = Selection()
     ) {
         self.estate = estate
         self.facts = facts
@@ -103,6 +105,7 @@ package struct Design: Sendable {
         self.directory = directory
         self.cloudflare = cloudflare
         self.takesOver = takesOver
+        self.selection = selection
     }
 
     /// Whether it is made for `trivet deploy`.

@@ -1,6 +1,3 @@
-package import Planning
-import Systems
-
 /// Which part of the estate a command is about: `--only`, `--skip`, `--host`.
 package struct Selection: Sendable, Equatable {
     package var only: Set<SystemName>
@@ -13,12 +10,6 @@ package struct Selection: Sendable, Equatable {
         self.only = only
         self.skip = skip
         self.hosts = hosts
-    }
-
-    /// Of `trivet deploy`.
-    package init(stack: String) {
-        self.init(only: [StacksSystem.name, TunnelSystem.name, VolumesSystem.name])
-        self.stack = stack
     }
 
     package func has(_ system: SystemName) -> Bool { (only.isEmpty || only.contains(system)) && !skip.contains(system) }
