@@ -1,4 +1,5 @@
 import NIOCore
+import RouterProtocol
 import Testing
 
 @testable import Router
@@ -60,22 +61,6 @@ import Testing
         #expect(
             Prepared.Execution.adding(ByteBuffer(), to: ByteBuffer(bytes: [1, 0, 0, 0, 0x17]), parameters: 9) == nil
         )
-    }
-
-    @Test func `a balancer in front tells who the client is`() {
-        let head: [UInt8] = [13, 10, 13, 10, 0, 13, 10, 0x51, 0x55, 0x49, 0x54, 10]
-        let four = head + [0x21, 0x11, 0, 12, 192, 0, 2, 7, 10, 0, 0, 1, 0x12, 0x34, 0x0C, 0xEA]
-        var buffer = ByteBuffer(bytes: four + [1, 2])
-        #expect(ProxyHeader.take(from: &buffer) == .header(ProxyHeader(client: "192.0.2.7")))
-        #expect(buffer.readableBytes == 2)
-        var own = ByteBuffer(bytes: head + [0x20, 0, 0, 0])
-        #expect(ProxyHeader.take(from: &own) == .header(ProxyHeader()))
-        for count in 0..<four.count {
-            var part = ByteBuffer(bytes: four.prefix(count))
-            #expect(ProxyHeader.take(from: &part) == .wait)
-        }
-        var other = ByteBuffer(string: "GET / HTTP/1.1\r\n")
-        #expect(ProxyHeader.take(from: &other) == .wrong)
     }
 
     @Test(arguments: [

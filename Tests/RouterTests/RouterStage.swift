@@ -65,7 +65,7 @@ struct RouterStage {
     static func settings(_ members: [FakeMember], host: String) -> RouterSettings {
         RouterSettings(
             host: host,
-            listen: [.network(address: ownAddress(), port: 3306, proxy: false)],
+            listen: [.network(address: ownAddress(), port: 3306)],
             members: members.map { .init(name: $0.name, address: "127.0.0.1", port: $0.port) },
             // A member is lost when it dies, not when this machine is busy.
             watch: .init(user: "w", password: "p", every: 0.05, deadline: 60),

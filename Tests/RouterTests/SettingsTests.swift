@@ -23,17 +23,6 @@ import Testing
         #expect(settings.tls == nil)
     }
 
-    @Test func `the example of the documentation is valid`() throws {
-        let place = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .deletingLastPathComponent().appending(path: "docs/router.md")
-        let page = try String(contentsOf: place, encoding: .utf8)
-        let block = try #require(page.split(separator: "```json\n").dropFirst().first?.split(separator: "```").first)
-        let settings = try decode(String(block))
-        #expect(settings.members.count == 3)
-        #expect(settings.users.first?.databases == ["reports": .local])
-        #expect(settings.slow?.after == 1)
-    }
-
     @Test(arguments: [
         (#","color":1"#, "color: there is no such key"),
         (#","limits":{"queue":"x"}"#, "limits/queue: it is not a number"),

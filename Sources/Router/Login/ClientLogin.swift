@@ -35,9 +35,6 @@ struct ClientLogin: Sendable {
         self.passwords = passwords
     }
 
-    /// A balancer in front told who it is.
-    mutating func comes(from address: String) { transport.client = address }
-
     /// Bytes come through TLS from now on.
     ///
     /// - Parameter fingerprint: of the certificate that the client is shown.

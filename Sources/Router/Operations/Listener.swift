@@ -33,10 +33,10 @@ struct Listener: Service {
 
     private func listen(_ place: RouterSettings.Place) async throws -> any Channel {
         switch place {
-        case .network(let address, let port, let proxy):
-            return try await bootstrap(isLocal: false, proxy: proxy).bind(host: address, port: port).get()
+        case .network(let address, let port):
+            return try await bootstrap(isLocal: false).bind(host: address, port: port).get()
         case .socket(let path):
-            let channel = try await bootstrap(isLocal: true, proxy: false)
+            let channel = try await bootstrap(isLocal: true)
                 .bind(unixDomainSocketPath: path, cleanupExistingSocketFile: true).get()
             // Who may enter is decided by the password.
             _ = unsafe chmod(path, 0o777)
@@ -44,29 +44,12 @@ struct Listener: Service {
         }
     }
 
-    /// A socket that systemd opened. Whether a balancer is in front is what the settings say of its port.
+    /// A socket that systemd opened.
     private func listen(_ descriptor: Int32) async throws -> any Channel {
-        let port = Self.port(descriptor)
-        let proxy = settings.listen.contains { place in
-            if case .network(_, port, true) = place { true } else { false }
-        }
-        return try await bootstrap(isLocal: ServiceManager.isLocal(descriptor), proxy: proxy)
-            .withBoundSocket(descriptor).get()
+        try await bootstrap(isLocal: ServiceManager.isLocal(descriptor)).withBoundSocket(descriptor).get()
     }
 
-    private static func port(_ descriptor: Int32) -> Int {
-        var address = sockaddr_in()
-        var length = socklen_t(MemoryLayout<sockaddr_in>.size)
-        let result = unsafe withUnsafeMutablePointer(to: &address) { pointer in
-            unsafe pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-                unsafe getsockname(descriptor, $0, &length)
-            }
-        }
-        // The port stands at the same place for both families.
-        return result == 0 ? Int(UInt16(bigEndian: address.sin_port)) : 0
-    }
-
-    private func bootstrap(isLocal: Bool, proxy: Bool) -> ServerBootstrap {
+    private func bootstrap(isLocal: Bool) -> ServerBootstrap {
         let workers = workers
         let fleet = fleet
         return ServerBootstrap(group: group)
@@ -83,7 +66,7 @@ struct Listener: Service {
                         throw ChannelError.ioOnClosedChannel
                     }
                     if !isLocal { try channel.syncOptions?.setOption(.tcpOption(.tcp_nodelay), value: 1) }
-                    let session = Self.session(channel, worker, fleet, isLocal: isLocal, proxy: proxy)
+                    let session = Self.session(channel, worker, fleet, isLocal: isLocal)
                     try channel.pipeline.syncOperations.addHandler(session)
                 }
             }
@@ -93,8 +76,7 @@ struct Listener: Service {
         _ channel: any Channel,
         _ worker: RouterWorker,
         _ fleet: Fleet,
-        isLocal: Bool,
-        proxy: Bool
+        isLocal: Bool
     )
         -> Session
     {
@@ -104,7 +86,6 @@ struct Listener: Service {
             id: fleet.registry.arrived(worker: worker.index),
             worker: worker,
             client: client,
-            isBehindProxy: proxy,
             transport: .init(
                 offersTLS: worker.rules.clientTLS != nil,
                 demandsTLS: demand == .required && !isLocal,

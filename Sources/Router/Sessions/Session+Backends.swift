@@ -6,7 +6,7 @@ extension Session {
     func backend(for job: Job) -> BackendConnection? {
         if let bound = bound(job) { return bound }
         guard let user else { return nil }
-        let policy = worker.rules.policy(user, schema: state.schema)
+        let policy = user.policy
         if job.route == .reader, let reader = reader(policy) {
             // Where the session's own write has not come yet, the writer answers instead of anybody waiting.
             if user.causal == .off || state.waits || worker.hasReached(reader.member, written) { return reader }
@@ -119,7 +119,7 @@ extension Session {
     /// Another member gives out named locks now: no two sessions may hold the same one.
     func loseNamedLocks() {
         guard state.leavings.contains(.namedLocks), let main, let user,
-            let wanted = worker.view.main(worker.rules.policy(user, schema: state.schema)), wanted != main.member
+            let wanted = worker.view.main(user.policy), wanted != main.member
         else { return }
         let names = "\(main.memberName) to \(worker.view.members[wanted].name)"
         fail(ErrorAnswer(2013, "08S01", "trivet: the writer moved from \(names), and the session's named locks ended"))

@@ -60,7 +60,7 @@ extension Session {
         guard let user else { return (.main, .policy) }
         switch job.command {
         case .query, .execute, .prepare:
-            let policy = worker.rules.policy(user, schema: state.schema)
+            let policy = user.policy
             let decided = Route.decide(job.statement, state: state, policy: policy)
             if job.statement.place == .anywhere, decided.route == .main {
                 worker.counts.kept[decided.reason, default: 0] += 1

@@ -54,7 +54,7 @@ extension Session {
                 "User '\(user.name)' has exceeded the 'max_user_connections' resource (current value: \(user.connections))"
             return fail(ErrorAnswer(1226, "42000", words), sequence: sequence)
         }
-        if let user, let wanted = worker.view.main(worker.rules.policy(user, schema: state.schema)),
+        if let user, let wanted = worker.view.main(user.policy),
             !worker.hasRoom(wanted)
         {
             let name = worker.view.members[wanted].name

@@ -9,12 +9,12 @@ final class Session: ChannelDuplexHandler {
     typealias OutboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
-    enum Phase { case proxy, queued, login, serving, over }
+    enum Phase { case queued, login, serving, over }
 
     let id: UInt32
     let worker: RouterWorker
-    private(set) var client: String
-    var phase: Phase
+    let client: String
+    var phase = Phase.queued
     var login: ClientLogin
     var capabilities: Capabilities = []
     var collation: UInt8 = 45
@@ -74,13 +74,11 @@ final class Session: ChannelDuplexHandler {
         id: UInt32,
         worker: RouterWorker,
         client: String,
-        isBehindProxy: Bool = false,
         transport: ClientLogin.Transport
     ) {
         self.id = id
         self.worker = worker
         self.client = client
-        phase = isBehindProxy ? .proxy : .queued
         let users = worker.rules.users
         let greeting = Greeting(
             version: worker.view.version,
@@ -104,14 +102,14 @@ final class Session: ChannelDuplexHandler {
 
     private func greet() {
         worker.add(self)
-        if phase == .queued { admit() } else { expectLogin() }
+        if phase == .queued { admit() }
     }
 
     /// A connection that says nothing takes another's place.
     func expectLogin() {
         loginWatch?.cancel()
         loginWatch = worker.loop.assumeIsolated().scheduleTask(in: Self.loginPatience) { [weak self] in
-            guard let self, phase == .login || phase == .proxy else { return }
+            guard let self, phase == .login else { return }
             worker.counts.refused += 1
             drop()
         }
@@ -167,23 +165,6 @@ final class Session: ChannelDuplexHandler {
             return fail(ErrorAnswer(1040, "08004", "Too many connections"), sequence: 0)
         }
         worker.loop.assumeIsolated().scheduleTask(in: pause) { [weak self] in self?.admit() }
-    }
-
-    private func takeProxyHeader() -> Bool {
-        switch ProxyHeader.take(from: &inbound) {
-        case .wait: return false
-        case .wrong:
-            drop()
-            return false
-        case .header(let header):
-            if let address = header.client {
-                client = address
-                login.comes(from: address)
-            }
-            phase = .queued
-            admit()
-            return true
-        }
     }
 
     func channelInactive(context: ChannelHandlerContext) { end() }
@@ -260,7 +241,6 @@ final class Session: ChannelDuplexHandler {
 
     private func takeNext() -> Bool {
         switch phase {
-        case .proxy: takeProxyHeader()
         case .login: takeLogin()
         case .serving: takeRequest()
         case .queued, .over: false

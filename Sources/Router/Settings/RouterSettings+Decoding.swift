@@ -47,14 +47,13 @@ extension RouterSettings: Decodable {
 
 extension RouterSettings.Place: Decodable {
     package init(from decoder: any Decoder) throws {
-        let keys = try Keyed(decoder, ["address", "port", "path", "proxy"])
+        let keys = try Keyed(decoder, ["address", "port", "path"])
         if let path = try keys.optional("path", as: String.self) {
             self = .socket(path: path)
         } else {
             self = .network(
                 address: try keys.required("address"),
-                port: try keys.bounded("port", 1...65535, 3306),
-                proxy: try keys.optional("proxy") ?? false
+                port: try keys.bounded("port", 1...65535, 3306)
             )
         }
     }
@@ -94,12 +93,11 @@ extension RouterSettings.User: Decodable {
     package init(from decoder: any Decoder) throws {
         let keys = try Keyed(
             decoder,
-            ["name", "password", "policy", "databases", "causal", "connections", "pool", "exactly_once"]
+            ["name", "password", "policy", "causal", "connections", "pool", "exactly_once"]
         )
         name = try keys.required("name")
         password = try keys.required("password")
         policy = try keys.choice("policy", .split)
-        databases = try keys.optional("databases") ?? [:]
         causal = try keys.choice("causal", .session)
         connections = try keys.bounded("connections", 0...100_000, 0)
         pool = try keys.optional("pool") ?? true

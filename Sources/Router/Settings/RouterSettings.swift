@@ -18,7 +18,7 @@ package struct RouterSettings: Sendable, Equatable {
 
     /// Where it listens when systemd hands it no sockets.
     package enum Place: Sendable, Equatable {
-        case network(address: String, port: Int, proxy: Bool)
+        case network(address: String, port: Int)
         case socket(path: String)
     }
 
@@ -49,7 +49,6 @@ package struct RouterSettings: Sendable, Equatable {
         package var name: String
         package var password: String
         package var policy = Policy.split
-        package var databases: [String: Policy] = [:]
         package var causal = Causal.session
         package var connections = 0
         package var pool = true

@@ -45,8 +45,4 @@ struct Rules: Sendable {
         configuration.minimumTLSVersion = .tlsv12
         return try NIOSSLContext(configuration: configuration)
     }
-
-    func policy(_ user: RouterSettings.User, schema: String?) -> RouterSettings.Policy {
-        schema.flatMap { user.databases[$0] } ?? user.policy
-    }
 }

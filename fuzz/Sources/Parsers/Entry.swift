@@ -12,10 +12,7 @@ public func fuzz(_ start: UnsafePointer<UInt8>, _ count: Int) -> CInt {
     case 2: _ = LoginRequest(payload: rest)
     case 3: _ = Greeting(payload: rest)
     case 4: answers(rest)
-    case 5: precondition(unpacked(rest, piece: .max) == unpacked(rest, piece: 3))
-    default:
-        var rest = rest
-        _ = ProxyHeader.take(from: &rest)
+    default: precondition(unpacked(rest, piece: .max) == unpacked(rest, piece: 3))
     }
     return 0
 }
