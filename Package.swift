@@ -90,7 +90,8 @@ let package = Package(
         module(
             "Agent",
             [
-                "CSQLite", "Router", "Systems", "Hosts", "Engines", "Systemd", "Planning", "Estate", hummingbird, hummingbirdCore,
+                "CSQLite", "Router", "RouterProtocol", "Systems", "Hosts", "Engines", "Systemd", "Planning", "Estate",
+                hummingbird, hummingbirdCore,
                 hummingbirdTLS, httpClient, httpTypes, nioCore, nioPosix, nioSSL, nioTLS, lifecycle, logging, x509,
                 asn1, crypto, cryptoExtras,
             ],
@@ -107,7 +108,10 @@ let package = Package(
         module("Converge", ["Systems", "Hosts", "Engines", "Planning", "Estate"]),
         module(
             "Router",
-            ["Systemd", "CZlib", nioCore, nioHTTP, nioPosix, nioSSL, system, crypto, logging, lifecycle, unixSignals]
+            [
+                "RouterProtocol", "Systemd", "CZlib", nioCore, nioHTTP, nioPosix, nioSSL, system, crypto, logging,
+                lifecycle, unixSignals,
+            ]
         ),
         .systemLibrary(name: "CLinux"),
         .systemLibrary(name: "CSQLite", providers: [.apt(["libsqlite3-dev"])]),
@@ -117,9 +121,10 @@ let package = Package(
         module("Trust", ["Systems", "Hosts", "Planning", "Estate", x509, crypto, asn1]),
         module(
             "Systems",
-            ["Engines", "Planning", "Estate"],
+            ["RouterProtocol", "Engines", "Planning", "Estate"],
             files: [
-                "All/packages.sh", "Backups/backups.sh", "Database/load.sh", "Database/member.sh", "Monitoring/Rules/alerts.yml",
+                "All/packages.sh", "Backups/backups.sh", "Database/load.sh", "Database/member.sh",
+                "Monitoring/Rules/alerts.yml",
                 "Monitoring/Rules/galera-alerts.yml", "Monitoring/Rules/mariadb-alerts.yml", "Registry/image.sh",
                 "Storage/ceph.sh", "Storage/speaker.py", "Volumes/transfer.sh",
             ]
@@ -129,6 +134,7 @@ let package = Package(
             ["CLinux", "Engines", "Planning", "Estate", subprocess, system, crypto],
             files: ["Session/bootstrap.sh"]
         ),
+        module("RouterProtocol"),
         module("Engines", [httpClient, nioCore, nioHTTP, nioPosix, nioSSL, system]),
         module("Planning", ["Estate", crypto]),
         module("Estate", ["CYAML", crypto]),
@@ -155,7 +161,7 @@ let package = Package(
             ],
             exclude: ["Golden"]
         ),
-        tests("Router", [nioCore, nioEmbedded, nioPosix, logging]),
+        tests("Router", ["RouterProtocol", nioCore, nioEmbedded, nioPosix, logging]),
         tests("Lab", ["Hosts", "Estate"], exclude: ["Golden"]),
         tests(
             "Commands",

@@ -3,6 +3,7 @@ internal import Glibc
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
+internal import RouterProtocol
 internal import ServiceLifecycle
 
 /// The way to the database: one process a host, between applications and the members.

@@ -3,6 +3,7 @@ import Foundation
 import Logging
 import NIOCore
 import Planning
+import RouterProtocol
 import Synchronization
 import Systems
 import TestSupport

@@ -1,6 +1,7 @@
 import Engines
 import Foundation
 import Planning
+import RouterProtocol
 import Synchronization
 import Systems
 import TestSupport

@@ -1,6 +1,7 @@
 import Foundation
 import NIOCore
 import NIOPosix
+import RouterProtocol
 import Testing
 
 @testable import Router
@@ -170,7 +171,9 @@ private enum TestCertificate {
             try Data(text.utf8).write(to: place)
             return place.path()
         }
-        return .init(authority: paths[0], certificate: paths[1], key: paths[2], members: .off)
+        var tls = RouterSettings.TLS(authority: paths[0], certificate: paths[1], key: paths[2])
+        tls.members = .off
+        return tls
     }
 
     private static let authority = """

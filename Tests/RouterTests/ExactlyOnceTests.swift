@@ -1,4 +1,5 @@
 import NIOCore
+import RouterProtocol
 import Synchronization
 import Testing
 

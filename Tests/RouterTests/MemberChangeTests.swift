@@ -1,4 +1,5 @@
 import Foundation
+import RouterProtocol
 import Testing
 
 @testable import Router

@@ -2,6 +2,7 @@ import Foundation
 import Logging
 import NIOCore
 import NIOPosix
+import RouterProtocol
 import Synchronization
 
 @testable import Router
@@ -33,7 +34,7 @@ struct RouterStage {
         workers = RouterWorkers(group: Self.group, rules: rules, fleet: fleet, logger: Self.logger)
         fleet.attend(workers.all)
         listener = Listener(settings: settings, workers: workers, fleet: fleet, group: Self.group, logger: Self.logger)
-        guard case .network(let address, let port, _) = settings.listen[0] else { throw NeverCame() }
+        guard case .network(let address, let port) = settings.listen[0] else { throw NeverCame() }
         place = .init(name: "router", address: address, port: port)
     }
 
@@ -63,15 +64,18 @@ struct RouterStage {
     }
 
     static func settings(_ members: [FakeMember], host: String) -> RouterSettings {
-        RouterSettings(
+        var settings = RouterSettings(
             host: host,
             listen: [.network(address: ownAddress(), port: 3306)],
             members: members.map { .init(name: $0.name, address: "127.0.0.1", port: $0.port) },
-            // A member is lost when it dies, not when this machine is busy.
-            watch: .init(user: "w", password: "p", every: 0.05, deadline: 60),
-            users: [.init(name: "u", password: "p")],
-            deadlines: .init(connect: 60, hung: 60)
+            watch: .init(user: "w", password: "p"),
+            users: [.init(name: "u", password: "p")]
         )
+        settings.watch.every = 0.05
+        // A member is lost when it dies, not when this machine is busy.
+        settings.watch.deadline = 60
+        (settings.deadlines.connect, settings.deadlines.hung) = (60, 60)
+        return settings
     }
 
     func run(_ body: () async throws -> Void) async throws {

@@ -1,4 +1,5 @@
 import NIOCore
+import RouterProtocol
 import Testing
 
 @testable import Router

@@ -1,6 +1,7 @@
 import Logging
 import NIOCore
 import NIOPosix
+import RouterProtocol
 import Testing
 
 @testable import Router

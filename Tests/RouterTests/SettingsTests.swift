@@ -1,7 +1,7 @@
 import FoundationEssentials
 import Testing
 
-@testable import Router
+@testable import RouterProtocol
 
 @Suite struct SettingsTests {
     private func decode(_ text: String) throws -> RouterSettings {
@@ -21,6 +21,13 @@ import Testing
         #expect(settings.users.first?.policy == .split)
         #expect(settings.limits == .init())
         #expect(settings.tls == nil)
+    }
+
+    @Test func `the router reads what apply writes`() throws {
+        var settings = try decode(least(#","slow":{"after":0.5},"tls":{"authority":"a","certificate":"b","key":"c"}"#))
+        settings.listen.append(.network(address: "127.0.0.1", port: 3306))
+        settings.users[0].exactlyOnce = "forum"
+        #expect(try JSONDecoder().decode(RouterSettings.self, from: JSONEncoder().encode(settings)) == settings)
     }
 
     @Test(arguments: [

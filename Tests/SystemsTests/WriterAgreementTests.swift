@@ -1,3 +1,4 @@
+import RouterProtocol
 import Systems
 import Testing
 

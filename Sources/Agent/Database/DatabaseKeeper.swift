@@ -2,6 +2,7 @@ internal import Estate
 internal import FoundationEssentials
 internal import Hosts
 internal import Planning
+internal import RouterProtocol
 internal import ServiceLifecycle
 internal import Systems
 

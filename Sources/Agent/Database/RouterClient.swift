@@ -2,6 +2,7 @@ internal import AsyncHTTPClient
 internal import Engines
 internal import FoundationEssentials
 internal import NIOCore
+internal import RouterProtocol
 internal import Systems
 
 /// This host's router, by its control socket (docs/router.md).

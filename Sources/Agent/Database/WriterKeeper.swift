@@ -1,5 +1,6 @@
 internal import FoundationEssentials
 internal import Planning
+internal import RouterProtocol
 internal import ServiceLifecycle
 internal import Systems
 

@@ -1,6 +1,7 @@
 internal import FoundationEssentials
 internal import Hummingbird
 internal import NIOCore
+internal import RouterProtocol
 internal import Systems
 
 /// What the agent answers about the fence, to its peers.

@@ -4,6 +4,7 @@ internal import FoundationEssentials
 internal import Hummingbird
 internal import Logging
 internal import Planning
+internal import RouterProtocol
 internal import ServiceLifecycle
 internal import Systems
 

@@ -1,3 +1,4 @@
+internal import RouterProtocol
 internal import ServiceLifecycle
 internal import Synchronization
 internal import Systems

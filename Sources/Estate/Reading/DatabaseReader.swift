@@ -1,6 +1,8 @@
 /// What the estate file says of databases.
 enum DatabaseReader {
-    private static let keys = ["engine", "databases", "users", "memory", "cache", "failure_detection", "causal"]
+    private static let keys = [
+        "engine", "databases", "users", "memory", "cache", "failure_detection", "causal", "slow_log",
+    ]
     static let example = "`database: { databases: { forum: { password: !secret forum-db } } }`"
 
     /// What the file leaves open comes from the number of hosts.
@@ -18,7 +20,19 @@ enum DatabaseReader {
         spec.cache = mapping["cache"].flatMap { size($0, "cache", least: 64 << 20) }
         spec.detection = mapping["failure_detection"]?.oneOf(FailureDetection.self) ?? .usual
         spec.causality = mapping["causal"]?.oneOf(Causality.self) ?? .estate
+        spec.slowLog = mapping["slow_log"].flatMap(slowLog)
         return spec
+    }
+
+    private static func slowLog(_ cursor: Cursor) -> Double? {
+        func seconds(_ text: String) -> Double? {
+            text.hasSuffix("ms")
+                ? UInt32(text.dropLast(2)).map { Double($0) / 1000 } : Periods.seconds(text).map(Double.init)
+        }
+        let form = "a time, such as `slow_log: 500ms` or `2s`, or `off`"
+        return cursor.text(form, where: { $0 == "off" || seconds($0) != nil }, { "`\($0)` is no time" }).flatMap(
+            seconds
+        )
     }
 
     private static func databases(_ cursor: Cursor) -> [Database] {

@@ -28,6 +28,8 @@ package struct DatabaseSpec: Sendable, Equatable {
     package var detection: FailureDetection
     /// Of users that have none of their own.
     package var causality: Causality
+    /// Seconds from which routers log a statement; nil for no log.
+    package var slowLog: Double?
 
     package init(
         engine: DatabaseEngine,

@@ -1,4 +1,5 @@
 internal import NIOCore
+internal import RouterProtocol
 
 /// The router's side of a client's login: verifies who it is. Pure: packets in, actions out.
 struct ClientLogin: Sendable {

@@ -1,4 +1,5 @@
 internal import NIOCore
+internal import RouterProtocol
 internal import Synchronization
 
 /// The members as all event loops see them. The watchers write it; each loop gets its copy.
@@ -74,7 +75,7 @@ final class Fleet: Sendable {
     /// Rung when a member is to be asked now; nil once it is no member any more.
     func bell(of index: Int) -> Bell? { state.withLock { $0.bells[index] } }
 
-    func hear(_ assignment: WriterChoice.Assignment) {
+    func hear(_ assignment: WriterAssignment) {
         change { state in
             _ = state.choice.hear(assignment)
             state.view.assignment = state.choice.assignment

@@ -1,3 +1,5 @@
+internal import RouterProtocol
+
 /// What a router knows of all members at one moment; each event loop has its copy.
 struct FleetView: Sendable, Equatable {
     struct Member: Sendable, Equatable {
@@ -22,7 +24,7 @@ struct FleetView: Sendable, Equatable {
     /// Where writes go.
     var writer: Int?
     /// The last that was told of the writer.
-    var assignment: WriterChoice.Assignment?
+    var assignment: WriterAssignment?
     /// The member of this host.
     private(set) var local: Int?
 

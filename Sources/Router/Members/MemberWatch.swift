@@ -1,6 +1,7 @@
 internal import Logging
 internal import NIOCore
 internal import NIOSSL
+internal import RouterProtocol
 internal import ServiceLifecycle
 
 /// Watches the members there are, and those that come while the router runs.

@@ -1,3 +1,4 @@
+internal import RouterProtocol
 internal import Synchronization
 
 /// The sessions of all event loops: their numbers, and how many each user has.

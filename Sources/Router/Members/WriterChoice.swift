@@ -1,18 +1,15 @@
+internal import RouterProtocol
+
 /// Which member takes the writes: who is told so, else who was it, else the first that can. Pure.
 ///
 /// All routers see the same members in the same order, so they choose alike without asking each other. The leader's
 /// assignment, with a number that only grows, settles what they might see differently.
 struct WriterChoice: Sendable, Equatable {
-    struct Assignment: Sendable, Equatable, Codable {
-        var writer: String
-        var epoch: UInt64
-    }
-
-    private(set) var assignment: Assignment?
+    private(set) var assignment: WriterAssignment?
     private(set) var current: String?
 
     /// Whether it was news.
-    mutating func hear(_ new: Assignment) -> Bool {
+    mutating func hear(_ new: WriterAssignment) -> Bool {
         guard new.epoch > assignment?.epoch ?? 0 else { return false }
         assignment = new
         current = new.writer

@@ -1,5 +1,6 @@
 internal import FoundationEssentials
 internal import NIOCore
+internal import RouterProtocol
 
 /// What the router says of itself on its control socket.
 struct ControlAnswers: Sendable {
@@ -83,7 +84,7 @@ struct ControlAnswers: Sendable {
     }
 
     private func hear(_ body: [UInt8]) -> Answer {
-        guard let assignment = try? JSONDecoder().decode(WriterChoice.Assignment.self, from: Data(body)) else {
+        guard let assignment = try? JSONDecoder().decode(WriterAssignment.self, from: Data(body)) else {
             return Answer(
                 status: 400,
                 type: "text/plain",

@@ -3,6 +3,7 @@ internal import Logging
 internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
+internal import RouterProtocol
 internal import ServiceLifecycle
 
 /// HTTP on a Unix socket, for the agent, `trivet db` and whoever collects metrics.

@@ -1,3 +1,5 @@
+internal import RouterProtocol
+
 /// The router's numbers in Prometheus' text format. Pure.
 struct MetricsPage {
     private(set) var text = ""

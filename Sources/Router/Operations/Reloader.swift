@@ -1,5 +1,6 @@
 internal import Logging
 internal import NIOCore
+internal import RouterProtocol
 internal import ServiceLifecycle
 internal import UnixSignals
 

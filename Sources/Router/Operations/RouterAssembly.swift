@@ -1,6 +1,7 @@
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
+internal import RouterProtocol
 internal import ServiceLifecycle
 internal import UnixSignals
 

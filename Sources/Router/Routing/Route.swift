@@ -1,3 +1,5 @@
+internal import RouterProtocol
+
 /// Which of a session's connections a statement goes to.
 enum Route: Sendable, Equatable {
     case main

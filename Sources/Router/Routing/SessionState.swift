@@ -1,3 +1,5 @@
+internal import RouterProtocol
+
 /// All that must be made again for a session to go on at another member, as far as it can be.
 struct SessionState: Sendable, Equatable {
     struct Variable: Sendable, Equatable {

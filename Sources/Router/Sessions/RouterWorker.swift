@@ -2,6 +2,7 @@ internal import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import NIOSSL
+internal import RouterProtocol
 
 /// All that runs on one event loop: its sessions, its connections to members, its view of them, its counts.
 ///

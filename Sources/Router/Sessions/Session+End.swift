@@ -1,4 +1,5 @@
 internal import NIOCore
+internal import RouterProtocol
 
 extension Session {
     /// Says why and ends.

@@ -1,5 +1,6 @@
 internal import NIOCore
 internal import NIOSSL
+internal import RouterProtocol
 
 extension Session {
     func obey(_ action: ClientLogin.Action) {

@@ -1,4 +1,5 @@
 internal import NIOCore
+internal import RouterProtocol
 
 extension Session {
     /// A request is there, whole or, when it is long, its beginning.

@@ -1,5 +1,6 @@
 internal import Crypto
 internal import NIOSSL
+internal import RouterProtocol
 
 /// The settings as sessions use them.
 struct Rules: Sendable {

@@ -1,5 +1,6 @@
 package import Estate
 import Planning
+package import RouterProtocol
 
 /// How the databases are, as far as somebody sees it.
 package struct DatabaseStatus: Sendable, Equatable, Codable {

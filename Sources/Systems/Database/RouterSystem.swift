@@ -1,9 +1,9 @@
 import FoundationEssentials
 package import Estate
 package import Planning
+import RouterProtocol
 
 /// The way to the database on every host: a process without privileges behind sockets that stay while it restarts.
-/// docs/router.md describes its settings.
 /// A system of its own: a router that does not start keeps neither Docker nor the databases from being set up.
 package enum RouterSystem: System {
     package static let name = SystemName("router")
@@ -77,60 +77,50 @@ extension RouterSystem {
         let memory = members.compactMap { design.facts[$0.name]?.memoryBytes }.min() ?? 0
         // Some connections are left for watching and for repairs.
         let share = (DatabaseSettings.connections(memory) - 30) / design.estate.hosts.count
-        let head = """
-            {
-              "host": "\(host.name)",
-              "listen": [
-            \(listeners(design.estate).joined(separator: ",\n"))
-              ],
-              "control": "\(control)",
-              "members": [
-            \(members.map(member).joined(separator: ",\n"))
-              ],
-              "tls": {
-                "authority": "\(authority)",
-                "certificate": "\(certificate)",
-                "key": "\(key)",
-                "clients": "allowed",
-                "members": "required"
-              },
-              "limits": { "backends": \(max(10, min(300, share))) },
-              "watch": { "user": "\(DatabaseNames.watchUser)", "password":\u{20}
-            """
-        let users = spec.allUsers.enumerated().flatMap { index, user in
-            self.user(user, isFirst: index == 0, design, spec)
-        }
-        return SealedText(
-            parts: [
-                .text(head), .secret(name: "of the watch", Secret(quoted(design.certificates.watch.reveal()))),
-                .text(" },\n  \"users\": ["),
-            ] + users + [.text("\n  ]\n}\n")]
+        let passwords =
+            [("of the watch", design.certificates.watch)]
+            + spec.allUsers.map { ($0.password.name, design.password(of: $0)) }
+        var settings = RouterSettings(
+            host: host.name,
+            listen: [design.estate.network.service, "127.0.0.1"].map { .network(address: $0, port: port) } + [
+                .socket(path: socket)
+            ],
+            members: members.map { .init(name: $0.name, address: $0.address, port: DatabaseNames.port) },
+            watch: .init(user: DatabaseNames.watchUser, password: "?0?"),
+            users: spec.allUsers.enumerated().map { user($1, password: "?\($0 + 1)?", spec) }
         )
+        settings.control = control
+        settings.tls = .init(authority: authority, certificate: certificate, key: key)
+        settings.limits.backends = max(10, min(300, share))
+        settings.slow = spec.slowLog.map { .init(after: $0) }
+        return sealed(settings, passwords)
     }
 
-    private static func listeners(_ estate: Estate) -> [String] {
-        [
-            "    { \"address\": \"\(estate.network.service)\", \"port\": \(port) }",
-            "    { \"address\": \"127.0.0.1\", \"port\": \(port) }", "    { \"path\": \"\(socket)\" }",
-        ]
-    }
-
-    private static func member(_ host: Host) -> String {
-        "    { \"name\": \"\(host.name)\", \"address\": \"\(host.address)\", \"port\": \(DatabaseNames.port) }"
-    }
-
-    private static func user(_ user: DatabaseUser, isFirst: Bool, _ design: Design, _ spec: DatabaseSpec) -> [SealedText
-        .Part]
-    {
-        let causality = (user.causality ?? spec.causality).rawValue
-        let limit = user.connections.map { ", \"connections\": \($0)" } ?? ""
+    private static func user(_ user: DatabaseUser, password: String, _ spec: DatabaseSpec) -> RouterSettings.User {
+        var own = RouterSettings.User(name: user.name, password: password)
+        own.policy = .init(rawValue: user.routing.rawValue) ?? .writer
+        own.causal = .init(rawValue: (user.causality ?? spec.causality).rawValue) ?? .estate
+        own.connections = user.connections ?? 0
         // Its marks lie in a database in which it may do everything.
-        let marks = user.isExactlyOnce ? user.writes.first.map { ", \"exactly_once\": \"\($0)\"" } ?? "" : ""
-        return [
-            .text("\(isFirst ? "" : ",")\n    { \"name\": \"\(user.name)\", \"password\": "),
-            .secret(name: user.password.name, Secret(quoted(design.password(of: user).reveal()))),
-            .text(", \"policy\": \"\(user.routing.rawValue)\", \"causal\": \"\(causality)\"\(limit)\(marks) }"),
-        ]
+        own.exactlyOnce = user.isExactlyOnce ? user.writes.first : nil
+        return own
+    }
+
+    /// Each password stands in the settings as its number between question marks, which no name has.
+    private static func sealed(_ settings: RouterSettings, _ passwords: [(String, Secret)]) -> SealedText {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
+        // Texts and numbers always encode.
+        let text = String(decoding: (try? encoder.encode(settings)) ?? Data(), as: UTF8.self) + "\n"
+        return SealedText(
+            parts: text.split(separator: "?").map { part in
+                guard let (name, password) = Int(part).map({ passwords[$0] }) else { return .text(String(part)) }
+                return .secret(
+                    name: name,
+                    Secret(String(quoted(password.reveal()).unicodeScalars.dropFirst().dropLast()))
+                )
+            }
+        )
     }
 
     /// A text as JSON has it.

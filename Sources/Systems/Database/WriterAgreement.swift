@@ -1,3 +1,5 @@
+package import RouterProtocol
+
 /// Decides which member all routers write to. Pure: what the routers say goes in, the assignment that should stand
 /// comes out. The agent of the Swarm's leader asks it.
 ///

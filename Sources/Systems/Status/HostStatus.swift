@@ -1,5 +1,6 @@
 package import FoundationEssentials
 package import Planning
+package import RouterProtocol
 
 /// What one host's agent says of its host, or what the others say of one that does not answer.
 package struct HostStatus: Sendable, Equatable, Codable {
