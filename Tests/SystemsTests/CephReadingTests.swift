@@ -38,7 +38,7 @@ import Testing
         ])
         #expect(
             command.input
-                == #"{"orders":[{"caps":["mon","allow r"],"entity":"client.x","prefix":"auth caps"},{"prefix":"osd set-full-ratio","ratio":0.92}],"patience":5}"#
+                == #"{"orders":[{"caps":["mon","allow r"],"entity":"client.x","prefix":"auth caps"},{"prefix":"osd set-full-ratio","ratio":0.92}],"patience":5,"user":"client.admin"}"#
         )
         let answers = CommandResult(status: 0, output: #"[{"status":-2,"output":"","words":"no such user"}]"#)
         #expect(CephSpeaker.answers(answers)?.first?.succeeded == false)

@@ -35,7 +35,7 @@ struct AgentAPI: Sendable {
         let router = Router()
         for part in parts { part.addConsoleRoutes(to: router) }
         let all = self.router(isForPeers: true).buildResponder()
-        for page in ["", "/containers", "/events", "/alerts", "/backups", "/volumes", "/day"] {
+        for page in ["", "/containers", "/events", "/alerts", "/backups", "/volumes", "/day", "/stir"] {
             router.get("v1/estate\(page)") { try await all.respond(to: $0, context: $1) }
         }
         router.get("v1/logs") { try await all.respond(to: $0, context: $1) }
@@ -47,6 +47,10 @@ struct AgentAPI: Sendable {
         router.get("v1/estate") { request, _ in
             let isFollowed = request.uri.queryParameters["followed"] == "true"
             return try Answers.json(await status.estate(isFollowed: isFollowed))
+        }
+        router.get("v1/estate/stir") { _, _ in
+            try await keeper.awaitStir(upTo: .seconds(4))
+            return Response(status: .noContent)
         }
         router.get("v1/estate/storage") { _, _ in
             guard let report = await status.storageReport() else {

@@ -23,7 +23,6 @@ struct StatusReader: Sendable {
     let version: String
     /// Seconds for each thing that a host says of itself: its peers wait for two.
     private static let patience = 1.4
-    private let lastStorage = NewsBoard<SeenStorage?>(nil)
 
     /// All side by side: a host that is busy must not look gone.
     func host() async -> HostStatus {
@@ -97,7 +96,7 @@ struct StatusReader: Sendable {
         async let own = host()
         async let others: [(peer: Peers.Peer, answer: Result<HostStatus, Peers.Failure>)] = peers.ask("/v1/status")
         async let services = Result.of { try await self.services() }
-        async let storage = storageStatus(upTo: isFollowed ? .seconds(10) : .zero)
+        async let storage = storageStatus(upTo: isFollowed ? .seconds(60) : .zero)
         async let routes = routes()
         let hosts =
             await [own]
@@ -127,12 +126,10 @@ struct StatusReader: Sendable {
     }
 
     private func storageStatus(upTo age: Duration) async -> StorageStatus? {
-        if let last = lastStorage.value, .now - last.at < age { return last.status }
-        let seen = await storage.status()
+        let seen = await storage.status(upTo: age)
         let day = await space.filesFullAt(seen)
         var status = seen
         status?.fullAt = day
-        lastStorage.put(SeenStorage(status: status, at: .now))
         return status
     }
 
@@ -168,11 +165,6 @@ struct StatusReader: Sendable {
         all.containers.sort { ($0.host, $0.name, $0.id) < ($1.host, $1.name, $1.id) }
         return all
     }
-}
-
-private struct SeenStorage: Equatable {
-    var status: StorageStatus?
-    var at: ContinuousClock.Instant
 }
 
 extension Result where Failure == any Error {

@@ -39,7 +39,9 @@ struct MonitoringPart: AgentPart {
             FreshnessKeeper(sources: FreshnessSources(), board: watches.freshness, isLeader: isLeader),
             watches.heartbeats,
             DiskHealth(board: disks),
-            StorageLook(board: files, isLeader: isLeader) { await storage.status(within: .seconds(10)) },
+            StorageLook(board: files, isLeader: isLeader) {
+                await storage.status(upTo: .seconds(290), within: .seconds(10))
+            },
             AlertKeeper(
                 alertmanagers: alertmanagers,
                 docker: context.docker,

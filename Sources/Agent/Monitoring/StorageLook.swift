@@ -1,7 +1,7 @@
 internal import ServiceLifecycle
 internal import Systems
 
-/// How the files are, for the numbers: the leader's agent asks Ceph once a minute.
+/// How the files are, for the numbers: the leader's agent looks once a minute.
 struct StorageLook: Service {
     let board: NewsBoard<StorageStatus?>
     let isLeader: @Sendable () async -> Bool

@@ -1,6 +1,7 @@
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
+internal import Hosts
 internal import Systems
 
 /// How the files are kept, asked of Ceph when somebody wants to know.
@@ -10,6 +11,7 @@ struct StorageReader: Sendable {
     let watch: MountWatch
     let peers: Peers
     let config: @Sendable () throws -> VolumeConfig
+    private let memo = StorageMemo()
 
     /// This host's own mount; nil where there is none to be.
     func files() async -> FilesStatus? {
@@ -42,6 +44,13 @@ struct StorageReader: Sendable {
                 now: Date()
             )
         }
+    }
+
+    /// The same for those who ask again and again: see ``StorageMemo``.
+    func status(upTo age: Duration, within patience: Duration = .seconds(3)) async -> StorageStatus? {
+        let monitor = Ceph.AdminSocket("/run/ceph/ceph-mon.\(settings.host).asok", deadline: .milliseconds(200))
+        let counts = await watch.status.state == .working ? await blocking { monitor.counts() } : nil
+        return await memo.status(upTo: age, counts: counts) { await status(within: patience) }
     }
 
     /// How the files of other hosts are, and whether not one of these hosts is there.

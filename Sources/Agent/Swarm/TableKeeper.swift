@@ -13,6 +13,9 @@ actor TableKeeper {
     /// Raised when the Swarm has told of itself; the rescuer waits for it.
     nonisolated let heard = WakeSignal()
 
+    /// When something happened last, here or on another host.
+    nonisolated let stirred = NewsBoard(ContinuousClock.now)
+
     private let reader: SwarmReader
     private let ports: PortCache
     private let peers: Peers
@@ -89,7 +92,15 @@ actor TableKeeper {
     /// Something happened: ask soon, and often for a while.
     func stir() {
         pace.note(.now)
+        stirred.put(.now)
         wanted.raise()
+    }
+
+    /// Returns at once while something moves; else when something happens, or after so long.
+    func awaitStir(upTo duration: Duration) async throws {
+        let (number, signal) = stirred.enrol()
+        defer { stirred.leave(number) }
+        if interval() >= .seconds(1) { try await signal.wait(upTo: duration) }
     }
 
     func interval() -> Duration { pace.interval(now: .now, isUpdating: reading?.isUpdating ?? false) }

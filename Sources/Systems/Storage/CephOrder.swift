@@ -55,23 +55,24 @@ package struct CephAnswer: Sendable, Equatable, Decodable {
 /// command line takes for none.
 package enum CephSpeaker {
     private struct Speech: Encodable {
+        var user: String
         var patience: Int
         var orders: [CephOrder]
     }
 
     /// - Parameter patience: seconds until the monitors must have a quorum.
-    package static func command(_ orders: [CephOrder], patience: Int = 5) -> Command {
-        let input = speech(orders, patience: patience)
-        return Command("python3", ["-c", program], input: input, timeout: Double(patience) + 60)
-    }
-
-    /// On standard input of ``program``.
-    static func speech(_ orders: [CephOrder], patience: Int) -> String {
+    package static func command(_ orders: [CephOrder], as user: String = CephNames.admin, patience: Int = 5) -> Command
+    {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         // A value of strings and numbers always encodes.
-        let data = (try? encoder.encode(Speech(patience: patience, orders: orders))) ?? Data()
-        return String(decoding: data, as: UTF8.self)
+        let data = (try? encoder.encode(Speech(user: user, patience: patience, orders: orders))) ?? Data()
+        return Command(
+            "python3",
+            ["-c", program],
+            input: String(decoding: data, as: UTF8.self),
+            timeout: Double(patience) + 60
+        )
     }
 
     /// - Returns: nil without a quorum, or where nobody can ask.

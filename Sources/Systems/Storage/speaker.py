@@ -4,7 +4,7 @@ import rados
 speech = json.load(sys.stdin)
 patience = str(speech["patience"])
 settings = {"client_mount_timeout": patience, "rados_mon_op_timeout": "45", "log_to_stderr": "false"}
-cluster = rados.Rados(name="client.admin", conffile="/etc/ceph/ceph.conf", conf=settings)
+cluster = rados.Rados(name=speech["user"], conffile="/etc/ceph/ceph.conf", conf=settings)
 status = 0
 try:
     cluster.connect()

@@ -1,0 +1,45 @@
+internal import Synchronization
+internal import Systems
+
+/// Keeps what Ceph said last. Asking it starts a program, while the counts of this host's monitor cost next to nothing.
+final class StorageMemo: Sendable {
+    private struct Seen {
+        var status: StorageStatus?
+        var signs: [String: Int]?
+        var at: ContinuousClock.Instant
+    }
+
+    private let last = Mutex<Seen?>(nil)
+
+    /// - Parameters:
+    ///   - age: for so long an answer without troubles holds while the counts stay as they are; any other one for ten seconds.
+    ///   - counts: the monitor's; nil where nothing vouches for the last answer.
+    func status(
+        upTo age: Duration,
+        counts: [String: Int]?,
+        now: ContinuousClock.Instant = .now,
+        ask: () async -> StorageStatus?
+    ) async -> StorageStatus? {
+        let signs = counts.map(Self.signs)
+        if let last = last.withLock({ $0 }) {
+            let isSteady = signs != nil && signs == last.signs && last.status.map(Self.isCalm) ?? false
+            if now - last.at < (isSteady ? age : min(age, .seconds(10))) { return last.status }
+        }
+        let status = await ask()
+        last.withLock { $0 = Seen(status: status, signs: signs, at: now) }
+        return status
+    }
+
+    /// Without what each write changes.
+    private static func signs(_ counts: [String: Int]) -> [String: Int] {
+        var signs = counts.filter { !["osd_bytes_avail", "num_bytes", "num_object"].contains($0.key) }
+        signs["osd_bytes_used"]? /= max(1, (counts["osd_bytes"] ?? 0) / 100)
+        return signs
+    }
+
+    private static func isCalm(_ status: StorageStatus) -> Bool {
+        status.silence == nil && status.warnings.isEmpty && status.serverIsReady && status.standbys > 0
+            && status.copies.thin == 0
+            && [status.monitors, status.disks].allSatisfy { $0.working == $0.all }
+    }
+}
