@@ -52,7 +52,7 @@ struct HeartbeatsTests {
 
     @Test(arguments: [
         (StubServer.Answer.beginning(Array("\n\n".utf8)), HeartbeatListener.End.silent, 2),
-        (.stream(Array("\n".utf8)), .ended, 1), (.stream([]), .absent, 0), (.json("{}", status: 404), .wordless, 0),
+        (.stream(Array("\n".utf8)), .ended, 1), (.stream([]), .absent, 0),
         (.json("{}", status: 503), .absent, 0), (.silence, .absent, 0),
     ])
     func `how it ends is told`(answer: StubServer.Answer, end: HeartbeatListener.End, signs: Int) async {
@@ -95,20 +95,6 @@ struct HeartbeatsTests {
             #expect(suspects.mute.isEmpty)
         }
         if case .beginning = answer { #expect(known["peer0"]?.client == "10.0.0.2:0/7") }
-    }
-
-    @Test func `an agent of an earlier version is asked instead`() async throws {
-        let stub = StubServer { $0.target == "/healthz" ? .json("ok") : .json("{}", status: 404) }
-        defer { stub.stop() }
-        let fixture = try WatcherTests.Fixture(VolumeFixture.client(stub))
-        let watch = PeerWatch(
-            peers: PeersTests.peers([stub]),
-            suspects: Suspects(),
-            keeper: fixture.keeper,
-            refusal: QuickRefusal { _ in nil },
-            known: KnownFiles()
-        )
-        #expect(await watch.missedNow(watch.peers.all[0], before: 1) == 0)
     }
 }
 

@@ -52,7 +52,6 @@ struct PeerWatch: Service {
         let missed =
             switch end {
             case .absent: before + 1
-            case .wordless: await peers.isThere(peer) ? 0 : before + 1
             case .ended: 0
             case .silent: 2
             }

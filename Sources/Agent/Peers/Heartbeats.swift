@@ -69,8 +69,6 @@ struct HeartbeatListener: Sendable {
     enum End: Sendable, Equatable {
         /// Nobody answered, or gave a single sign.
         case absent
-        /// An agent of a version that gives no signs.
-        case wordless
         /// It ended, or the connection did.
         case ended
         /// Nothing was heard for too long.
@@ -85,7 +83,6 @@ struct HeartbeatListener: Sendable {
         let body: Wire.Body
         do {
             let answer = try await peers.open(peer, Heartbeats.path)
-            guard answer.status != 404 else { return .wordless }
             guard answer.status == 200 else { return .absent }
             body = answer.body
         } catch {

@@ -11,10 +11,3 @@ protocol VolumeGate: Sendable {
     /// Whether another host has the volume.
     func isElsewhere(_ volume: String) async throws -> Bool
 }
-
-/// Lets everybody in: where each host has volumes of its own there is nobody to keep out.
-struct OpenGate: VolumeGate {
-    func acquire(_ volume: String) async throws {}
-    func release(_ volume: String) async throws {}
-    func isElsewhere(_ volume: String) async throws -> Bool { false }
-}

@@ -65,7 +65,6 @@ struct StatusFlags: OptionSet, Sendable, Hashable {
     static let autocommit = Self(rawValue: 1 << 1)
     static let moreResults = Self(rawValue: 1 << 3)
     static let cursorExists = Self(rawValue: 1 << 6)
-    static let lastRowSent = Self(rawValue: 1 << 7)
     static let noBackslashEscapes = Self(rawValue: 1 << 9)
     static let readOnlyTransaction = Self(rawValue: 1 << 13)
     static let sessionStateChanged = Self(rawValue: 1 << 14)
