@@ -77,20 +77,22 @@ let package = Package(
         module(
             "Commands",
             [
-                "Lab", "Agent", "Console", "Converge", "Router", "Systems", "Trust", "Hosts", "Engines", "Planning",
+                "Lab", "Agent", "Console", "Converge", "Router", "Platform", "Systems", "Trust", "Hosts", "Engines",
+                "Planning",
                 "Estate",
                 argumentParser,
             ]
         ),
         module(
             "Lab",
-            ["Systems", "Hosts", "Planning", "Estate"],
+            ["Platform", "Systems", "Hosts", "Planning", "Estate"],
             files: ["Base/plain.sh", "Base/prepared.sh", "Boot/entry.sh"]
         ),
         module(
             "Agent",
             [
-                "CSQLite", "Router", "RouterProtocol", "Systems", "Hosts", "Engines", "Systemd", "Planning", "Estate",
+                "CSQLite", "Router", "RouterProtocol", "Platform", "Systems", "Hosts", "Engines", "Systemd", "Planning",
+                "Estate",
                 hummingbird, hummingbirdCore,
                 hummingbirdTLS, httpClient, httpTypes, nioCore, nioPosix, nioSSL, nioTLS, lifecycle, logging, x509,
                 asn1, crypto, cryptoExtras,
@@ -100,12 +102,13 @@ let package = Package(
         module(
             "Console",
             [
-                "Systems", "Hosts", "Engines", "Planning", "Estate", hummingbird, httpClient, httpTypes, nioCore,
+                "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", hummingbird, httpClient, httpTypes,
+                nioCore,
                 logging,
             ],
             files: ["Look/icon.svg", "Look/script.js", "Look/style.css"]
         ),
-        module("Converge", ["Systems", "Hosts", "Engines", "Planning", "Estate"]),
+        module("Converge", ["Platform", "Systems", "Hosts", "Engines", "Planning", "Estate"]),
         module(
             "Router",
             [
@@ -118,17 +121,19 @@ let package = Package(
         .systemLibrary(name: "CYAML", providers: [.apt(["libyaml-dev"])]),
         .systemLibrary(name: "CZlib", providers: [.apt(["zlib1g-dev"])]),
         module("Systemd"),
-        module("Trust", ["Systems", "Hosts", "Planning", "Estate", x509, crypto, asn1]),
+        module("Trust", ["Platform", "Systems", "Hosts", "Planning", "Estate", x509, crypto, asn1]),
+        module("Platform", ["Systems", "RouterProtocol", "Engines", "Planning", "Estate"], files: ["All/packages.sh"]),
         module(
             "Systems",
-            ["RouterProtocol", "Engines", "Planning", "Estate"],
+            ["SystemsCommon", "RouterProtocol", "Engines", "Planning", "Estate"],
             files: [
-                "All/packages.sh", "Backups/backups.sh", "Database/load.sh", "Database/member.sh",
+                "Backups/backups.sh", "Database/load.sh", "Database/member.sh",
                 "Monitoring/Rules/alerts.yml",
                 "Monitoring/Rules/galera-alerts.yml", "Monitoring/Rules/mariadb-alerts.yml", "Registry/image.sh",
                 "Storage/ceph.sh", "Storage/speaker.py", "Volumes/transfer.sh",
             ]
         ),
+        module("SystemsCommon", ["Engines", "Planning", "Estate"]),
         module(
             "Hosts",
             ["CLinux", "Engines", "Planning", "Estate", subprocess, system, crypto],
@@ -140,7 +145,7 @@ let package = Package(
         module("Estate", ["CYAML", crypto]),
         .executableTarget(
             name: "growth",
-            dependencies: ["Console", "Systems", "Planning", "Estate"],
+            dependencies: ["Console", "Platform", "Systems", "Planning", "Estate"],
             path: "bench/Growth",
             swiftSettings: settings
         ),
@@ -148,15 +153,16 @@ let package = Package(
         tests("Estate", exclude: ["Golden"]),
         tests("Planning", ["Estate"]),
         tests("Hosts", ["Engines", "Planning", "Estate"]),
-        tests("Systems", ["TestSupport", "Engines", "Planning", "Estate"], exclude: ["Golden"]),
-        tests("Console", ["Systems", "Hosts", "Planning", "Estate"]),
-        tests("Converge", ["TestSupport", "Systems", "Hosts", "Engines", "Planning", "Estate"]),
-        tests("Trust", ["Systems", "Hosts", "Planning", "Estate", crypto]),
+        tests("Systems", ["TestSupport", "Platform", "Engines", "Planning", "Estate"], exclude: ["Golden"]),
+        tests("Console", ["Platform", "Systems", "Hosts", "Planning", "Estate"]),
+        tests("Converge", ["TestSupport", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate"]),
+        tests("Trust", ["Platform", "Systems", "Hosts", "Planning", "Estate", crypto]),
         tests("Engines", ["TestSupport", httpClient, nioCore, nioHTTP, nioPosix]),
         tests(
             "Agent",
             [
-                "TestSupport", "Systemd", "Systems", "Hosts", "Engines", "Planning", "Estate", httpClient, nioCore,
+                "TestSupport", "Systemd", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", httpClient,
+                nioCore,
                 nioEmbedded, nioPosix, nioTLS,
             ],
             exclude: ["Golden"]
@@ -165,11 +171,11 @@ let package = Package(
         tests("Lab", ["Hosts", "Estate"], exclude: ["Golden"]),
         tests(
             "Commands",
-            ["TestSupport", "Trust", "Systems", "Hosts", "Engines", "Planning", "Estate", argumentParser]
+            ["TestSupport", "Trust", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", argumentParser]
         ),
         .testTarget(
             name: "EndToEndTests",
-            dependencies: ["TestSupport", "Systems", "Hosts", "Planning", "Estate"],
+            dependencies: ["TestSupport", "Platform", "Systems", "Hosts", "Planning", "Estate"],
             swiftSettings: settings
         ),
     ]

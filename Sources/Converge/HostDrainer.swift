@@ -2,6 +2,7 @@ import Engines
 import Estate
 import FoundationEssentials
 package import Planning
+import Platform
 import Systems
 
 /// Drains one host of the Swarm, as ``HostDrain`` says, and makes it active again.

@@ -2,7 +2,8 @@ import Engines
 import Estate
 import FoundationEssentials
 package import Planning
-package import Systems
+package import Platform
+import Systems
 
 /// Performs what ``HostReboot`` says, and looks again after each step. The host is connected to again for each look.
 package struct HostRebooter: Sendable {

@@ -1,5 +1,6 @@
 import Estate
 package import Planning
+package import Platform
 package import Systems
 
 /// Sees what ``HostReplacement`` decides by.

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Planning
+import Platform
 import Systems
 
 /// Whether the hosts have room for what is to be deployed.

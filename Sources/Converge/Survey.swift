@@ -1,5 +1,6 @@
 import Estate
 package import Planning
+import Platform
 package import Systems
 
 /// What the hosts are, and what they should become.
@@ -24,7 +25,7 @@ package struct Survey: Sendable {
         seen.facts = Dictionary(uniqueKeysWithValues: known)
         seen.configs = await configs(intent, hosts)
         let design = seen
-        let full = Systems.blueprint(design)
+        let full = AllSystems.blueprint(design)
         var blueprint = full.selecting(intent.selection)
         blueprint.retire(from: hosts, full: full, selection: intent.selection)
         var plan = Plan(estate: intent.estate.name, steps: [], unseen: hosts.failures)
@@ -40,7 +41,7 @@ package struct Survey: Sendable {
         for outlook in await outlooks { plan.add(outlook.decide(plan.steps), of: outlook.system) }
         await addStacks(try await stacks, of: intent.stacks, to: &plan, &blueprint, hosts)
         plan.steps.sort { $0.stage < $1.stage }
-        plan.obstacles += Systems.obstacles(to: plan, in: design)
+        plan.obstacles += AllSystems.obstacles(to: plan, in: design)
         return Survey(blueprint: blueprint, plan: plan)
     }
 

@@ -3,6 +3,7 @@ package import Estate
 import FoundationEssentials
 import Hosts
 import Planning
+import Platform
 import SwiftASN1
 package import Systems
 import X509
@@ -195,7 +196,7 @@ extension Authority {
     /// A fresh certificate with its key for each system that wants one, on each host.
     package func certificates(for estate: Estate) throws -> Certificates {
         let issued = try estate.hosts.map { host in
-            let requests = Systems.all.compactMap { system in
+            let requests = AllSystems.all.compactMap { system in
                 system.certificate(for: host, in: estate).map { (system.name, $0) }
             }
             let pairs = try requests.map { ($0, try issue($1, to: $0)) }

@@ -1,5 +1,6 @@
 @testable import Agent
 import Engines
+import Platform
 import Systems
 import TestSupport
 import Testing

@@ -2,6 +2,7 @@
 import Foundation
 import Hosts
 import Planning
+import Platform
 import RouterProtocol
 import Systems
 import Testing

@@ -1,6 +1,7 @@
 @testable import Agent
 import Engines
 import Foundation
+import Platform
 import Synchronization
 import Systems
 import TestSupport

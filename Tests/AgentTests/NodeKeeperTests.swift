@@ -1,5 +1,6 @@
 import Engines
 import Planning
+import Platform
 import Synchronization
 import Systems
 import TestSupport

@@ -2,6 +2,7 @@ import Engines
 import Estate
 import Foundation
 import Logging
+import Platform
 import Synchronization
 import Systems
 import TestSupport

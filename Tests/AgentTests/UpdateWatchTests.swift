@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Planning
+import Platform
 import Synchronization
 import Systems
 import Testing

@@ -1,6 +1,7 @@
 @testable import Commands
 import Estate
 import FoundationEssentials
+import Platform
 import Systems
 import Testing
 

@@ -1,5 +1,6 @@
 import Engines
 import Foundation
+import Platform
 import Systems
 import Testing
 

@@ -1,5 +1,6 @@
 import Estate
 import Foundation
+import Platform
 import Systems
 import Testing
 

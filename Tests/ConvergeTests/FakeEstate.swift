@@ -2,6 +2,7 @@ import Engines
 import Estate
 import FoundationEssentials
 import Planning
+import Platform
 import Synchronization
 import Systems
 import TestSupport

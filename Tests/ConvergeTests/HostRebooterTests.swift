@@ -1,4 +1,5 @@
 import Planning
+import Platform
 import Systems
 import Testing
 

@@ -1,6 +1,7 @@
 import Estate
 import FoundationEssentials
 import Planning
+import Platform
 import Systems
 import Testing
 
@@ -20,7 +21,7 @@ import Testing
         let text = try String(contentsOfFile: "\(Self.folder)/\(name).yaml", encoding: .utf8)
         let reading = EstateReader.read(text, file: "\(name).yaml")
         let estate = try #require(reading.value, "\(reading.faults)")
-        let rendered = BlueprintText.render(Systems.blueprint(Fixtures.design(estate)))
+        let rendered = BlueprintText.render(AllSystems.blueprint(Fixtures.design(estate)))
         let path = "\(Self.folder)/\(name).expected"
         if ProcessInfo.processInfo.environment["TRIVET_GOLDEN"] == "write" {
             try Data(rendered.utf8).write(to: URL(filePath: path))
@@ -31,7 +32,7 @@ import Testing
 
     @Test func `the same design gives the same blueprint`() throws {
         let estate = Fixtures.estate(hosts: 3)
-        let texts = [1, 2].map { _ in BlueprintText.render(Systems.blueprint(Fixtures.design(estate))) }
+        let texts = [1, 2].map { _ in BlueprintText.render(AllSystems.blueprint(Fixtures.design(estate))) }
         #expect(texts[0] == texts[1])
     }
 
@@ -57,7 +58,7 @@ import Testing
         #expect(VolumesSystem.resources(for: hosts[0], in: design).contains(file))
         // Of a host that does not say what it knows nothing is overwritten.
         #expect(!VolumesSystem.resources(for: hosts[1], in: design).contains { $0.id == VolumeDriver.configFile })
-        let all = Systems.blueprint(design).stages.flatMap { stage in
+        let all = AllSystems.blueprint(design).stages.flatMap { stage in
             if case .hosts(let items) = stage { items["a"] ?? [] } else { [Item]() }
         }
         #expect(all.map(\.resource.id) == [VolumeDriver.configFile])
@@ -103,7 +104,7 @@ import Testing
         let estate = Fixtures.estate(hosts: 3)
         var design = Fixtures.design(estate)
         design.facts["b"] = nil
-        guard case .hosts(let items) = Systems.blueprint(design).stages[0] else {
+        guard case .hosts(let items) = AllSystems.blueprint(design).stages[0] else {
             Issue.record("the first stage is not the hosts'")
             return
         }
@@ -190,7 +191,7 @@ enum Fixtures {
             chain: "CHAIN\n",
             key: SealedText(secret: "key", Secret("hidden"))
         )
-        let all = Dictionary(uniqueKeysWithValues: Systems.names.map { ($0, issued) })
+        let all = Dictionary(uniqueKeysWithValues: AllSystems.names.map { ($0, issued) })
         return Design(
             estate: estate,
             facts: Dictionary(uniqueKeysWithValues: estate.hosts.map { ($0.name, facts($0)) }),

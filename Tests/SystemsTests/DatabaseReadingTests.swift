@@ -1,5 +1,6 @@
 import Estate
 import Planning
+import Platform
 import RouterProtocol
 import Systems
 import Testing

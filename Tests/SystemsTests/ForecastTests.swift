@@ -1,5 +1,6 @@
 import Foundation
 import Planning
+import Platform
 import Systems
 import Testing
 

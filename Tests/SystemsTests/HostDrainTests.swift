@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Planning
+import Platform
 import Systems
 import TestSupport
 import Testing

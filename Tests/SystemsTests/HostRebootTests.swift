@@ -2,6 +2,7 @@ import Planning
 import TestSupport
 import Testing
 
+@testable import Platform
 @testable import Systems
 
 @Suite struct HostRebootTests {

@@ -1,6 +1,7 @@
 import Planning
 import Testing
 
+@testable import Platform
 @testable import Systems
 
 @Suite struct HostReplacementTests {

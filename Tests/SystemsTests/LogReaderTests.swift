@@ -1,4 +1,5 @@
 import Foundation
+import Platform
 import Synchronization
 import Systems
 import Testing

@@ -3,6 +3,7 @@ import FoundationEssentials
 import Planning
 import Testing
 
+@testable import Platform
 @testable import Systems
 
 @Suite struct PackageUpdatesTests {
@@ -46,7 +47,7 @@ import Testing
     {
         let text = try String(contentsOfFile: "\(BlueprintTests.folder)/\(name).yaml", encoding: .utf8)
         let estate = try #require(EstateReader.read(text, file: "\(name).yaml").value)
-        for stage in Systems.blueprint(Fixtures.design(estate)).stages {
+        for stage in AllSystems.blueprint(Fixtures.design(estate)).stages {
             guard case .hosts(let items) = stage else { continue }
             for case .packages(let packages) in items.values.joined().map(\.resource) {
                 #expect(Set(packages.held).isSubset(of: PackageUpdates.held))

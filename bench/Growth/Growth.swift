@@ -2,6 +2,7 @@ import Console
 import Estate
 import FoundationEssentials
 import Planning
+import Platform
 import Systems
 
 /// Plans and judges a simulated estate of 100 hosts and 5,000 containers, and prints how long that takes.
@@ -50,7 +51,7 @@ enum Growth {
         guard let estate = checked.estate, checked.faults.isEmpty else {
             throw Failure(.invalid, "\(checked.faults.prefix(3))")
         }
-        let blueprint = Systems.blueprint(Simulated.design(estate, stacks: checked.stacks))
+        let blueprint = AllSystems.blueprint(Simulated.design(estate, stacks: checked.stacks))
         var count = 0
         for (index, stage) in blueprint.stages.enumerated() {
             switch stage {

@@ -1,6 +1,7 @@
 import Estate
 import FoundationEssentials
 import Planning
+import Platform
 import Systems
 
 /// A large estate that is exactly as it should be.
@@ -15,7 +16,7 @@ enum Simulated {
 
     static func design(_ estate: Estate, stacks: [Stack]) -> Design {
         let issued = Certificates.Issued(note: "note", until: 0, chain: "", key: SealedText(""))
-        let all = Dictionary(uniqueKeysWithValues: Systems.names.map { ($0, issued) })
+        let all = Dictionary(uniqueKeysWithValues: AllSystems.names.map { ($0, issued) })
         let facts = estate.hosts.map { host in
             (host.name, Facts(hostname: host.name, interfaces: [.init(name: "eth0", addresses: [host.address])]))
         }

@@ -2,6 +2,7 @@ internal import Engines
 internal import FoundationEssentials
 internal import Hummingbird
 internal import NIOCore
+internal import Platform
 internal import Systems
 
 /// What an agent answers, on its Unix socket and to its peers alike.

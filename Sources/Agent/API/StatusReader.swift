@@ -2,6 +2,7 @@ internal import Engines
 internal import FoundationEssentials
 internal import Hosts
 internal import Planning
+internal import Platform
 internal import Systems
 
 /// This host's own status, and the whole estate's, asked again each time.

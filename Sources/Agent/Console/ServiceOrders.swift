@@ -2,6 +2,7 @@ internal import Engines
 internal import FoundationEssentials
 internal import Hosts
 internal import Planning
+internal import Platform
 internal import Systems
 
 /// What people ask of services on the console: the command that they would type, on the host that leads the Swarm, so that two cannot

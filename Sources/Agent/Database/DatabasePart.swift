@@ -3,6 +3,7 @@ internal import FoundationEssentials
 internal import Hosts
 internal import Hummingbird
 internal import Planning
+internal import Platform
 internal import RouterProtocol
 internal import ServiceLifecycle
 internal import Systems

@@ -2,6 +2,7 @@ internal import Engines
 internal import FoundationEssentials
 internal import Hosts
 internal import Planning
+internal import Platform
 internal import Systems
 
 /// What the fence asks the other agents.

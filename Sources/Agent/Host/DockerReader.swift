@@ -1,6 +1,7 @@
 internal import Engines
 internal import Hosts
 internal import Planning
+internal import Platform
 internal import Systems
 
 /// What this host's Docker says of itself and of the Swarm.

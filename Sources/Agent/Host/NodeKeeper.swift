@@ -4,6 +4,7 @@ internal import Hosts
 internal import Hummingbird
 internal import NIOCore
 internal import Planning
+internal import Platform
 internal import Systems
 
 /// Drains nodes for hosts that upgrade themselves, and makes them active again. Only the Swarm's leader does it, one host at a

@@ -3,6 +3,7 @@ internal import FoundationEssentials
 @unsafe @preconcurrency internal import Glibc
 internal import Hosts
 internal import Planning
+internal import Platform
 internal import ServiceLifecycle
 internal import Systems
 

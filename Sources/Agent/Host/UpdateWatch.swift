@@ -1,6 +1,7 @@
 internal import FoundationEssentials
 internal import Hosts
 internal import Planning
+internal import Platform
 internal import ServiceLifecycle
 internal import Systems
 

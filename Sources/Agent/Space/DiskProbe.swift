@@ -1,6 +1,7 @@
 internal import Engines
 internal import FoundationEssentials
 internal import Hosts
+internal import Platform
 internal import Systems
 
 /// A disk that may fill up, and what of Trivet's concern lies on it.

@@ -1,5 +1,6 @@
 internal import Engines
 internal import FoundationEssentials
+internal import Platform
 internal import Systems
 
 /// The images on this host, who needs them, and the way out for one that nobody needs.

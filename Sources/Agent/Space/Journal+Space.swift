@@ -1,4 +1,5 @@
 internal import FoundationEssentials
+internal import Platform
 internal import Systems
 
 /// How full the disks were, and how long images have lain here: both bounded, and neither worth more than a forecast.

@@ -1,6 +1,7 @@
 import Estate
 internal import FoundationEssentials
 internal import Logging
+internal import Platform
 internal import ServiceLifecycle
 internal import Systems
 

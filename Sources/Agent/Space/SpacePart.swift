@@ -2,6 +2,7 @@ internal import Engines
 internal import FoundationEssentials
 internal import Hummingbird
 internal import Planning
+internal import Platform
 internal import ServiceLifecycle
 internal import Systems
 

@@ -1,6 +1,7 @@
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
+internal import Platform
 internal import Systems
 
 extension Docker.Node {

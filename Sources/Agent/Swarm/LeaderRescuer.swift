@@ -1,5 +1,6 @@
 internal import Engines
 internal import Estate
+internal import Platform
 internal import ServiceLifecycle
 internal import Systems
 

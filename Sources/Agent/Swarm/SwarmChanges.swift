@@ -1,3 +1,4 @@
+internal import Platform
 internal import Systems
 
 /// What happened between two readings, for the journal.

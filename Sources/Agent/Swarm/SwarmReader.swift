@@ -1,5 +1,6 @@
 internal import Engines
 internal import Estate
+internal import Platform
 internal import Systems
 
 /// What a manager's Docker says of the Swarm, in Trivet's own values.

@@ -1,5 +1,6 @@
 internal import Engines
 internal import Logging
+internal import Platform
 internal import Systems
 
 /// Knows the routing table: from the local manager, else from a peer, else what it was last.

@@ -2,20 +2,21 @@ import ArgumentParser
 import Converge
 import Estate
 import Planning
+import Platform
 import Systems
 
 /// `--only`, `--skip` and `--host`.
 struct SelectionOptions: ParsableArguments {
-    private static let names = Systems.names.map(\.rawValue).joined(separator: ", ")
+    private static let names = AllSystems.names.map(\.rawValue).joined(separator: ", ")
 
     @Option(
         help: ArgumentHelp("Only these systems, separated by commas: \(names).", valueName: "systems"),
-        completion: .list(Systems.names.map(\.rawValue))
+        completion: .list(AllSystems.names.map(\.rawValue))
     )
     var only: [String] = []
     @Option(
         help: ArgumentHelp("All but these of them.", valueName: "systems"),
-        completion: .list(Systems.names.map(\.rawValue))
+        completion: .list(AllSystems.names.map(\.rawValue))
     )
     var skip: [String] = []
     @Option(
@@ -27,7 +28,7 @@ struct SelectionOptions: ParsableArguments {
 
     func selection() throws -> Selection {
         let selection = Selection(only: try systems(only), skip: try systems(skip), hosts: Set(hosts))
-        guard Systems.names.contains(where: selection.has) else {
+        guard AllSystems.names.contains(where: selection.has) else {
             throw Failure(.invalid, "no system is left to look at", next: "leave out --skip, or name others in it")
         }
         return selection
@@ -44,9 +45,9 @@ struct SelectionOptions: ParsableArguments {
 
     private func systems(_ words: [String]) throws -> Set<SystemName> {
         let names = words.flatMap { $0.split(separator: ",") }.map { SystemName(String($0)) }
-        let strange = names.filter { !Systems.names.contains($0) }.map(\.rawValue)
+        let strange = names.filter { !AllSystems.names.contains($0) }.map(\.rawValue)
         guard strange.isEmpty else {
-            throw Failure.unknown("there is no system", strange, among: Systems.names.map(\.rawValue))
+            throw Failure.unknown("there is no system", strange, among: AllSystems.names.map(\.rawValue))
         }
         return Set(names)
     }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Estate
+import Platform
 import Systems
 
 /// `trivet host reboot`

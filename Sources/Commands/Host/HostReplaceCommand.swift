@@ -3,6 +3,7 @@ import Converge
 import Estate
 import Hosts
 import Planning
+import Platform
 import Systems
 import Trust
 

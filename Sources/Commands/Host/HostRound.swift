@@ -2,6 +2,7 @@ import Converge
 import Estate
 import Hosts
 import Planning
+import Platform
 import Systems
 
 /// Reboots hosts, or upgrades them, one after the other: the next goes only when the estate is as well as it was before.

@@ -4,6 +4,7 @@ import Estate
 import Hosts
 import Lab
 import Planning
+import Platform
 import Systems
 
 /// `trivet console`

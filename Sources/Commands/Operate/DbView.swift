@@ -3,6 +3,7 @@ import Estate
 import FoundationEssentials
 import Hosts
 import Planning
+import Platform
 import Systems
 
 /// The estate's databases as its agents and one server see them.

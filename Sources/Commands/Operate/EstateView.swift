@@ -3,6 +3,7 @@ import Estate
 import FoundationEssentials
 import Hosts
 import Planning
+import Platform
 import Systems
 
 /// Questions to the estate, answered by whichever agent answers first.

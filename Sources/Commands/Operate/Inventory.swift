@@ -2,6 +2,7 @@ import Estate
 import FoundationEssentials
 import Hosts
 import Planning
+import Platform
 import Systems
 
 /// All that people can name when they ask about services and containers, as one host tells of it.

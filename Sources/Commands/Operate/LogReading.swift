@@ -1,6 +1,7 @@
 import FoundationEssentials
 import Hosts
 import Planning
+import Platform
 import Systems
 
 /// The logs that one call of `trivet logs` reads.

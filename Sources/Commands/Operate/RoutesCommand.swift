@@ -4,6 +4,7 @@ import Estate
 import FoundationEssentials
 import Hosts
 import Planning
+import Platform
 import Systems
 
 /// `trivet routes`

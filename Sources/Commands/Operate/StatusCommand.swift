@@ -2,6 +2,7 @@ import ArgumentParser
 import Estate
 import FoundationEssentials
 import Planning
+import Platform
 import Systems
 
 /// `trivet status`

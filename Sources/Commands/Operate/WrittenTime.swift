@@ -1,6 +1,7 @@
 import FoundationEssentials
 import Glibc
 import Planning
+import Platform
 import Systems
 
 /// Times as people write them on a command line.

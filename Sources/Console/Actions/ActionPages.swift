@@ -1,4 +1,5 @@
 import FoundationEssentials
+import Platform
 import Systems
 
 /// What an action means, and its button.

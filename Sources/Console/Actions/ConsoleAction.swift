@@ -1,4 +1,5 @@
 import Planning
+import Platform
 import Systems
 
 /// What a button does: a command of Trivet's, with the same locks, steps and notes in the journal as when somebody types it.

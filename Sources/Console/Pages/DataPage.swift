@@ -1,5 +1,6 @@
 import Estate
 import FoundationEssentials
+import Platform
 import Systems
 
 /// Volumes and databases: where they are, how large, and how they grow.

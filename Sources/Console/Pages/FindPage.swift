@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Planning
+import Platform
 import Systems
 
 /// All that has these words: pages, services, containers, hosts, volumes, routes, and what can be done to them.

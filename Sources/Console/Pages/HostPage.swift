@@ -1,5 +1,6 @@
 import Estate
 import FoundationEssentials
+import Platform
 import Systems
 
 /// One host: what runs there, and what its systems say.

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import Platform
 import Systems
 
 /// One of the console's pages: a place in the menu, and what stands on it.

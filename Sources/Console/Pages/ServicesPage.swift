@@ -1,6 +1,7 @@
 import Estate
 import Engines
 import FoundationEssentials
+import Platform
 import Systems
 
 /// All services, and the containers that nobody's stack started.

@@ -1,5 +1,6 @@
 package import FoundationEssentials
 import Planning
+package import Platform
 package import Systems
 
 /// What the pages show: the estate as it was a moment ago.

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import Platform
 import Systems
 
 /// Is all well, and can a host fail right now? Then what needs a person.

@@ -3,6 +3,7 @@ internal import Engines
 internal import FoundationEssentials
 internal import NIOCore
 internal import Planning
+internal import Platform
 internal import Systems
 
 /// The estate as the agent of this host tells of it.

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Planning
+import Platform
 import Systems
 
 /// The terminals that are open, and where another can be opened.

@@ -1,3 +1,4 @@
+import Platform
 import Systems
 
 /// The Debian releases that a lab can run.
@@ -28,7 +29,7 @@ package struct BaseSystem: Sendable, Equatable, Codable {
     ]
 
     /// Those of all the systems that Trivet runs, so that applying an estate downloads nothing, and what tests ask with.
-    package var packages: [String] { Systems.packages(for: release.rawValue) + ["curl"] }
+    package var packages: [String] { AllSystems.packages(for: release.rawValue) + ["curl"] }
 
     /// The tree's directory; another list of packages or another recipe makes another tree.
     package var directory: String {

@@ -3,25 +3,27 @@ package import Planning
 
 /// Services, tasks and nodes as a manager lists them, joined by their names.
 package struct SwarmListing: Sendable {
-    struct Task {
-        var id: String
-        var service: String
+    package struct Task {
+        package var id: String
+        package var service: String
         /// `site_web.1` and, of a global service, `site_web.NODE`.
-        var name: String
-        var node: Docker.Node?
-        var desired: String
-        var state: String
-        var error: String
+        package var name: String
+        package var node: Docker.Node?
+        package var desired: String
+        package var state: String
+        package var error: String
 
-        var host: String { node?.name ?? "" }
-        var isServing: Bool { desired == "running" && state == "running" }
-        var hasEnded: Bool { ["complete", "shutdown", "failed", "rejected", "remove", "orphaned"].contains(state) }
+        package var host: String { node?.name ?? "" }
+        package var isServing: Bool { desired == "running" && state == "running" }
+        package var hasEnded: Bool {
+            ["complete", "shutdown", "failed", "rejected", "remove", "orphaned"].contains(state)
+        }
     }
 
     package let services: [Docker.Service]
     package let nodes: [Docker.Node]
     /// The newest first.
-    let tasks: [Task]
+    package let tasks: [Task]
 
     package var taskIdentifiers: Set<String> { Set(tasks.map(\.id)) }
 
@@ -50,7 +52,7 @@ package struct SwarmListing: Sendable {
         }
     }
 
-    func tasks(of service: Docker.Service) -> [Task] { tasks.filter { $0.service == service.spec.name } }
+    package func tasks(of service: Docker.Service) -> [Task] { tasks.filter { $0.service == service.spec.name } }
 }
 
 extension HostAccess {

@@ -190,7 +190,7 @@ package struct CephFormation: Sendable {
 }
 
 extension HostCeph {
-    func has(monitor name: String) -> Bool { monitors.contains { $0.name == name && $0.fsid != nil } }
+    package func has(monitor name: String) -> Bool { monitors.contains { $0.name == name && $0.fsid != nil } }
 
     func runs(_ unit: String) -> Bool { services[unit].map { $0.isActive && $0.isEnabled } ?? false }
 

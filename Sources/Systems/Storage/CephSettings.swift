@@ -93,7 +93,7 @@ package enum CephSettings {
     ]
 
     /// Early enough that a lost disk's data still finds room on the others, and that full means something can be removed.
-    static let ratios = CephGoal.Ratios(nearFull: 0.75, backfillFull: 0.85, full: 0.92)
+    package static let ratios = CephGoal.Ratios(nearFull: 0.75, backfillFull: 0.85, full: 0.92)
 
     static let muted = ["MGR_MODULE_ERROR": "no manager module is used, so none is loaded"]
 

@@ -1,4 +1,5 @@
 package import FoundationEssentials
+package import Systems
 
 /// The whole estate, as one agent sees it.
 package struct EstateStatus: Sendable, Equatable, Codable {

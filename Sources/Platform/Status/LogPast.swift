@@ -1,3 +1,5 @@
+import Systems
+
 /// What one log said so far, in the order of time, and up to where each task's lines are known.
 ///
 /// Docker hands them over task by task, and the last of a task that ended may come after those of the one that runs.

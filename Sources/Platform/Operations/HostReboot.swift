@@ -1,6 +1,7 @@
 package import Engines
 import FoundationEssentials
 package import Planning
+package import Systems
 
 /// Reboots a host, or upgrades it, without anybody missing it. Pure: what was seen goes in, the next step comes out. It looks at what is:
 /// a label on the host's node in the Swarm, written with the drain and gone with its end, says from which start of the host

@@ -1,4 +1,5 @@
 package import Planning
+package import Systems
 
 /// Another machine in the place of a dead one. Pure: what was seen goes in; out comes what must be removed of the dead one,
 /// or why nothing may be removed. It looks at what is, so a replacement that was interrupted is gone on with by asking again.

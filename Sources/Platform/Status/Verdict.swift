@@ -1,4 +1,5 @@
 import Planning
+package import Systems
 
 /// The first thing an operator wants to know: is all well, and can a host fail right now?
 package struct Verdict: Sendable, Equatable, Codable {

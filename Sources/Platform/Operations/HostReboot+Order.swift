@@ -1,3 +1,5 @@
+import Systems
+
 extension HostReboot {
     /// In which order hosts go: first what was begun, last the Swarm's leader and before it the database's writer, so that
     /// each of them moves once.

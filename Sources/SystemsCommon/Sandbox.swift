@@ -1,7 +1,7 @@
 /// systemd's walls around a program that needs no privileges: who talks it into something harms nobody else.
 /// A forbidden system call fails instead of ending the process: the runtime tries to set priorities of its threads, and goes on without.
-enum Sandbox {
-    static let unprivileged = """
+package enum Sandbox {
+    package static let unprivileged = """
         CapabilityBoundingSet=
         NoNewPrivileges=yes
         ProtectSystem=strict
@@ -30,5 +30,5 @@ enum Sandbox {
 
     /// Begins a command of a script of root's which works in a service's own directory: its user may have put links there that lead
     /// anywhere.
-    static func rights(of user: String) -> String { "setpriv --reuid=\(user) --regid=\(user) --clear-groups" }
+    package static func rights(of user: String) -> String { "setpriv --reuid=\(user) --regid=\(user) --clear-groups" }
 }

@@ -1,5 +1,6 @@
 package import Engines
 package import Planning
+package import Systems
 
 /// Moves what a host runs to other hosts, and follows it there. Pure: what Swarm says goes in, the next step comes out. It
 /// looks at what is, so a drain that was interrupted is gone on with by asking again.

@@ -1,4 +1,5 @@
 internal import Planning
+internal import Systems
 
 /// One log that an agent has, and whose lines of it are wanted.
 package struct LogTarget: Sendable, Hashable {

@@ -1,3 +1,5 @@
+import Systems
+
 extension JournalEntry.What {
     package static let imageRemoved = "image removed"
     package static let buildCachePruned = "build cache pruned"

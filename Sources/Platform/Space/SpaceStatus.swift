@@ -1,5 +1,6 @@
 package import FoundationEssentials
 package import Planning
+package import Systems
 
 /// How full one of a host's disks is.
 package struct DiskStatus: Sendable, Equatable, Codable {

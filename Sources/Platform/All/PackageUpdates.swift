@@ -1,5 +1,6 @@
 package import FoundationEssentials
 package import Planning
+import SystemsCommon
 
 /// What a host lacks to run Debian's newest packages: updates that wait, and a reboot after those that came.
 package struct PackageUpdates: Sendable, Equatable, Codable {
@@ -97,7 +98,7 @@ extension PackageUpdates {
 /// The commands.
 extension PackageUpdates {
     /// On hold by Trivet. What the operator holds stays as it is.
-    static let held = Systems.all.flatMap { $0.held }
+    static let held = AllSystems.all.flatMap { $0.held }
 
     /// Changes nothing, takes no lock, and lets everything else go first.
     package static let look = call("look", timeout: 300)

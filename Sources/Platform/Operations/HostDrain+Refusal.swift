@@ -1,4 +1,5 @@
 package import Planning
+package import Systems
 
 extension HostDrain {
     /// Why the estate should not do without a host now; nil when it can.

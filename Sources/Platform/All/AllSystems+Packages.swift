@@ -1,7 +1,8 @@
 import Estate
 import Planning
+import Systems
 
-extension Systems {
+extension AllSystems {
     /// All Debian packages that any estate may want on a host of a release, as the systems themselves ask for them.
     package static func packages(for release: String) -> [String] {
         let hosts = (1...3).map { number in

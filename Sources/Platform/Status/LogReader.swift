@@ -1,4 +1,5 @@
 internal import Synchronization
+package import Systems
 
 /// Reads logs in the order of time: what was said so far, then what is said from there on.
 ///

@@ -35,7 +35,7 @@ extension System {
     package static func scrapeTargets(in estate: Estate) -> [ScrapeTarget] { [] }
 
     /// Its certificate with the key, as a part of its resources.
-    static func certificate(on host: Host, in design: Design) -> [Resource] {
+    package static func certificate(on host: Host, in design: Design) -> [Resource] {
         guard let request = certificate(for: host, in: design.estate),
             let issued = design.certificates.hosts[host.name]?[name]
         else { return [] }
@@ -78,7 +78,7 @@ package struct Design: Sendable {
     package var takesOver: Bool
     package var selection: Selection
     /// What the systems let Prometheus read; the blueprint asks each for it.
-    var scrapeTargets: [ScrapeTarget] = []
+    package var scrapeTargets: [ScrapeTarget] = []
 
     package init(
         estate: Estate,
@@ -109,5 +109,5 @@ package struct Design: Sendable {
     }
 
     /// Whether it is made for `trivet deploy`.
-    var isOfOneStack: Bool { configs != nil }
+    package var isOfOneStack: Bool { configs != nil }
 }

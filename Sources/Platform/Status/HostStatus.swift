@@ -1,6 +1,7 @@
 package import FoundationEssentials
 package import Planning
 package import RouterProtocol
+package import Systems
 
 /// What one host's agent says of its host, or what the others say of one that does not answer.
 package struct HostStatus: Sendable, Equatable, Codable {

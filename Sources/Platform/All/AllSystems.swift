@@ -1,8 +1,9 @@
 import Estate
 package import Planning
+package import Systems
 
 /// The systems, in the order in which they come to hosts.
-package enum Systems {
+package enum AllSystems {
     /// Stages, one after the other: all hosts side by side, then the cluster steps of the stage in the order of its systems.
     private static let stages: [[any System.Type]] = [
         [BaseSystem.self, FirewallSystem.self, StorageSystem.self],
