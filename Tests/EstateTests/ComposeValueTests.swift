@@ -144,17 +144,6 @@ import Testing
         #expect(reading.faults.isEmpty && reading.notes.contains { $0.text.contains(words) }, "\(reading.notes)")
     }
 
-    @Test func `a stack of several files has a fault that says how to make one`() {
-        let text = "estate: x\nhosts: { box: local }\nstacks: { site: { compose: [a.yaml, b.yaml] } }\n"
-        let faults = EstateReader.read(text, file: "trivet.yaml").faults
-        #expect(faults.count == 1 && faults.first?.remedy.contains("docker compose -f ONE -f OTHER config") == true)
-    }
-
-    @Test func `an override file beside the Compose file is noted`() {
-        let notes = read("tty: true", files: ["compose.override.yml": "services: {}"]).notes
-        #expect(notes.contains { $0.text.contains("`compose.override.yml` is not read") })
-    }
-
     @Test func `a volume with Docker's own driver keeps its files, and a note says where`() {
         let reading = read("volumes: ['a:/a']", "volumes: { a: { driver: local } }")
         #expect(reading.stack?.volumes == [] && reading.notes.contains { $0.text.contains("on one host") })
@@ -166,7 +155,7 @@ import Testing
         ("replicas: 2", "write `deploy: { replicas: … }`"),
         ("deploy: { restart: always }", "did you mean `restart_policy`?"),
         ("deploy: { resources: { reservations: { devices: [] } } }", "outside of the cluster"),
-        ("ports: !reset []", "write a list of ports"), ("ports: ['8100-8110:80']", "write one of them"),
+        ("ports: !unset []", "write a list of ports"), ("ports: ['8100-8110:80']", "write one of them"),
         ("network_mode: none", "internal: true"), ("command: 'sh -c \"nginx'", "close the quote"),
         ("\u{a0}restart: always", "no-break spaces"), ("deploy: { mode: replicated-job }", "on-failure"),
         ("user: $_SERVER", "`$$_SERVER`"),

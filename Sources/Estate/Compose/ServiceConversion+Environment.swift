@@ -7,8 +7,8 @@ extension ServiceConversion {
             guard let text = stack.content(of: file.path, namedBy: file.cursor, isRequired: file.isRequired) else {
                 continue
             }
-            stack.read(environment: text, file: stack.beside(file.path), isRaw: file.isRaw, into: &values) {
-                [stack] name in stack.variable(name) ?? given[name] ?? nil
+            stack.read(environment: text, file: stack.beside(file.path, at: file.cursor), isRaw: file.isRaw, into: &values) {
+                [stack] name in stack.variable(name, at: file.cursor) ?? given[name] ?? nil
             }
         }
         for (name, value) in given { values[name] = value }
@@ -20,7 +20,7 @@ extension ServiceConversion {
     private func given(_ cursor: Cursor) -> [String: String?] {
         noteTraps(cursor)
         let pairs = cursor.pairs() ?? [:]
-        let values = pairs.reduce(into: [:]) { $0.updateValue($1.value ?? stack.variable($1.key), forKey: $1.key) }
+        let values = pairs.reduce(into: [:]) { $0.updateValue($1.value ?? stack.variable($1.key, at: cursor), forKey: $1.key) }
         for name in values.keys.sorted() where values[name] == .some(nil) {
             let colon = name.firstIndex(of: ":").map { name[..<$0] }
             cursor.note(

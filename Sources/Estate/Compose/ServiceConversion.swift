@@ -72,7 +72,7 @@ final class ServiceConversion {
         guard let profiles = mapping["profiles"], case .list(let items) = profiles.node.content, !items.isEmpty else {
             return true
         }
-        let asked = (stack.variable("COMPOSE_PROFILES") ?? "").split(separator: ",").map { $0.filter { $0 != " " } }
+        let asked = (stack.environment["COMPOSE_PROFILES"] ?? "").split(separator: ",").map { $0.filter { $0 != " " } }
         guard !asked.contains("*"), !items.contains(where: { asked.contains($0.text ?? "") }) else { return true }
         let remedy = "`env: { COMPOSE_PROFILES: \(items[0].text ?? "…") }` in the estate file asks for it"
         profiles.note("`\(name)` is left out: Compose starts it only when its profile is asked for; \(remedy)")
@@ -97,7 +97,7 @@ final class ServiceConversion {
 
     private func checkImage(_ mapping: MappingCursor) {
         let build = mapping.entries.first { $0.key == "build" }
-        // It brings the other service's image.
+        // The service that it extends, which was not found, may have the image.
         guard mapping["extends"] == nil else { return }
         guard let cursor = mapping["image"] else {
             guard let build else { return entry.name.fault("the service has no image", "write `image: name:tag`") }

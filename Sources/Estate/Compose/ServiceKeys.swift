@@ -35,7 +35,7 @@ enum ServiceKeys {
 
     /// Done elsewhere in the conversion.
     static let translated: Set<String> = [
-        "build", "configs", "cpus", "deploy", "env_file", "environment", "extra_hosts", "healthcheck", "mem_limit",
+        "build", "configs", "cpus", "deploy", "env_file", "environment", "extends", "extra_hosts", "healthcheck", "mem_limit",
         "mem_reservation", "network_mode", "networks", "pids_limit", "ports", "profiles", "restart", "scale", "secrets",
         "shm_size", "tmpfs", "volumes",
     ]
@@ -46,7 +46,6 @@ enum ServiceKeys {
         "cgroup_parent": "remove it; limit the service with `deploy.resources`",
         "credential_spec": "remove it; it is for Windows",
         "device_cgroup_rules": devices, "devices": devices, "gpus": devices,
-        "extends": "paste the other service's keys here, or use a YAML anchor (`<<: *name`)",
         "external_links": "put both services into one stack, or on one external overlay network",
         "group_add": "use `user: \"uid:gid\"`",
         "ipc": "remove it; Swarm cannot share it between containers",

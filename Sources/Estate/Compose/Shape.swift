@@ -150,13 +150,15 @@ extension MappingCursor {
     }
 }
 
-extension [YAMLValue] {
+extension Array where Element: Equatable {
     var unique: Self {
         var result: Self = []
         for value in self where !result.contains(value) { result.append(value) }
         return result
     }
+}
 
+extension [YAMLValue] {
     var asList: YAMLValue { .list(self) }
 }
 

@@ -1,5 +1,5 @@
 extension StackConversion {
-    private static let keys = ["services", "networks", "volumes", "configs", "secrets", "version", "name"]
+    private static let keys = ["services", "networks", "volumes", "configs", "secrets", "version", "name", "include"]
 
     /// The whole document.
     func convert(_ root: Cursor) -> Stack? {
@@ -42,11 +42,6 @@ extension StackConversion {
         switch entry.key {
         case "version": entry.name.note("ignored: the version of the form is Trivet's to choose")
         case "name": entry.name.note("ignored: the stack is named `\(spec.name)`, as in the estate file")
-        case "include":
-            entry.name.fault(
-                "`include` cannot be honoured",
-                "paste the included files here, or make each a stack of its own"
-            )
         default:
             guard !Self.keys.contains(entry.key) else { return }
             entry.name.fault("unknown key `\(entry.key)`", Spelling.remedy(for: entry.key, among: Self.keys))

@@ -80,7 +80,7 @@ extension StackConversion {
                 else { return nil }
                 return ExternalUse(
                     volume: name,
-                    file: spec.compose,
+                    file: use.cursor.position.file ?? spec.compose,
                     line: use.cursor.position.line,
                     column: use.cursor.position.column,
                     path: use.cursor.path

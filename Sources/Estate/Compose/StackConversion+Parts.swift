@@ -111,7 +111,7 @@ extension StackConversion {
         }
         if let text = mapping["content"] { return text.text("the content as a text") }
         guard let source = mapping["environment"], let name = source.text("the name of a variable") else { return nil }
-        if let value = variable(name) { return value }
+        if let value = variable(name, at: source) { return value }
         source.fault(
             "the variable `\(name)` is not set",
             "write `env: { \(name): !secret … }` for `\(spec.name)` in the estate file"

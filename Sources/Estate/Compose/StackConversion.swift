@@ -11,7 +11,10 @@ final class StackConversion {
     var attachments: [Stack.Attachment] = []
     private let values: [String: Secret]
     private let places: Places
-    private var environment: [String: String] = [:]
+    private(set) var environment: [String: String] = [:]
+    /// By the paths of the stack's Compose files.
+    var projects: [String: Project] = [:]
+    var filesRead = 0
 
     init(spec: StackSpec, estate: Estate, files: FileSource, secrets values: [String: Secret], places: Places) {
         self.spec = spec
@@ -25,19 +28,20 @@ final class StackConversion {
     /// Values for `${…}`: the estate's over those of `.env`; never the operator's own environment.
     func loadVariables() {
         let given = spec.environment.reduce(into: [:]) { $0[$1.name] = value(of: $1) }
-        let path = beside(".env")
-        do {
-            read(environment: try files.text(path) ?? "", file: path, into: &environment) { given[$0] }
-        } catch {
-            let fault = Fault(
-                file: path,
-                problem: "the file cannot be read: \(error)",
-                remedy: "correct its permissions, and save it as UTF-8 text"
-            )
-            otherFaults.append(fault)
-        }
-        environment.merge(given) { $1 }
+        environment = variables(in: [Paths.join(Paths.directory(of: spec.compose), ".env")], under: given)
         environment["COMPOSE_PROJECT_NAME"] = environment["COMPOSE_PROJECT_NAME"] ?? spec.name
+    }
+
+    /// - Parameter given: these go before what the files say.
+    func variables(in paths: [String], under given: [String: String]) -> [String: String] {
+        var values: [String: String] = [:]
+        for path in paths {
+            do { read(environment: try files.text(path) ?? "", file: path, into: &values) { given[$0] } } catch {
+                let remedy = "correct its permissions, and save it as UTF-8 text"
+                otherFaults.append(Fault(file: path, problem: "the file cannot be read: \(error)", remedy: remedy))
+            }
+        }
+        return values.merging(given) { $1 }
     }
 
     private func value(of variable: EnvironmentValue) -> String {
@@ -54,7 +58,8 @@ final class StackConversion {
         }
     }
 
-    func variable(_ name: String) -> String? { environment[name] }
+    /// - Parameter cursor: where it is asked for: an included file has variables of its own.
+    func variable(_ name: String, at cursor: Cursor) -> String? { (projects[cursor.position.file ?? ""]?.variables ?? environment)[name] }
 
     /// Adds what a file of variables sets. Several services may have the same: what is wrong with it is said once.
     func read(
@@ -82,34 +87,25 @@ final class StackConversion {
     }
 
     /// A path of the Compose file as the estate's directory sees it.
-    func beside(_ path: String) -> String {
-        if path.hasPrefix("/") { return path }
-        var parts = spec.compose.split(separator: "/", omittingEmptySubsequences: false).dropLast().map(String.init)
-        for part in path.split(separator: "/") where part != "." {
-            if part == "..", let last = parts.last, last != "..", !last.isEmpty {
-                parts.removeLast()
-            } else {
-                parts.append(String(part))
-            }
-        }
-        return parts.joined(separator: "/")
+    func beside(_ path: String, at cursor: Cursor) -> String {
+        Paths.join(projects[cursor.position.file ?? ""]?.directory ?? Paths.directory(of: spec.compose), path)
     }
 
     /// What a file holds that the Compose file names; a fault at its name when there is none.
     func content(of path: String, namedBy cursor: Cursor, isText: Bool = true, isRequired: Bool = true) -> String? {
         do {
-            if let text = try isText ? files.text(beside(path)) : files.read(beside(path)) { return text }
+            if let text = try isText ? files.text(beside(path, at: cursor)) : files.read(beside(path, at: cursor)) { return text }
             guard isRequired else { return nil }
             let isAbsolute = path.hasPrefix("/")
             cursor.fault(
-                "there is no file `\(beside(path))`\(isAbsolute ? " on this machine" : "")",
+                "there is no file `\(beside(path, at: cursor))`\(isAbsolute ? " on this machine" : "")",
                 isAbsolute
                     ? "copy it beside the Compose file, and write its path from there"
                     : "make it, or correct the path: it counts from the Compose file"
             )
         } catch {
             cursor.fault(
-                "the file `\(beside(path))` cannot be read: \(error)",
+                "the file `\(beside(path, at: cursor))` cannot be read: \(error)",
                 "correct its permissions, and save it as UTF-8 text"
             )
         }
@@ -124,7 +120,7 @@ extension StackConversion {
         switch node.content {
         case .scalar(let text, _):
             let cursor = Cursor(node: node, path: path, faults: faults)
-            let expanded = Interpolation(lookup: variable) { self.report($0, at: cursor) }.expand(text)
+            let expanded = Interpolation(lookup: { self.variable($0, at: cursor) }) { self.report($0, at: cursor) }.expand(text)
             // What a variable brought is a text, even when it is empty.
             if expanded != text { node.content = .scalar(expanded, plain: false) }
         case .list(let items):

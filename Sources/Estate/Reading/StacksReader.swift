@@ -18,16 +18,16 @@ enum StacksReader {
             return nil
         }
         let file = "`compose: stacks/\(entry.key).yaml`"
-        let several = "one path; `docker compose -f ONE -f OTHER config --no-interpolate` makes one file of several"
         let named = mapping.require("compose", "write \(file)")
-        let compose = named?.text(
-            named?.isList == true ? several : "the Compose file's path, such as \(file)",
-            where: { !$0.isEmpty },
-            { _ in "the path is empty" }
-        )
+        let listed = named?.isList == true ? named?.list("a list of files") : nil
+        if listed?.isEmpty == true { named?.fault("the list names no file", "write \(file)") }
+        let paths = (listed ?? named.map { [$0] } ?? []).compactMap {
+            $0.text("the Compose file's path, such as \(file)", where: { !$0.isEmpty }, { _ in "the path is empty" })
+        }
         return StackSpec(
             name: entry.key,
-            compose: compose ?? "",
+            compose: paths.first ?? "",
+            overrides: listed == nil ? nil : Array(paths.dropFirst()),
             routes: (mapping["routes"].map(routes) ?? []).sorted { $0.hostName < $1.hostName },
             update: mapping["update"]?.oneOf(UpdatePolicy.self) ?? .off,
             environment: (mapping["env"].map(environment) ?? []).sorted { $0.name < $1.name },

@@ -180,6 +180,8 @@ package struct StackSpec: Sendable, Equatable {
     package var name: String
     /// The Compose file, relative to the estate file.
     package var compose: String
+    /// Files that are merged into it, in this order; nil for the override file beside it, if there is one.
+    package var overrides: [String]?
     /// Sorted by host name.
     package var routes: [Route]
     package var update: UpdatePolicy
@@ -193,6 +195,7 @@ package struct StackSpec: Sendable, Equatable {
     package init(
         name: String,
         compose: String,
+        overrides: [String]? = nil,
         routes: [Route] = [],
         update: UpdatePolicy = .off,
         environment: [EnvironmentValue] = [],
@@ -201,6 +204,7 @@ package struct StackSpec: Sendable, Equatable {
     ) {
         self.name = name
         self.compose = compose
+        self.overrides = overrides
         self.routes = routes
         self.update = update
         self.environment = environment

@@ -11,7 +11,7 @@ final class FaultList {
     func add(_ problem: String, _ remedy: String, path: String = "", at position: Position? = nil) {
         faults.append(
             Fault(
-                file: file,
+                file: position?.file ?? file,
                 line: position?.line,
                 column: position?.column,
                 path: path,
@@ -24,7 +24,7 @@ final class FaultList {
     func note(_ text: String, path: String, at position: Position, keepsVisitorsOut: Bool = false) {
         notes.append(
             Note(
-                file: file,
+                file: position.file ?? file,
                 line: position.line,
                 column: position.column,
                 path: path,
@@ -38,13 +38,15 @@ final class FaultList {
         secretUses.append(SecretUse(name: name, file: file, line: position.line, column: position.column, path: path))
     }
 
+    func add(_ other: FaultList) { faults += other.faults.filter { !faults.contains($0) } }
+
     func remember(_ position: Position, of path: String) { positions[path] = position }
 
     /// In the order of the file.
     var sorted: [Fault] {
         faults.enumerated().sorted { left, right in
-            let places = (left.element.line ?? 0, left.element.column ?? 0, left.offset)
-            return places < (right.element.line ?? 0, right.element.column ?? 0, right.offset)
+            let places = (left.element.file, left.element.line ?? 0, left.element.column ?? 0, left.offset)
+            return places < (right.element.file, right.element.line ?? 0, right.element.column ?? 0, right.offset)
         }.map(\.element)
     }
 }
@@ -52,8 +54,8 @@ final class FaultList {
 extension FaultList {
     var sortedNotes: [Note] {
         notes.enumerated().sorted { left, right in
-            let places = (left.element.line ?? 0, left.element.column ?? 0, left.offset)
-            return places < (right.element.line ?? 0, right.element.column ?? 0, right.offset)
+            let places = (left.element.file, left.element.line ?? 0, left.element.column ?? 0, left.offset)
+            return places < (right.element.file, right.element.line ?? 0, right.element.column ?? 0, right.offset)
         }.map(\.element)
     }
 }

@@ -2,6 +2,8 @@
 package struct Position: Sendable, Equatable {
     package var line: Int
     package var column: Int
+    /// Of a document that is made of several files.
+    var file: String?
 
     package init(line: Int, column: Int) {
         self.line = line
@@ -32,6 +34,18 @@ package struct YAMLNode: Sendable {
     var isNull: Bool {
         guard tag == nil, case .scalar(let text, plain: true) = content else { return false }
         return ["", "~", "null", "Null", "NULL"].contains(text)
+    }
+
+    /// Changes a key of a mapping; nil removes it.
+    mutating func set(_ key: String, to value: YAMLNode?, at position: Position? = nil) {
+        guard case .mapping(var entries) = content else { return }
+        switch (entries.firstIndex { $0.key == key }, value) {
+        case (let index?, let value?): entries[index].value = value
+        case (let index?, nil): entries.remove(at: index)
+        case (nil, let value?): entries.append(Entry(key: key, position: position ?? value.position, value: value))
+        case (nil, nil): break
+        }
+        content = .mapping(entries)
     }
 
     /// As a message names it: "a list", "a text", …

@@ -1,7 +1,7 @@
 /// Reads YAML text into nodes; whatever is wrong with it becomes a fault.
 struct YAMLText {
     /// What an alias repeats, and how many nodes that is.
-    private struct Anchored {
+    struct Anchored {
         var node: YAMLNode
         var size: Int
     }
@@ -14,7 +14,15 @@ struct YAMLText {
     private var budget = 50_000
 
     static func read(_ text: String, faults: FaultList) -> YAMLNode? {
+        var anchors: [String: Anchored] = [:]
+        return read(text, faults: faults, anchors: &anchors)
+    }
+
+    /// - Parameter anchors: of the files before it, and afterwards its own too.
+    static func read(_ text: String, faults: FaultList, anchors: inout [String: Anchored]) -> YAMLNode? {
         var reader = YAMLText(text, faults: faults)
+        reader.anchors = anchors
+        defer { anchors = reader.anchors }
         guard reader.isReadable() else { return nil }
         do { return try reader.document() } catch {
             faults.add(syntaxError: error, in: reader.text)
@@ -47,6 +55,7 @@ struct YAMLText {
     private mutating func node(_ event: YAMLEvents.Event, path: String) throws(YAMLEvents.Failure) -> YAMLNode? {
         let before = budget
         var node = YAMLNode(content: .list([]), tag: own(event.tag), position: event.position)
+        node.position.file = faults.file
         budget -= 1
         switch event.kind {
         case .scalar(let text, let plain): node.content = .scalar(text, plain: plain)
@@ -96,7 +105,9 @@ struct YAMLText {
                 merged += merge(value, path: path)
                 continue
             }
-            let entry = YAMLNode.Entry(key: name, position: event.position, value: value)
+            var position = event.position
+            position.file = faults.file
+            let entry = YAMLNode.Entry(key: name, position: position, value: value)
             if let first = entries.firstIndex(where: { $0.key == name }) {
                 let problem = "`\(name)` stands here and again in line \(event.position.line)"
                 faults.add(problem, "remove one of the two", path: place, at: entries[first].position)

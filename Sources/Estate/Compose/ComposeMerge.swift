@@ -1,0 +1,73 @@
+/// Merges Compose files by the rules of the Compose specification.
+enum ComposeMerge {
+    /// - Parameter path: keys from the top of the document.
+    static func merge(_ base: YAMLNode?, _ over: YAMLNode, at path: [String] = []) -> YAMLNode? {
+        guard let base, !base.isNull, !isTagged(over) else { return untagged(over) }
+        guard !over.isNull else { return base }
+        // Behind `services.NAME`, `volumes.NAME` and the like.
+        switch path.dropFirst(2).joined(separator: ".") {
+        case "command", "entrypoint", "healthcheck.test": return untagged(over)
+        case "logging" where Set([base, over].compactMap { $0["driver"]?.text }).count > 1: return untagged(over)
+        case "environment", "labels", "deploy.labels", "sysctls", "annotations", "build.args", "ulimits":
+            return entries(keyed(base), keyed(over)) { _, _, over in untagged(over) }
+        case "depends_on", "networks": return entries(keyed(base), keyed(over)) { merge($1, $2, at: path + [$0]) }
+        case "volumes", "configs", "secrets": return items(base, over, by: target)
+        case "dns", "dns_search", "dns_opt", "env_file", "tmpfs", "extra_hosts", "ports":
+            return items(listed(base), listed(over)) { $0.text }
+        case "ipam.config": return items(base, over) { $0["subnet"]?.text }
+        default:
+            if case .list = base.content { return items(base, over) { _ in nil } }
+            return entries(base, over) { merge($1, $2, at: path + [$0]) }
+        }
+    }
+
+    private static func isTagged(_ node: YAMLNode) -> Bool { node.tag == "!reset" || node.tag == "!override" }
+
+    /// Without what `!reset` takes away, and without the tag `!override`.
+    private static func untagged(_ node: YAMLNode) -> YAMLNode? {
+        guard node.tag != "!reset" else { return nil }
+        var node = node
+        if isTagged(node) { node.tag = nil }
+        switch node.content {
+        case .scalar: break
+        case .list(let items): node.content = .list(items.compactMap(untagged))
+        case .mapping(let entries):
+            node.content = .mapping(entries.compactMap { entry in untagged(entry.value).map { .init(key: entry.key, position: entry.position, value: $0) } })
+        }
+        return node
+    }
+
+    private static func entries(_ base: YAMLNode, _ over: YAMLNode, _ merge: (String, YAMLNode?, YAMLNode) -> YAMLNode?) -> YAMLNode? {
+        guard case .mapping = base.content, case .mapping(let entries) = over.content, over.tag == nil else { return untagged(over) }
+        return entries.reduce(into: base) { $0.set($1.key, to: merge($1.key, base[$1.key], $1.value), at: $1.position) }
+    }
+
+    /// A later item takes the place of an earlier one of the same key.
+    private static func items(_ base: YAMLNode, _ over: YAMLNode, by key: (YAMLNode) -> String?) -> YAMLNode? {
+        guard case .list(var items) = base.content, case .list(let more) = over.content else { return untagged(over) }
+        for item in more.compactMap(untagged) {
+            if let own = key(item), let index = items.firstIndex(where: { key($0) == own }) { items[index] = item } else { items.append(item) }
+        }
+        return YAMLNode(content: .list(items), tag: over.tag, position: base.position)
+    }
+
+    private static func target(_ mount: YAMLNode) -> String? {
+        mount["target"]?.text ?? mount["source"]?.text ?? mount.text?.split(separator: ":").prefix(2).last.map(String.init)
+    }
+
+    /// A list of `KEY=value` or `KEY` as a mapping.
+    static func keyed(_ node: YAMLNode) -> YAMLNode {
+        guard case .list(let items) = node.content, items.allSatisfy({ $0.text != nil }) else { return node }
+        return items.reduce(into: YAMLNode(content: .mapping([]), position: node.position)) { mapping, item in
+            let halves = (item.text ?? "").split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+            var value = item
+            value.content = halves.count == 2 ? .scalar(String(halves[1]), plain: false) : .scalar("", plain: true)
+            mapping.set(String(halves[0]), to: value, at: item.position)
+        }
+    }
+
+    private static func listed(_ node: YAMLNode) -> YAMLNode {
+        let pairs = node.entries.map { YAMLNode(content: .scalar("\($0.key)=\($0.value.text ?? "")", plain: false), position: $0.position) }
+        return YAMLNode(content: .list(node.text == nil ? node.items + pairs : [node]), position: node.position)
+    }
+}
