@@ -38,8 +38,8 @@ package struct Survey: Sendable {
             plan.steps += read[host.name]?.steps ?? []
             plan.unseen += read[host.name]?.failures ?? []
         }
-        for outlook in await outlooks { plan.add(outlook.decide(plan.steps), of: outlook.system) }
         await addStacks(try await stacks, of: intent.stacks, to: &plan, &blueprint, hosts)
+        for outlook in await outlooks { plan.add(outlook.decide(plan.steps), of: outlook.system) }
         plan.steps.sort { $0.stage < $1.stage }
         plan.obstacles += AllSystems.obstacles(to: plan, in: design)
         return Survey(blueprint: blueprint, plan: plan)

@@ -77,6 +77,8 @@ package struct Design: Sendable {
     /// Whether names that lead elsewhere today may lead here.
     package var takesOver: Bool
     package var selection: Selection
+    /// Runs a script on a host, with a directory of the operator's as a tar archive on its input.
+    package var send: (@Sendable (_ directory: String, _ script: String, Host) async throws -> CommandResult)?
     /// What the systems let Prometheus read; the blueprint asks each for it.
     package var scrapeTargets: [ScrapeTarget] = []
 

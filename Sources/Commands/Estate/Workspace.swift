@@ -77,6 +77,8 @@ struct Workspace: Sendable {
             if let own = GrafanaFiles.all[path] { return own }
             let absolute = path.hasPrefix("/") ? path : "\(directory)/\(path)"
             return HostFile.read(absolute).map(FileText.text)
+        } isDirectory: {
+            FileSystem.isDirectory(Paths.join(directory, $0))
         }
     }
 
@@ -151,7 +153,7 @@ struct Workspace: Sendable {
         let named: [String: String] = try [estate.edge.acme?.root].compactMap(\.self).reduce(into: [:]) {
             $0[$1] = try read.source.text($1)
         }
-        return Design(
+        var design = Design(
             estate: estate,
             stacks: continued(checked.stacks),
             certificates: try authority.certificates(for: estate),
@@ -162,6 +164,11 @@ struct Workspace: Sendable {
             cloudflare: estate.edge.cloudflare.map { Self.cloudflare($0, secrets) },
             selection: selection
         )
+        design.send = { [connector, directory] source, script, host in
+            let receiver = connector.command(for: host, script: script)
+            return try await Shell.run(VolumeSeeding.sending(Paths.join(directory, source), to: receiver))
+        }
+        return design
     }
 
     /// Of an estate that is recovered each service's image with its digest, as it ran last.
@@ -238,6 +245,8 @@ private final class ReadFiles: Sendable {
             let text = try origin.read(path)
             if let text { all.withLock { $0[path] = text } }
             return text
+        } isDirectory: { [origin] in
+            origin.isDirectory($0)
         }
     }
 }

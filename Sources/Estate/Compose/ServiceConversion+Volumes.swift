@@ -1,4 +1,7 @@
 extension ServiceConversion {
+    /// Its catalogue writes a file's content into the mount.
+    private static let keysOfCoolify = ["content", "is_directory", "isDirectory", "mode"]
+
     func volumes(_ mapping: MappingCursor) {
         for item in mapping["volumes"]?.list("a list such as `- data:/var/lib/data`") ?? [] {
             if let mount = item.isMapping ? longVolume(item) : shortVolume(item) { mounts.append(mount) }
@@ -59,7 +62,7 @@ extension ServiceConversion {
         guard var mount = mount(isBind ? "bind" : "volume", source, target, isReadOnly, cursor) else { return nil }
         if let propagation = options.first(where: {
             $0.hasSuffix("private") || $0.hasSuffix("shared") || $0.hasSuffix("slave")
-        }), isBind {
+        }), mount["type"]?.text == "bind" {
             mount["bind"] = .mapping([.init(key: "propagation", value: .text(propagation))])
         }
         if options.contains("nocopy"), !isBind {
@@ -69,7 +72,7 @@ extension ServiceConversion {
     }
 
     private func longVolume(_ cursor: Cursor) -> YAMLValue? {
-        let known = ["type", "source", "target", "read_only", "bind", "volume", "tmpfs", "consistency"]
+        let known = ["type", "source", "target", "read_only", "bind", "volume", "tmpfs", "consistency"] + Self.keysOfCoolify
         guard let mapping = cursor.mapping("`{ type: volume, source: data, target: /data }`", known: known),
             let type = mapping.require("type", "write `type: volume`")?.choice(["volume", "bind", "tmpfs"]),
             let target = mapping.require("target", "write `target: /data`")?
@@ -89,7 +92,7 @@ extension ServiceConversion {
                 "`{ propagation: rslave }`",
                 known: ["propagation", "create_host_path", "selinux", "recursive"]
             )
-            if let propagation = options?["propagation"]?.value(.text) {
+            if let propagation = options?["propagation"]?.value(.text), mount["type"]?.text == "bind" {
                 mount["bind"] = .mapping([.init(key: "propagation", value: propagation)])
             }
         } else {
@@ -106,6 +109,13 @@ extension ServiceConversion {
         -> YAMLValue?
     {
         if type == "bind" {
+            if let content = cursor.mappingValue("content")?.text("the file's content") {
+                addConfig(content, named: source ?? target, at: target, isReadOnly: true, cursor)
+                return nil
+            }
+            if let source, !source.hasPrefix("/"), !source.hasPrefix("~") {
+                return volume(for: source, at: target, isReadOnly, cursor).flatMap { self.mount("volume", $0, target, isReadOnly, cursor) }
+            }
             guard checkBind(source, isReadOnly, cursor) else { return nil }
         } else if let source {
             guard parts.volumes.rendered[source] != nil else {
@@ -133,7 +143,7 @@ extension ServiceConversion {
         guard let source, source.hasPrefix("/") else {
             cursor.fault(
                 "`\(source ?? "")` is on this machine, the service runs on another",
-                "use a named volume for data, `configs:` for a file, or an absolute path of the hosts"
+                "write a path beside the Compose file such as `./data`, a named volume, or an absolute path of the hosts"
             )
             return false
         }

@@ -57,8 +57,8 @@ final class ServiceConversion {
         health(mapping["healthcheck"])
         hosts(mapping["extra_hosts"])
         networks(mapping)
-        volumes(mapping)
         output["configs"] = attached(mapping["configs"], kind: .config)
+        volumes(mapping)
         output["secrets"] = attached(mapping["secrets"], kind: .secret)
         deployment(mapping)
         noteForeignRoutes(mapping)
@@ -164,11 +164,9 @@ final class ServiceConversion {
                 if let address = entry.value.text("an address") { lines.append("\(entry.key):\(address)") }
             }
         }
-        for line in lines where line.hasSuffix(":host-gateway") {
-            cursor.fault(
-                "Swarm does not know `host-gateway` (\(line))",
-                "write the service address `\(stack.estate.network.service)`"
-            )
+        for (index, line) in lines.enumerated() where line.hasSuffix(":host-gateway") {
+            lines[index] = line.dropLast("host-gateway".count) + stack.estate.network.service
+            cursor.note("made `\(lines[index])`: containers reach the database and the edge of their host there, and no other port")
         }
         output["extra_hosts"] = .list(lines.map(YAMLValue.text).unique)
     }

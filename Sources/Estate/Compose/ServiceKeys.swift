@@ -22,6 +22,7 @@ enum ServiceKeys {
         "depends_on": "Swarm starts all services at once; let the service wait or retry",
         "develop": "it is for development only",
         "dns_opt": notInSwarm, "domainname": notInSwarm,
+        "exclude_from_hc": "it is Coolify's",
         "expose": "services of a network reach each other on every port",
         "isolation": notInSwarm,
         "links": "services of a network reach each other by name",

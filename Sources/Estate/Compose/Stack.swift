@@ -15,6 +15,8 @@ package struct Stack: Codable, Sendable, Equatable {
     package var externals: [ExternalPart] = []
     /// As Docker knows them.
     package var networks: [String] = []
+    /// What the plan says of it, such as what became of each path beside the Compose file.
+    package var remarks: [String] = []
     /// Docker's `config.json` with the logins of the estate's registries.
     package var logins: SealedText?
 
@@ -126,6 +128,10 @@ package struct DeployableVolume: Sendable, Equatable, Codable {
     /// On one host at a time.
     package var exclusive: Bool
     package var snapshots: SnapshotSchedule?
+    /// The directory from which it is filled when it is made, as the estate's directory sees it.
+    package var seed: String?
+    /// The numeric user of its service, who gets those files.
+    package var owner: String?
 
     package init(name: String, quota: Int? = nil, exclusive: Bool = true, snapshots: SnapshotSchedule? = nil) {
         self.name = name

@@ -5,12 +5,11 @@ extension StackConversion {
     func convert(_ root: Cursor) -> Stack? {
         guard let mapping = root.mapping("`services:` and below it the services") else { return nil }
         for entry in mapping.entries where !entry.key.hasPrefix("x-") { check(topLevel: entry) }
-        let parts = StackParts(
-            networks: networks(mapping["networks"]),
-            volumes: volumes(mapping["volumes"]),
-            configs: attachments(mapping["configs"], kind: .config),
-            secrets: attachments(mapping["secrets"], kind: .secret)
-        )
+        let parts = StackParts()
+        parts.networks = networks(mapping["networks"])
+        parts.volumes = volumes(mapping["volumes"])
+        parts.configs = attachments(mapping["configs"], kind: .config)
+        parts.secrets = attachments(mapping["secrets"], kind: .secret)
         guard
             let services = mapping.require("services", "write `services:` and below it the services")?
                 .mapping("`services:` and below it the services")
@@ -29,12 +28,15 @@ extension StackConversion {
             if service.convert() { converted.append(service) }
         }
         converted.sort { $0.name < $1.name }
+        checkSpecs(parts.volumes)
+        settleDirectories(parts, converted)
         addAliases(to: converted)
         checkNamed(services: converted.map(\.name), written: services.entries.map(\.key))
         checkPorts(of: converted)
         checkExclusive(converted)
         var stack = StackRendering(stack: self, parts: parts, services: converted).render()
         stack.externalUses = externalUses(converted)
+        stack.remarks = parts.remarks.sorted()
         return stack
     }
 
@@ -87,10 +89,13 @@ extension StackConversion {
     }
 }
 
-/// The declarations that services refer to, by the names they use.
-struct StackParts {
-    var networks: [String: YAMLValue]
-    var volumes: StackVolumes
-    var configs: [String: YAMLValue]
-    var secrets: [String: YAMLValue]
+/// The declarations that services refer to, by the names they use. Paths beside the Compose file add to them.
+final class StackParts {
+    var networks: [String: YAMLValue] = [:]
+    var volumes = StackVolumes()
+    var configs: [String: YAMLValue] = [:]
+    var secrets: [String: YAMLValue] = [:]
+    /// The paths that became volumes, by the names of these.
+    var directories: [String: String] = [:]
+    var remarks: Set<String> = []
 }

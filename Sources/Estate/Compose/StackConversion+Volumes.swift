@@ -6,7 +6,7 @@ struct StackVolumes {
 }
 
 extension StackConversion {
-    private static let driver = "trivet"
+    static let driver = "trivet"
     private static let options = ["quota"]
 
     /// A volume for which the file names no driver is Trivet's; its own driver, or options for Docker's, stay.
@@ -34,9 +34,7 @@ extension StackConversion {
             volume["labels"] = mapping["labels"]?.value(.pairs)
             return volume
         }
-        let volumes = StackVolumes(rendered: rendered, own: own)
-        checkSpecs(volumes)
-        return volumes
+        return StackVolumes(rendered: rendered, own: own)
     }
 
     /// `driver: local` is left as it is: its files would be missing from a volume of Trivet's.
@@ -122,7 +120,7 @@ extension StackConversion {
     }
 
     /// What a plain directory cannot do.
-    private func noteLimits(_ volume: VolumeSpec) {
+    func noteLimits(_ volume: VolumeSpec) {
         guard estate.storage.engine == .directory else { return }
         if volume.snapshots != nil {
             note(
@@ -136,7 +134,7 @@ extension StackConversion {
     }
 
     /// What the estate file says of volumes that the Compose file does not have, or that are not Trivet's.
-    private func checkSpecs(_ volumes: StackVolumes) {
+    func checkSpecs(_ volumes: StackVolumes) {
         for volume in spec.volumes where volumes.own[volume.name] == nil {
             let path = "volumes.\(volume.name)"
             if let declared = volumes.rendered[volume.name] {

@@ -129,6 +129,8 @@ extension StackConversion {
             node.content = .mapping(
                 entries.filter { !path.isEmpty || !$0.key.hasPrefix("x-") }.map { entry in
                     var entry = entry
+                    // A file that stands in its mount is as it would be on a disk.
+                    if entry.key == "content", node["target"] != nil { return entry }
                     entry.value = interpolate(entry.value, path: path.isEmpty ? entry.key : "\(path).\(entry.key)")
                     return entry
                 }

@@ -3,10 +3,17 @@ package struct FileSource: Sendable {
     /// A file that is no text comes as ``FileText`` writes it.
     package var read: @Sendable (String) throws -> String?
 
-    package init(_ read: @escaping @Sendable (String) throws -> String?) { self.read = read }
+    package var isDirectory: @Sendable (String) -> Bool
+
+    package init(_ read: @escaping @Sendable (String) throws -> String?, isDirectory: @escaping @Sendable (String) -> Bool = { _ in false }) {
+        self.read = read
+        self.isDirectory = isDirectory
+    }
 
     /// Files held in memory, by path.
-    package init(_ files: [String: String]) { read = { files[$0] } }
+    package init(_ files: [String: String]) {
+        self.init({ files[$0] }) { path in path.isEmpty || files.keys.contains { $0.hasPrefix("\(path)/") } }
+    }
 
     /// A file that must be text. Windows also saves it in UTF-16.
     package func text(_ path: String) throws -> String? {

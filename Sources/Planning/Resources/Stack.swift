@@ -84,7 +84,7 @@ extension Stack: ResourceValue {
             return Change(
                 .create,
                 "deploy",
-                details: services.map { "\($0.name): \(Self.words($0, observed))" }
+                details: services.map { "\($0.name): \(Self.words($0, observed))" } + remarks
             )
         }
         var details: [String] = []
@@ -100,7 +100,7 @@ extension Stack: ResourceValue {
         details += gone.map { "\($0.name): removed, with its \($0.replicas ?? 1) task(s)" }
         guard !details.isEmpty else { return nil }
         let caution = gone.isEmpty ? nil : "removes \(gone.map(\.name).joined(separator: ", "))"
-        return Change(.change, "update", details: details, caution: caution)
+        return Change(.change, "update", details: details + remarks, caution: caution)
     }
 
     private func differences(_ service: Service, _ there: Observed.Service, published: String?) -> [String] {

@@ -36,7 +36,8 @@ package enum AllSystems {
             let early = systems.filter { system in !last.contains { $0 == system } }
             return [.hosts(items(of: systems, in: design))] + steps(of: early, in: design)
         }
-        return Blueprint(stages: below + [.estate(StacksSystem.items(in: design))] + steps(of: last, in: design))
+        let stacks = steps(of: [StacksSystem.self], in: design) + [.estate(StacksSystem.items(in: design))]
+        return Blueprint(stages: below + stacks + steps(of: last, in: design))
     }
 
     private static func steps(of systems: [any System.Type], in design: Design) -> [Blueprint.Stage] {

@@ -7,6 +7,8 @@ package enum StacksSystem: System {
 
     package static func resources(for host: Host, in design: Design) -> [Resource] { [] }
 
+    package static func clusterStep(in design: Design) -> (any ClusterStep)? { VolumeSeeding(design) }
+
     package static func items(in design: Design) -> [Item] {
         design.stacks.map { stack in
             var stack = stack
@@ -14,7 +16,7 @@ package enum StacksSystem: System {
             for (index, service) in stack.services.enumerated() {
                 stack.services[index].isFollowed = isFollowed(service.image, in: design)
             }
-            return Item(name, .stack(stack))
+            return Item(name, .stack(stack), needs: stack.volumes.contains { $0.seed != nil } ? name : nil)
         }
     }
 
