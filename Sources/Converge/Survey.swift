@@ -38,7 +38,7 @@ package struct Survey: Sendable {
             plan.steps += read[host.name]?.steps ?? []
             plan.unseen += read[host.name]?.failures ?? []
         }
-        await addStacks(try await stacks, of: intent.stacks, to: &plan, &blueprint, hosts)
+        await addStacks(try await stacks, in: design, to: &plan, &blueprint, hosts)
         for outlook in await outlooks { plan.add(outlook.decide(plan.steps), of: outlook.system) }
         plan.steps.sort { $0.stage < $1.stage }
         plan.obstacles += AllSystems.obstacles(to: plan, in: design)
@@ -144,7 +144,7 @@ enum DeployedStacks: Sendable {
 extension Survey {
     private static func addStacks(
         _ stacks: DeployedStacks,
-        of wanted: [Stack],
+        in design: Design,
         to plan: inout Plan,
         _ blueprint: inout Blueprint,
         _ hosts: any HostAccess
@@ -159,7 +159,11 @@ extension Survey {
         let (steps, failures, _) = Planner.steps(for: items, observed: observed, host: nil, stage: place)
         let deployed = Set(steps.filter { $0.change.action != .remove }.map(\.resource.name))
         let refusals = deployed.isEmpty ? [] : await SpaceCheck.refusals(hosts)
-        let lacking = await ExternalCheck.refusals(wanted, hosts).filter { deployed.contains($0.key) }
+        var lacking: [String: Failure] = [:]
+        if !deployed.isEmpty {
+            lacking = await ExternalCheck.refusals(design.stacks, hosts).merging(PlacementCheck.refusals(in: design, hosts)) { first, _ in first }
+                .filter { deployed.contains($0.key) }
+        }
         plan.steps += SpaceCheck.permitted(steps, refusals).filter {
             $0.change.action == .remove || lacking[$0.resource.name] == nil
         }

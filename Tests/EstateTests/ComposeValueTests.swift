@@ -136,8 +136,8 @@ import Testing
         ),
         ("environment: ['TZ=\"Europe/Stockholm\"']", "the quotes belong to the value"),
         ("environment: ['CACHE:6379']", "write `CACHE=…`"),
-        ("deploy: { placement: { constraints: [node.hostname == old] } }", "no host is called `old`"),
-        ("deploy: { placement: { constraints: [node.labels.disk==big] } }", "--label-add disk=big box"),
+        ("deploy: { placement: { constraints: [node.hostname == old] } }", "no host of the estate meets it"),
+        ("deploy: { placement: { constraints: [node.labels.disk==big] } }", "`labels: { disk: big }`"),
     ])
     func `what is accepted and hardly meant has a note`(service: String, words: String) {
         let reading = read(service)

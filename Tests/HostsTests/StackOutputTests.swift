@@ -14,7 +14,7 @@ struct StackOutputTests {
     ) -> String? {
         let feeder = Stack.Service(name: "feeder", image: "feeder", replicas: 2, configuration: "c")
         let stack = Stack(name: "s", text: SealedText(text), services: [feeder])
-        return (try? stack.document(images: images, over: running, forDocker: docker)).map { String($0.dropLast()) }
+        return (try? stack.document(images: images, over: running, forDocker: docker)).map { String($0.text.dropLast()) }
     }
 
     @Test func `images that Docker did not find in their registry are named once`() {

@@ -59,6 +59,8 @@ package enum EstateCheck {
             result.faults += compose.faults
             result.notes += compose.notes
         }
+        let made = Set(result.stacks.flatMap(\.networks))
+        for index in result.stacks.indices { result.stacks[index].proxyNetworks.removeAll(where: made.contains) }
         result.faults += doubled(result.stacks, places: reading.places)
         result.faults += unused(of: estate, result.stacks, places: reading.places)
         if estate.storage.engine == .ceph { result.faults += borrowed(result.stacks) }

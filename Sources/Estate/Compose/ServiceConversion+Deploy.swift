@@ -68,18 +68,16 @@ extension ServiceConversion {
     /// Swarm waits without a word until there is a host that meets them.
     private func constraints(_ cursor: Cursor?) {
         guard let cursor, cursor.isList else { return }
-        let hosts = stack.estate.hosts.map(\.name)
+        let hosts = stack.estate.hosts
         for item in cursor.list("a list") ?? [] {
-            let words = (item.node.text ?? "").replacing("==", with: " ").split(separator: " ").map(String.init)
-            guard words.count == 2 else { continue }
-            if words[0] == "node.hostname", !hosts.contains(where: { $0.lowercased() == words[1].lowercased() }) {
-                item.note(
-                    "no host is called `\(words[1])`, so the service starts nowhere: there are \(hosts.joined(separator: ", "))"
-                )
-            } else if words[0].hasPrefix("node.labels.") {
-                let label = "\(words[0].dropFirst("node.labels.".count))=\(words[1])"
-                let command = "docker node update --label-add \(label) \(hosts.first ?? "HOST")"
-                item.note("starts only on hosts with this label: `\(command)` on a manager gives it")
+            guard let text = item.node.text else { continue }
+            guard let constraint = Constraint(text) else {
+                item.fault("`\(text)` is no constraint", "write `node.labels.disk == ssd`, or `!=`, without quotes around the value")
+                continue
+            }
+            // The plan knows labels that were given by hand too.
+            if !hosts.contains(where: { constraint.isMet(hostname: $0.name, labels: $0.labels) }) {
+                item.note("no host of the estate meets it; \(constraint.remedy(hosts: hosts.map(\.name)))")
             }
         }
     }

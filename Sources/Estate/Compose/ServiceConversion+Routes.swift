@@ -1,24 +1,96 @@
-/// Routes that stand in labels of another proxy: the service would run and nobody reach it.
+/// A site that another proxy would serve: the service would run and nobody reach it.
+package struct ForeignRoute: Sendable, Equatable {
+    package var service: String
+    /// Nil where the other proxy would take the one that the image exposes.
+    package var port: Int?
+    package var hostName: String?
+    /// What the other proxy does and a route does not, such as a login.
+    package var caution: String?
+}
+
+/// Reads the labels of Traefik and Caddy, and the variables of nginx-proxy.
 extension ServiceConversion {
-    func noteForeignRoutes(_ mapping: MappingCursor) {
-        let places = [mapping["labels"], mapping["deploy"]?.mappingValue("labels")].compactMap(\.self)
-        let labels = (output["labels"]?.entries ?? []) + (deploy["labels"]?.entries ?? [])
-        let isRouter = { (key: String) in key.hasPrefix("traefik.http.routers.") && key.hasSuffix(".rule") }
-        let hosts = labels.filter { isRouter($0.key) }.flatMap { Self.hosts(in: $0.value.text ?? "") }
-        let missing = hosts.filter { host in !stack.spec.routes.contains { $0.hostName == host } }
-        guard !missing.isEmpty else { return }
-        let port =
-            labels.first { $0.key.hasPrefix("traefik.") && $0.key.hasSuffix(".server.port") }?.value.text ?? "PORT"
-        let routes = missing.map { "\($0): \(name):\(port)" }.joined(separator: ", ")
-        places.last?.note(
-            "these labels are Traefik's: for a route of Trivet's write `routes: { \(routes) }` for `\(stack.spec.name)` in the estate file"
-        )
+    var foreignRoutes: [ForeignRoute] { (traefik + caddy + nginx).unique }
+
+    /// The first port that the file says it listens on.
+    var likelyPort: Int? {
+        let exposed = (cursor.node["expose"]?.items ?? []).compactMap { Names.port(String($0.text?.prefix { $0 != "/" } ?? "")) }
+        return (exposed + ports.filter { $0.transport == "tcp" }.map(\.target)).first { $0 != 22 }
     }
 
-    /// ``Host(`a`) || Host(`b`, `c`)``
-    private static func hosts(in rule: String) -> [String] {
-        rule.split(separator: "Host(").dropFirst(rule.hasPrefix("Host(") ? 0 : 1).flatMap { part in
-            part.prefix { $0 != ")" }.split(separator: "`").map(String.init).filter { $0.contains(".") }
+    func noteForeignRoutes(_ mapping: MappingCursor) {
+        let missing = foreignRoutes.filter { route in route.hostName == nil ? routes.isEmpty : !stack.spec.routes.contains { $0.hostName == route.hostName } }
+        guard !missing.isEmpty else { return }
+        let lines = missing.map { "\($0.hostName ?? "NAME"): \(name):\($0.port.map(String.init) ?? "PORT")" }.unique
+        let place = nginx.isEmpty ? mapping["deploy"]?.mappingValue("labels") ?? mapping["labels"] : mapping["environment"]
+        let text = "this is for another proxy: write `routes: { \(lines.joined(separator: ", ")) }` for `\(stack.spec.name)` in the estate file"
+        (place ?? cursor).note(([text] + missing.compactMap(\.caution).unique).joined(separator: "; "))
+    }
+
+    /// Whether it is on an external network for the sake of a proxy.
+    func isOfProxy(_ network: String) -> Bool {
+        let name = parts.networks[network]?["name"]?.text ?? network
+        guard usedNetworks.contains(network), !routes.isEmpty || !foreignRoutes.isEmpty else { return false }
+        if let named = labels["traefik.docker.network"] ?? labels["traefik.swarm.network"] { return named == name || named == network }
+        let words = ["proxy", "traefik", "caddy", "nginx", "web", "public", "front", "edge", "ingress", "dokploy", "coolify"]
+        let isOnly = usedNetworks.count { parts.networks[$0]?["external"] != nil } == 1
+        return words.contains { name.lowercased().contains($0) } || isOnly && !foreignRoutes.isEmpty
+    }
+
+    private var labels: [String: String] {
+        ((output["labels"]?.entries ?? []) + (deploy["labels"]?.entries ?? [])).reduce(into: [:]) { $0[$1.key.lowercased()] = $1.value.text }
+    }
+
+    private func sites(_ names: some StringProtocol, port: String?, hasLogin: Bool, hasPath: Bool) -> [ForeignRoute] {
+        let hosts = String(names).lowercased().split { " ,`\"'".contains($0) }.map { word in
+            String((word.split(separator: "://").last ?? "").prefix { $0 != ":" && $0 != "/" })
+        }.filter(Names.isHostName)
+        let caution = hasLogin ? "the other proxy restricts who gets in, and a route lets everybody in" : hasPath ? "the other proxy sends some paths there, and a route sends all" : nil
+        return (hosts.isEmpty ? [nil] : hosts.map(Optional.some)).map {
+            ForeignRoute(service: name, port: port.flatMap(Names.port) ?? likelyPort, hostName: $0, caution: caution)
         }
+    }
+
+    private static func restricts(_ text: String) -> Bool {
+        ["auth", "whitelist", "allowlist", "sso", "oidc", "remote_ip"].contains { text.lowercased().contains($0) }
+    }
+
+    /// ``Host(`a`) || Host(`b`, `c`)``, and `Host:a,b` of its first version.
+    private var traefik: [ForeignRoute] {
+        let all = labels.filter { $0.key.hasPrefix("traefik.") && !$0.key.hasPrefix("traefik.tcp.") && !$0.key.hasPrefix("traefik.udp.") }
+        guard all["traefik.enable"]?.lowercased() != "false" else { return [] }
+        let sorted = all.sorted { $0.key < $1.key }
+        let anyPort = sorted.first { $0.key.hasSuffix(".port") }?.value
+        let hasLogin = all.contains { key, value in
+            key.hasSuffix(".middlewares") ? Self.restricts(value) : (key.contains(".middlewares.") || key.contains(".frontend.")) && Self.restricts(key)
+        }
+        let rules = sorted.filter { $0.key.hasSuffix(".rule") }
+        guard !rules.isEmpty || all["traefik.enable"] == nil else { return sites("", port: anyPort, hasLogin: hasLogin, hasPath: false) }
+        return rules.flatMap { key, rule -> [ForeignRoute] in
+            let service = all["\(key.dropLast("rule".count))service"]?.lowercased() ?? ""
+            // Traefik's own pages.
+            guard !service.hasSuffix("@internal") else { return [] }
+            let names = " \(rule)".replacing("Host:", with: "Host(").split(separator: "Host(").dropFirst().map { $0.prefix { $0 != ")" && $0 != ";" } }
+            let port = all["traefik.http.services.\(service.prefix { $0 != "@" }).loadbalancer.server.port"] ?? all[key.replacing("frontend.rule", with: "port")].flatMap { Int($0) == nil ? nil : $0 }
+            return sites(names.joined(separator: ","), port: port ?? anyPort, hasLogin: hasLogin, hasPath: rule.contains("Path"))
+        }
+    }
+
+    /// `caddy: a.example` and `caddy.reverse_proxy: "{{upstreams 80}}"`, or `caddy_1` and so on.
+    private var caddy: [ForeignRoute] {
+        let all = labels.sorted { $0.key < $1.key }
+        return all.filter { $0.key == "caddy" || $0.key.hasPrefix("caddy_") && Int($0.key.dropFirst(6)) != nil }.flatMap { key, names -> [ForeignRoute] in
+            let own = all.filter { $0.key.hasPrefix("\(key).") }
+            guard let proxy = own.first(where: { $0.key.contains("reverse_proxy") }) else { return [] }
+            let port = proxy.value.split { " :}".contains($0) }.last { Int($0) != nil } ?? "80"
+            let hasLogin = own.contains { Self.restricts($0.key.hasSuffix("import") ? $0.value : $0.key) }
+            return sites(names, port: String(port), hasLogin: hasLogin, hasPath: proxy.value.hasPrefix("/") || proxy.key.contains("handle"))
+        }
+    }
+
+    private var nginx: [ForeignRoute] {
+        guard let values = output["environment"], let names = values["VIRTUAL_HOST"]?.text else { return [] }
+        let port = values["VIRTUAL_PORT"]?.text ?? "\(likelyPort ?? 80)"
+        return sites(names, port: port, hasLogin: values["NETWORK_ACCESS"]?.text == "internal", hasPath: values["VIRTUAL_PATH"]?.text ?? "/" != "/")
     }
 }

@@ -61,8 +61,8 @@ final class ServiceConversion {
         volumes(mapping)
         output["secrets"] = attached(mapping["secrets"], kind: .secret)
         deployment(mapping)
-        noteForeignRoutes(mapping)
         ports(mapping["ports"])
+        noteForeignRoutes(mapping)
         addOwnPorts()
         finish()
         return true

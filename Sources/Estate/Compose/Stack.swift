@@ -11,8 +11,10 @@ package struct Stack: Codable, Sendable, Equatable {
     package var volumes: [DeployableVolume]
     /// Where its services use volumes that it does not make itself.
     package var externalUses: [ExternalUse]
-    /// What its services use and somebody else makes, but for volumes.
+    /// What its services use and somebody else makes.
     package var externals: [ExternalPart] = []
+    /// External networks that lead to another proxy. Where one does not exist, the stack has one of its own in its place.
+    package var proxyNetworks: [String] = []
     /// As Docker knows them.
     package var networks: [String] = []
     /// What the plan says of it, such as what became of each path beside the Compose file.
@@ -65,6 +67,8 @@ extension Stack {
         package var fixedPorts: [OpenPorts]
         /// Its ports are the hosts' own, and no file says which they are.
         package var hasHostNetwork: Bool
+        /// Swarm's, such as `node.labels.disk == ssd`.
+        package var constraints: [String] = []
         /// Whether each plan asks the registry what the tag leads to. Of other images it is asked when the stack is deployed anyway.
         package var isFollowed: Bool
         /// The image with the digest that ran last, in an estate that is recovered: it runs again, whatever the tag leads to now.
@@ -96,9 +100,9 @@ extension Stack {
     }
 }
 
-/// A network, config or secret that must be there before the stack is.
+/// A network, config, secret or volume that must be there before the stack is.
 package struct ExternalPart: Codable, Sendable, Equatable {
-    package enum Kind: String, Codable, Sendable { case network, config, secret }
+    package enum Kind: String, Codable, Sendable { case network, config, secret, volume }
     package var kind: Kind
     package var name: String
 

@@ -26,6 +26,13 @@ package struct StackDocument: Sendable {
         root["services"]?[service]?["deploy"]?["labels"]?[Labels.paused] = .text("\(replicas)")
     }
 
+    /// Gives the stack a network of its own in the place of an external one.
+    package mutating func replaceNetwork(_ name: String) {
+        for network in root["networks"]?.entries ?? [] where network.value["name"]?.text == name {
+            root["networks"]?[network.key] = .texts(["driver": "overlay"])
+        }
+    }
+
     /// Docker before 25, as Debian 12 has it, knows no `start_interval`.
     package mutating func fit(toDocker version: String) {
         guard let major = version.split(separator: ".").first.flatMap({ Int($0) }), major < 25 else { return }

@@ -24,6 +24,9 @@ struct StackRendering {
             externals(.network, parts.networks, services.map(\.usedNetworks))
             + externals(.config, parts.configs, services.map(\.usedConfigs))
             + externals(.secret, parts.secrets, services.map(\.usedSecrets))
+            + externals(.volume, parts.volumes.rendered, services.map(\.usedVolumes))
+        deployable.proxyNetworks = parts.networks.filter { key, network in network["external"] != nil && services.contains { $0.isOfProxy(key) } }
+            .compactMap { $1["name"]?.text }.sorted()
         let own = parts.networks.filter { $0.value["external"] == nil }
         deployable.networks = own.mapValues { $0["name"]?.text }.merging(["default": nil]) { first, _ in first }
             .map { $1 ?? "\(stack.spec.name)_\($0)" }.sorted()
@@ -74,7 +77,7 @@ struct StackRendering {
         labels[Labels.configuration] = configuration
         service.deploy["labels"] = .texts(labels)
         service.output["deploy"] = sorted(service.deploy)
-        let described = Stack.Service(
+        var described = Stack.Service(
             name: service.name,
             image: stack.secrets.shown(service.image),
             replicas: service.replicas,
@@ -84,6 +87,7 @@ struct StackRendering {
             fixedPorts: service.published.map(\.onHost),
             hasHostNetwork: service.usedNetworks.contains("host")
         )
+        described.constraints = service.deploy["placement"]?["constraints"]?.items.compactMap(\.text).map(stack.secrets.shown) ?? []
         return (sorted(service.output), described)
     }
 

@@ -30,14 +30,15 @@ enum HostsReader {
             let host = Host(name: entry.key, ssh: ssh, address: alone)
             return WrittenHost(host: host, cursor: entry.value, ssh: entry.value, address: nil)
         }
-        guard let mapping = entry.value.mapping("`\(entry.key): \(example)`", known: ["ssh", "address", "disks"]),
+        guard let mapping = entry.value.mapping("`\(entry.key): \(example)`", known: ["ssh", "address", "disks", "labels"]),
             let login = mapping.require("ssh", "write `ssh: root@203.0.113.11`, or `ssh: local` for this machine")
         else { return nil }
         let disks = disks(mapping["disks"])
+        let labels = labels(mapping["labels"])
         let address = mapping["address"]
         let given = address?.address("an address of the private network, such as `address: 10.0.0.2`")
         guard let ssh = target(login), given != nil || address == nil else { return nil }
-        let host = Host(name: entry.key, ssh: ssh, address: given ?? alone, disks: disks)
+        let host = Host(name: entry.key, ssh: ssh, address: given ?? alone, disks: disks, labels: labels)
         return WrittenHost(host: host, cursor: entry.value, ssh: login, address: address)
     }
 
@@ -53,6 +54,15 @@ enum HostsReader {
             return nil
         }
         return target
+    }
+
+    private static func labels(_ cursor: Cursor?) -> [String: String] {
+        (cursor?.mapping("`labels: { disk: ssd }`")?.entries ?? []).reduce(into: [:]) { labels, entry in
+            if !Names.isCompose(entry.key) || entry.key.hasPrefix("trivet.") {
+                entry.name.fault("`\(entry.key)` cannot name a label", "use letters, digits, `-`, `_` and `.`, and do not begin with `trivet.`")
+            }
+            labels[entry.key] = entry.value.text("a value, such as `\(entry.key): true`")
+        }
     }
 
     private static func disks(_ cursor: Cursor?) -> [String] {

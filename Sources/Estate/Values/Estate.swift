@@ -67,8 +67,11 @@ package struct Host: Sendable, Equatable, Codable {
     package var address: String
     /// Devices that are wholly Trivet's, by absolute paths below `/dev`.
     package var disks: [String]
+    /// Of its node in the Swarm, for constraints.
+    package var labels: [String: String]
 
-    package init(name: String, ssh: SSHTarget, address: String, disks: [String] = []) {
+    package init(name: String, ssh: SSHTarget, address: String, disks: [String] = [], labels: [String: String] = [:]) {
+        self.labels = labels
         self.name = name
         self.ssh = ssh
         self.address = address

@@ -16,6 +16,8 @@ package enum Labels {
     package static let rolledBack = "trivet.rolled-back"
     /// On a service that somebody paused: the replicas that it has again when it is resumed.
     package static let paused = "trivet.paused"
+    /// On a node: the names of the labels that the estate file gave it, with commas between them.
+    package static let given = "trivet.labels"
     /// `auto`, `notify` or `off`.
     package static let update = "trivet.update"
 }

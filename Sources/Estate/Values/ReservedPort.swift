@@ -30,13 +30,16 @@ extension Estate {
             if database.engine == .galera { all += [4444, 4567, 4568].map { ReservedPort($0, "the database") } }
         }
         if storage.engine == .ceph {
-            all += [ReservedPort(3300, "Ceph"), ReservedPort(6789, "Ceph"), ReservedPort(6800...7568, "Ceph")]
+            all += [ReservedPort(3300, "Ceph"), ReservedPort(6789, "Ceph"), ReservedPort(cephPorts, "Ceph")]
         }
         if monitoring != nil { all += [9090, 9093, 9094, 9100, 9104, 9115].map { ReservedPort($0, "monitoring") } }
         if edge.cloudflare != nil { all.append(ReservedPort(20241, "Cloudflare's connector")) }
         if let port = edge.securePort { all.append(ReservedPort(port, "the edge")) }
         return all
     }
+
+    /// Ceph's daemons take the lowest free ports, four for a disk. Its own range ends at 7568, which applications want parts of.
+    package var cephPorts: ClosedRange<Int> { 6800...(hosts.allSatisfy { $0.disks.count <= 8 } ? 6879 : 7568) }
 
     func engine(on port: Int) -> String? {
         reservedPorts.first { $0.ports.contains(port) && $0.transports.contains("tcp") }?.owner

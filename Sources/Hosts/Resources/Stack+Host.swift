@@ -41,8 +41,12 @@ extension Stack: HostResource {
         }
         let version = try await Shell.check(Command("docker", ["version", "--format", "{{.Client.Version}}"])).output
         let there = try await deployed()
-        let yaml = try document(images: change.images ?? [:], over: there, forDocker: version)
-        try HostFile.write("\(directory)/stack.yaml", Array(yaml.utf8), mode: "0600")
+        var document = try document(images: change.images ?? [:], over: there, forDocker: version)
+        if !proxyNetworks.isEmpty {
+            let networks = try await Shell.check(Command("docker", ["network", "ls", "--format", "{{.Name}}"])).lines
+            for network in proxyNetworks where !networks.contains(network) { document.replaceNetwork(network) }
+        }
+        try HostFile.write("\(directory)/stack.yaml", Array(document.text.utf8), mode: "0600")
         let logins = logins?.reveal() ?? "{}"
         try HostFile.write("\(directory)/docker/config.json", Array(logins.utf8), mode: "0600")
         try await freePorts(there, report: report)

@@ -47,7 +47,7 @@ extension Stack {
 
     /// The stack's file with the images of the plan, and with none of the paused services running.
     func document(images: [String: String], over running: [Observed.Service], forDocker version: String) throws
-        -> String
+        -> StackDocument
     {
         var document = try StackDocument(text.reveal())
         document.fit(toDocker: version)
@@ -58,6 +58,6 @@ extension Stack {
         for service in services where running.contains(where: { $0.name == service.name && $0.isPaused }) {
             if let replicas = service.replicas { document.pause(service.name, replicas: replicas) }
         }
-        return document.text
+        return document
     }
 }

@@ -8,7 +8,7 @@ package enum AllSystems {
     private static let stages: [[any System.Type]] = [
         [BaseSystem.self, FirewallSystem.self, StorageSystem.self],
         // Routers have their certificates before the databases ask for them.
-        [VolumesSystem.self, ContainersSystem.self, DatabaseSystem.self, RouterSystem.self],
+        [VolumesSystem.self, ContainersSystem.self, LabelsSystem.self, DatabaseSystem.self, RouterSystem.self],
         [
             RegistrySystem.self, EdgeSystem.self, ConsoleSystem.self, AgentsSystem.self, TunnelSystem.self,
             MonitoringSystem.self, BackupsSystem.self,

@@ -1,0 +1,38 @@
+import Engines
+import Estate
+import Planning
+import Systems
+
+/// Whether some host meets all constraints of each service: Swarm waits for one without a word.
+enum PlacementCheck {
+    /// By the names of the stacks that cannot be deployed.
+    static func refusals(in design: Design, _ hosts: any HostAccess) async -> [String: Failure] {
+        guard design.stacks.flatMap(\.services).contains(where: { !$0.constraints.isEmpty }) else { return [:] }
+        return refusals(in: design, nodes: await NodeLabels(design.estate.hosts).observe(hosts).nodes)
+    }
+
+    static func refusals(in design: Design, nodes: [String: Docker.Node]) -> [String: Failure] {
+        let managers = ContainersSystem.swarm(of: design.estate).members.filter(\.manager).map(\.host)
+        func hostname(_ host: Host) -> String { nodes[host.name]?.name ?? design.facts[host.name]?.hostname ?? host.name }
+        func isMet(_ constraints: [Constraint], isLabelled: Bool = true) -> Bool {
+            design.estate.hosts.contains { host in
+                let (node, role) = (nodes[host.name], managers.contains(host.name) ? "manager" : "worker")
+                let labels = isLabelled ? NodeLabels.labels(of: node, as: host) : node?.spec?.labels ?? [:]
+                return constraints.allSatisfy { $0.isMet(hostname: hostname(host), role: role, id: node?.id ?? "", labels: labels) }
+            }
+        }
+        return design.stacks.reduce(into: [:]) { refusals, stack in
+            let homeless = stack.services.filter { service in
+                service.replicas ?? 0 > 0 && !isMet(service.constraints.compactMap(Constraint.init), isLabelled: design.selection.has(LabelsSystem.name))
+            }
+            guard let first = homeless.first?.constraints.compactMap(Constraint.init) else { return }
+            let remedy = first.first { !isMet([$0]) }?.remedy(hosts: design.estate.hosts.map(hostname))
+            refusals[stack.name] = Failure(
+                .refused,
+                "no host meets the constraints of the stack \(stack.name)",
+                words: homeless.map { "\($0.name): \($0.constraints.joined(separator: ", "))" }.joined(separator: "\n"),
+                next: isMet(first) ? "`trivet apply` gives the hosts their labels" : remedy ?? "change them so that one host meets all"
+            )
+        }
+    }
+}

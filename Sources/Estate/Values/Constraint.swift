@@ -1,0 +1,30 @@
+/// One of Swarm's placement constraints, such as `node.labels.disk == ssd`.
+package struct Constraint: Sendable {
+    package var key: String
+    package var value: String
+    private var isEqual: Bool
+
+    /// Nil for a text that Swarm refuses.
+    package init?(_ text: String) {
+        guard let cut = text.firstRange(of: "==") ?? text.firstRange(of: "!=") else { return nil }
+        func trimmed(_ text: Substring) -> String { text.split(separator: " ").joined(separator: " ") }
+        (key, value, isEqual) = (trimmed(text[..<cut.lowerBound]), trimmed(text[cut.upperBound...]), text[cut] == "==")
+        guard !key.isEmpty, !value.isEmpty, !value.contains(where: "\"'=!".contains) else { return nil }
+    }
+
+    /// The name of the label that it asks for.
+    package var label: String? { key.lowercased().hasPrefix("node.labels.") ? String(key.dropFirst(12)) : nil }
+
+    /// True where it asks for something else than what is given.
+    package func isMet(hostname: String, role: String? = nil, id: String? = nil, labels: [String: String]) -> Bool {
+        let known = ["node.hostname": hostname, "node.role": role, "node.id": id, "node.platform.os": "linux"]
+        guard let own = label.map({ labels[$0] ?? "" }) ?? known[key.lowercased()] ?? nil else { return true }
+        return (own.lowercased() == value.lowercased()) == isEqual
+    }
+
+    /// What to do when no host meets it.
+    package func remedy(hosts: [String]) -> String {
+        guard let label, isEqual else { return "change or remove it: the hosts are \(hosts.joined(separator: ", "))" }
+        return "write `labels: { \(label): \(value) }` in the estate file for one of \(hosts.joined(separator: ", "))"
+    }
+}

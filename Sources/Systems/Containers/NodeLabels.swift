@@ -1,0 +1,79 @@
+package import Engines
+package import Estate
+package import Planning
+
+/// The labels that the estate file gives to hosts.
+package enum LabelsSystem: System {
+    package static let name = SystemName("labels")
+
+    package static func resources(for host: Host, in design: Design) -> [Resource] { [] }
+    package static func clusterStep(in design: Design) -> (any ClusterStep)? { NodeLabels(design.estate.hosts) }
+}
+
+/// Keeps them on the Swarm's nodes. Labels that somebody gave by hand stay.
+package struct NodeLabels: ClusterStep {
+    package struct State: Sendable {
+        var manager: String?
+        /// By host; one that is not in the Swarm yet is absent.
+        package var nodes: [String: Docker.Node] = [:]
+    }
+
+    package struct Action: ClusterAction {
+        var target: Host
+        var removed: [String]
+
+        package var host: String? { nil }
+        package var changesCluster: Bool { false }
+        package var id: String { "label \(target.name)" }
+        package var change: Change {
+            Change(
+                .change,
+                "set the labels of \(target.name)",
+                details: target.labels.map { "\($0): \($1)" }.sorted() + removed.map { "\($0): removed" },
+                caution: removed.isEmpty ? nil : "services that ask for a removed label leave the host"
+            )
+        }
+    }
+
+    package let hosts: [Host]
+    package var subject: String { "the hosts' labels" }
+    package var hint: String { "see `docker node inspect` on a manager, then run `trivet apply` again" }
+
+    package init(_ hosts: [Host]) { self.hosts = hosts }
+
+    /// All that a node has once the estate is applied.
+    package static func labels(of node: Docker.Node?, as host: Host) -> [String: String] {
+        var labels = node?.spec?.labels ?? [:]
+        for key in labels[Labels.given]?.split(separator: ",") ?? [] { labels[String(key)] = nil }
+        labels[Labels.given] = host.labels.isEmpty ? nil : host.labels.keys.sorted().joined(separator: ",")
+        return labels.merging(host.labels) { $1 }
+    }
+
+    package func observe(_ access: any HostAccess) async -> State {
+        let seen = await SwarmState.read(access)
+        guard let manager = SwarmState.manager(among: access, seen: seen), let nodes = try? await access.docker(on: manager).nodes() else { return State() }
+        return hosts.reduce(into: State(manager: manager)) { state, host in
+            state.nodes[host.name] = nodes.first { node in
+                seen[host.name].map { $0.member?.node == node.id } ?? (node.name == host.name || node.status?.address == host.address)
+            }
+        }
+    }
+
+    package func decide(_ state: State) -> Decision<Action> {
+        Decision(hosts.compactMap { host in
+            let (present, wanted) = (state.nodes[host.name]?.spec?.labels ?? [:], Self.labels(of: state.nodes[host.name], as: host))
+            return present == wanted ? nil : Action(target: host, removed: present.keys.filter { wanted[$0] == nil && $0 != Labels.given }.sorted())
+        })
+    }
+
+    package func perform(_ action: Action, _ state: State, _ work: StepWork) async throws {
+        let what = "\(action.target.name) did not get its labels"
+        guard let manager = state.manager, let node = state.nodes[action.target.name] else {
+            throw Failure(.refused, what, words: "it is not part of the Swarm", next: "bring it back, then run `trivet apply` again")
+        }
+        let (present, wanted) = (node.spec?.labels ?? [:], Self.labels(of: node, as: action.target))
+        let options = wanted.filter { present[$0] != $1 }.map { "--label-add=\($0)=\($1)" } + present.keys.filter { wanted[$0] == nil }.map { "--label-rm=\($0)" }
+        let result = try await work.hosts.changeSwarm(Command("docker", ["node", "update"] + options + [node.id]), on: manager)
+        guard result.succeeded else { throw Failure(.refused, what, words: Failure.tail(result.errors), next: hint) }
+    }
+}
