@@ -18,6 +18,8 @@ package struct ServiceStatus: Sendable, Equatable, Codable {
     package var problem: String?
     /// The tasks that it has again when somebody resumes it; nil for one that is not paused.
     package var paused: Int?
+    /// `done` or `failed`, of a job that has ended.
+    package var outcome: String?
 
     package init(
         id: String,

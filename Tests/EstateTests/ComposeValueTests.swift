@@ -157,7 +157,7 @@ import Testing
         ("deploy: { resources: { reservations: { devices: [] } } }", "outside of the cluster"),
         ("ports: !unset []", "write a list of ports"), ("ports: ['8100-8110:80']", "write one of them"),
         ("network_mode: none", "internal: true"), ("command: 'sh -c \"nginx'", "close the quote"),
-        ("\u{a0}restart: always", "no-break spaces"), ("deploy: { mode: replicated-job }", "on-failure"),
+        ("\u{a0}restart: always", "no-break spaces"),
         ("user: $_SERVER", "`$$_SERVER`"),
     ])
     func `a fault says what to write instead`(service: String, words: String) {

@@ -139,20 +139,10 @@ struct StackOutputTests {
                 healthcheck:
                   timeout: "10s"
             """
-        func service(_ name: String, _ configuration: String) -> Stack.Service {
-            Stack.Service(name: name, image: name, replicas: 1, configuration: configuration)
-        }
         func running(_ name: String) -> Stack.Observed.Service {
             .init(name: name, image: "\(name)@sha256:a", replicas: 1, configuration: "c", healthTimeout: 2_000_000_000)
         }
-        func timeouts(_ services: [Stack.Service], images: [String: String] = [:]) -> [String: Int] {
-            Stack(name: "s", text: SealedText(text), attachments: [], services: services)
-                .healthTimeouts(of: [running("web"), running("feeder")], images: images)
-        }
-        let kept = timeouts([service("web", "new"), service("feeder", "c")])
-        #expect(kept == ["feeder": 2_000_000_000])
-        #expect(timeouts([service("feeder", "c")], images: ["feeder": "feeder@sha256:a"]) == kept)
-        #expect(timeouts([service("feeder", "c")], images: ["feeder": "feeder@sha256:b"]).isEmpty)
+        #expect(deployed(text, images: ["feeder": "feeder"], over: [running("web"), running("feeder")]) == text)
         let end = text.firstRange(of: "  feeder:").map { text[..<$0.lowerBound] } ?? ""
         let feeder = """
               feeder:
@@ -161,6 +151,24 @@ struct StackOutputTests {
                   timeout: "2000000000ns"
             """
         #expect(deployed(text, over: [running("feeder")]) == end + feeder)
+    }
+
+    @Test func `a service that a deployment leaves as it is keeps its restarts, and one that has ended is not rolled back`() {
+        let text = """
+            services:
+              feeder:
+                deploy:
+                  labels: { trivet.ended: "" }
+                  restart_policy: { condition: on-failure }
+                  update_config: { failure_action: rollback }
+            """
+        var there = Stack.Observed.Service(name: "feeder", image: "feeder", replicas: 1, configuration: "c")
+        there.restart = "any"
+        let kept = deployed(text, over: [there]) ?? ""
+        #expect(kept.contains("condition: any") && kept.contains("rollback") && !kept.contains("trivet.ended"))
+        (there.configuration, there.ended, there.runningTasks) = ("old", "t1", 0)
+        let changed = deployed(text, over: [there]) ?? ""
+        #expect(["on-failure", "trivet.ended: t1", "failure_action: continue"].allSatisfy(changed.contains))
     }
 
     @Test func `a stack that comes back at once waits for its new network`() {

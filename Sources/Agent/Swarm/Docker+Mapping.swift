@@ -39,6 +39,8 @@ extension Docker.Node {
 extension Docker.Service {
     var stack: String { spec.labels?[Labels.stack] ?? "" }
 
+    var isJob: Bool { spec.labels?[Labels.run] != nil }
+
     var view: SwarmView.Service {
         SwarmView.Service(
             id: id,
@@ -47,8 +49,8 @@ extension Docker.Service {
             routes: RouteLabel.parse(spec.labels?[Labels.routes] ?? ""),
             isPaused: spec.labels?[Labels.paused] == nil ? nil : true,
             metrics: MetricsLabel(spec.labels?[Labels.metrics]),
-            startsFirst: spec.mode?.replicated != nil && spec.update?.order == "start-first",
-            isFenced: spec.mode?.replicated != nil && spec.update?.order != "start-first" && writesToFencedVolumesOnly,
+            startsFirst: !isJob && spec.mode?.replicated != nil && spec.update?.order == "start-first",
+            isFenced: !isJob && spec.mode?.replicated != nil && spec.update?.order != "start-first" && writesToFencedVolumesOnly,
             // Right after the change there is no state: the update is yet to begin.
             wantsOrderBack: spec.labels?[Labels.lentOrder] != nil && ![nil, "updating"].contains(updateStatus?.state)
         )

@@ -1,5 +1,6 @@
 internal import Engines
 internal import Estate
+internal import FoundationEssentials
 internal import Platform
 internal import ServiceLifecycle
 internal import Systems
@@ -21,6 +22,7 @@ struct LeaderRescuer: Service {
             var rescue = LeaderLossRescue()
             var stuck = StuckTasks()
             var held = HeldTasks()
+            var settled: Set<String> = []
             let start = clock.now
             // All that decides stands in a reading, or makes the keeper ask for one.
             while (try? await keeper.heard.wait(upTo: .seconds(5))) != nil {
@@ -33,6 +35,7 @@ struct LeaderRescuer: Service {
                 for id in stuck.next(reading.waiting, isLeader: seen.isLeader, now: clock.now - start) {
                     if let service = reading.view.services.first(where: { $0.id == id }) { await free(service) }
                 }
+                if seen.isLeader { await settle(reading, &settled) }
                 for task in held.next(reading.held, isLeader: seen.isLeader, now: clock.now - start) {
                     await release(task, reading)
                 }
@@ -74,6 +77,24 @@ struct LeaderRescuer: Service {
             } else {
                 try await docker.forceUpdate(service: service.id)
             }
+        }
+    }
+
+    /// - Parameter settled: tasks that were dealt with, while the reading may still have them.
+    private func settle(_ reading: SwarmReader.Reading, _ settled: inout Set<String>) async {
+        settled.formIntersection(reading.endings.map(\.task.id))
+        for ending in reading.endings where !settled.contains(ending.task.id) {
+            let (id, name) = (ending.service.id, ending.service.spec.name)
+            switch ending.verdict(now: Date()) {
+            case .unknown: continue
+            case .finished:
+                guard (try? await docker.setLabel(Labels.ended, to: ending.task.id, service: id)) != nil else { continue }
+                await journal.note(what: "ended", subject: name, detail: "with exit code 0; `restart: always` would restart it")
+            case .stopped:
+                guard (try? await docker.startAgain(service: id)) != nil else { continue }
+                await journal.note(what: "restarted", subject: name, detail: "it ended with its host's Docker")
+            }
+            settled.insert(ending.task.id)
         }
     }
 

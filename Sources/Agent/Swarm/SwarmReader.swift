@@ -17,6 +17,8 @@ struct SwarmReader: Sendable {
         var waiting: [StuckTasks.Task] = []
         /// Tasks that Swarm holds back until others have ended.
         var held: [HeldTasks.Task] = []
+        /// Of services that are not restarted when they end well.
+        var endings: [Ending] = []
         var isUpdating: Bool { services.contains(where: \.isUpdating) }
     }
 
@@ -31,7 +33,10 @@ struct SwarmReader: Sendable {
         let nodes = try await nodes()
         async let services = docker.services()
         async let tasks = docker.tasks(filters: full ? [:] : ["desired-state": ["running", "ready"]])
-        return try await Self.map(nodes: nodes, services: services, tasks: tasks, settings: settings)
+        // Whether these have done their work shows in tasks that ended.
+        let idle = try await services.filter { !full && $0.mayEnd && $0.tasks?.running ?? 0 < $0.tasks?.desired ?? 0 }
+        let ended = idle.isEmpty ? [] : try await docker.tasks(filters: ["service": idle.map(\.id), "desired-state": ["shutdown"]])
+        return try await Self.map(nodes: nodes, services: services, tasks: tasks + ended, settings: settings)
     }
 
     /// While the Swarm elects a leader a question hangs, and goes on hanging when there is one; a later question is answered
@@ -71,7 +76,16 @@ struct SwarmReader: Sendable {
         let stuck = Dictionary(grouping: tasks.filter { $0.waiting?.words != nil }) { $0.service ?? "" }
         let statuses = services.map { service in
             let failed = (failed[service.id] ?? []) + (stuck[service.id] ?? [])
-            return service.status(failed: failed, running: running[service.id] ?? 0)
+            var status = service.status(failed: failed, running: running[service.id] ?? 0)
+            let finished = service.finished(among: tasks).count
+            // The deployment tells of a job that fails.
+            status.desired = service.isJob ? status.running : max(0, status.desired - finished)
+            if status.desired == 0, finished > 0 {
+                (status.outcome, status.problem) = ("done", nil)
+            } else if service.isJob, tasks.filter({ $0.service == service.id }).newest.contains(where: { $0.defeat != nil }) {
+                status.outcome = "failed"
+            }
+            return status
         }
         .sorted { $0.name < $1.name }
         let names = Dictionary(services.map { ($0.id, $0.spec.name) }) { first, _ in first }
@@ -92,7 +106,8 @@ struct SwarmReader: Sendable {
             },
             crashes: Set(tasks.filter { $0.status?.state == "failed" }.map(\.id)),
             waiting: tasks.compactMap(\.waiting),
-            held: tasks.compactMap { $0.held(delay: delays[$0.service ?? ""] ?? .zero) }
+            held: tasks.compactMap { $0.held(delay: delays[$0.service ?? ""] ?? .zero) },
+            endings: services.compactMap { Ending(of: $0, tasks: tasks, nodes: nodes) }
         )
     }
 }

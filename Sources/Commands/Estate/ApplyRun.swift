@@ -46,6 +46,8 @@ struct ApplyRun: Sendable {
     }
 
     private func look() async throws -> Survey {
+        var intent = intent
+        for index in intent.stacks.indices { intent.stacks[index].timeout = timeout }
         let survey = try await Survey.make(intent, hosts: sessions, patience: .seconds(60))
         try review(survey.plan)
         return survey

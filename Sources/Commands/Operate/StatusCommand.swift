@@ -103,7 +103,7 @@ extension ServiceStatus: Listable {
     static let columns = ["SERVICE", "RUNNING", "IMAGE", "UPDATE"]
     static let spare = ["IMAGE"]
     var cells: [String] {
-        let state = paused == nil ? "\(running) of \(desired)" : "paused"
+        let state = paused == nil ? outcome ?? "\(running) of \(desired)" : "paused"
         return ["\(stack)_\(service)", state, ImageReference.short(image), note]
     }
 }

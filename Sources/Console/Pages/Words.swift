@@ -47,7 +47,7 @@ enum Words {
     static func runs(_ service: ServiceStatus) -> HTML {
         let text = "\(service.running) of \(service.desired)"
         if service.paused != nil { return "<span class=\"off\">paused</span>" }
-        if service.desired == 0 { return "<span class=\"off\">none wanted</span>" }
+        if service.desired == 0 { return "<span class=\"off\">\(service.outcome ?? "none wanted")</span>" }
         if service.running >= service.desired { return good(text) }
         return service.isUpdating ? warning("\(text), updating") : bad(text)
     }

@@ -9,7 +9,7 @@ extension ServiceConversion {
     ])
     private static let shapes: [String: Shape] = [
         "labels": .pairs, "replicas": .count, "update_config": update, "rollback_config": rollback,
-        "mode": .text, "endpoint_mode": .oneOf(["vip", "dnsrr"]),
+        "mode": .oneOf(["replicated", "global", "replicated-job", "global-job"]), "endpoint_mode": .oneOf(["vip", "dnsrr"]),
         "resources": .object([
             "limits": .object(["cpus": .numberText, "memory": .size, "pids": .count]),
             "reservations": .object([
@@ -34,7 +34,6 @@ extension ServiceConversion {
 
     func deployment(_ mapping: MappingCursor) {
         deploy = mapping["deploy"]?.value(.object(Self.shapes)) ?? .mapping([])
-        mode(mapping["deploy"]?.mappingValue("mode"))
         constraints(mapping["deploy"]?.mappingValue("placement")?.mappingValue("constraints"))
         if deploy["endpoint_mode"]?.text == "vip" {
             mapping["deploy"]?.mappingValue("endpoint_mode")?.note(
@@ -48,21 +47,10 @@ extension ServiceConversion {
         }
         limits(mapping)
         restart(mapping["restart"])
-        if deploy["mode"]?.text == "global", deploy["replicas"] != nil {
+        if replicas == nil, deploy["replicas"] != nil {
             mapping["deploy"]?.mappingValue("replicas")?.note("ignored: a global service runs once on every host")
             deploy["replicas"] = nil
         }
-    }
-
-    private func mode(_ cursor: Cursor?) {
-        guard let cursor, let mode = deploy["mode"]?.text, !["replicated", "global"].contains(mode) else { return }
-        guard mode.hasSuffix("-job") else {
-            return cursor.fault("`\(mode)` is not known here", "write one of `replicated`, `global`")
-        }
-        cursor.fault(
-            "a job ends, and Trivet keeps services running",
-            "remove `mode` and write `restart_policy: { condition: on-failure }`, or run it with `docker service create` on a host"
-        )
     }
 
     /// Swarm waits without a word until there is a host that meets them.
@@ -125,6 +113,7 @@ extension ServiceConversion {
 
     /// What the file does not say, once ports and volumes are known.
     func settleUpdates() {
+        guard !isJob else { return settleJob() }
         let chosen = deploy["update_config"]?["order"]?.text
         let order = chosen ?? (stopFirst == nil ? "start-first" : "stop-first")
         if let reason = stopFirst, chosen == nil { cursor.note("updated with `order: stop-first`: \(reason)") }

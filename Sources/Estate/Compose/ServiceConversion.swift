@@ -36,7 +36,7 @@ final class ServiceConversion {
     var published: [ServicePort] { ports.filter { $0.published != 0 } }
     /// Nil for a service that runs once on every host.
     var replicas: Int? {
-        deploy["mode"]?.text == "global" ? nil : deploy["replicas"]?.text.flatMap { Int($0) } ?? 1
+        deploy["mode"]?.text?.hasPrefix("global") == true ? nil : deploy["replicas"]?.text.flatMap { Int($0) } ?? 1
     }
 
     /// False for a service that is not deployed.

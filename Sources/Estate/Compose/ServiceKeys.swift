@@ -19,7 +19,6 @@ enum ServiceKeys {
         "container_name": "Swarm names containers itself; other services reach it by the service's name",
         "cpu_count": notInSwarm, "cpu_percent": notInSwarm, "cpu_period": notInSwarm, "cpu_quota": notInSwarm,
         "cpu_rt_period": notInSwarm, "cpu_rt_runtime": notInSwarm, "cpu_shares": notInSwarm, "cpuset": notInSwarm,
-        "depends_on": "Swarm starts all services at once; let the service wait or retry",
         "develop": "it is for development only",
         "dns_opt": notInSwarm, "domainname": notInSwarm,
         "exclude_from_hc": "it is Coolify's",
@@ -36,7 +35,7 @@ enum ServiceKeys {
 
     /// Done elsewhere in the conversion.
     static let translated: Set<String> = [
-        "build", "configs", "cpus", "deploy", "env_file", "environment", "extends", "extra_hosts", "healthcheck", "mem_limit",
+        "build", "configs", "cpus", "depends_on", "deploy", "env_file", "environment", "extends", "extra_hosts", "healthcheck", "mem_limit",
         "mem_reservation", "network_mode", "networks", "pids_limit", "ports", "profiles", "restart", "scale", "secrets",
         "shm_size", "tmpfs", "volumes",
     ]

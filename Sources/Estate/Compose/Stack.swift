@@ -19,6 +19,8 @@ package struct Stack: Codable, Sendable, Equatable {
     package var networks: [String] = []
     /// What the plan says of it, such as what became of each path beside the Compose file.
     package var remarks: [String] = []
+    /// Seconds for which a deployment waits for each job.
+    package var timeout = 300
     /// Docker's `config.json` with the logins of the estate's registries.
     package var logins: SealedText?
 
@@ -69,6 +71,10 @@ extension Stack {
         package var hasHostNetwork: Bool
         /// Swarm's, such as `node.labels.disk == ssd`.
         package var constraints: [String] = []
+        /// It runs to its end in each deployment of its stack.
+        package var isJob = false
+        /// The services in its `depends_on`.
+        package var needs: [String] = []
         /// Whether each plan asks the registry what the tag leads to. Of other images it is asked when the stack is deployed anyway.
         package var isFollowed: Bool
         /// The image with the digest that ran last, in an estate that is recovered: it runs again, whatever the tag leads to now.

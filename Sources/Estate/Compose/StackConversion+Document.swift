@@ -30,6 +30,7 @@ extension StackConversion {
         converted.sort { $0.name < $1.name }
         checkSpecs(parts.volumes)
         settleDirectories(parts, converted)
+        findJobs(among: converted)
         addAliases(to: converted)
         checkNamed(services: converted.map(\.name), written: services.entries.map(\.key))
         checkPorts(of: converted)

@@ -30,6 +30,8 @@ extension StackConversion {
             var seen: Set<String> = []
             for use in service.held where seen.insert(use.volume).inserted {
                 checkCopies(service, use)
+                // A job runs on the host that has the volume.
+                guard !service.isJob else { continue }
                 if let other = holders[use.volume], estate.storage.engine == .ceph {
                     use.cursor.fault(
                         "`\(use.volume)` is exclusive and `\(other)` has it: the two may run on two hosts",

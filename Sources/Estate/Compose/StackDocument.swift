@@ -26,6 +26,48 @@ package struct StackDocument: Sendable {
         root["services"]?[service]?["deploy"]?["labels"]?[Labels.paused] = .text("\(replicas)")
     }
 
+    package func keeping(_ services: [String]) -> StackDocument {
+        var part = self
+        part.root["services"] = .mapping((root["services"]?.entries ?? []).filter { services.contains($0.key) })
+        return part
+    }
+
+    /// The volumes of a service, as Docker knows them.
+    package func volumes(of service: String, in stack: String) -> [String] {
+        (root["services"]?[service]?["volumes"]?.items ?? []).filter { $0["type"]?.text == "volume" }.compactMap { $0["source"]?.text }
+            .map { root["volumes"]?[$0]?["name"]?.text ?? "\(stack)_\($0)" }
+    }
+
+    /// Makes a job a plain service whose tasks end: `docker stack deploy` of Debian 12 knows no jobs.
+    ///
+    /// - Parameter configuration: its label until it has succeeded.
+    package mutating func prepare(job: String, run: String, configuration: String, on node: String?) {
+        guard var service = root["services"]?[job], var deploy = service["deploy"] else { return }
+        deploy["mode"] = deploy["mode"]?.text == "global-job" ? .text("global") : nil
+        deploy["update_config"] = .texts(["failure_action": "continue", "order": "stop-first", "monitor": "1ms"])
+        deploy["update_config"]?["parallelism"] = .number("0")
+        deploy["labels"]?[Labels.run] = .text(run)
+        deploy["labels"]?[Labels.configuration] = .text(configuration)
+        if let node { deploy["placement"] = .mapping([.init(key: "constraints", value: .texts(["node.id==\(node)"]))]) }
+        service["deploy"] = deploy
+        service["healthcheck"] = .mapping([.init(key: "disable", value: .flag(true))])
+        service.setDefault("labels", .mapping([]))
+        service["labels"]?[Labels.run] = .text(run)
+        root["services"]?[job] = service
+    }
+
+    /// Carries over what is known of how a running service ends.
+    ///
+    /// - Parameter condition: of its restarts, where the deployment leaves it as it is: another one would replace its tasks.
+    package mutating func keepEnding(of service: String, label: String?, condition: String?, isIdle: Bool) {
+        guard var deploy = root["services"]?[service]?["deploy"], deploy["labels"]?[Labels.ended] != nil else { return }
+        if label != nil || condition != nil { deploy["labels"]?[Labels.ended] = label.map(YAMLValue.text) }
+        if let condition { deploy["restart_policy"]?["condition"] = .text(condition) }
+        // Swarm takes a new task that ends for a failed update, and would run the version before again.
+        if isIdle { deploy["update_config"]?["failure_action"] = .text("continue") }
+        root["services"]?[service]?["deploy"] = deploy
+    }
+
     /// Gives the stack a network of its own in the place of an external one.
     package mutating func replaceNetwork(_ name: String) {
         for network in root["networks"]?.entries ?? [] where network.value["name"]?.text == name {

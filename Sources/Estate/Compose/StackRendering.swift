@@ -74,6 +74,7 @@ struct StackRendering {
         )
         // Not a change of the service: nothing is deployed for it alone.
         service.settleHealth()
+        if service.settleEnding() { labels[Labels.ended] = "" }
         labels[Labels.configuration] = configuration
         service.deploy["labels"] = .texts(labels)
         service.output["deploy"] = sorted(service.deploy)
@@ -87,6 +88,8 @@ struct StackRendering {
             fixedPorts: service.published.map(\.onHost),
             hasHostNetwork: service.usedNetworks.contains("host")
         )
+        described.isJob = service.isJob
+        described.needs = service.needs.map(\.service)
         described.constraints = service.deploy["placement"]?["constraints"]?.items.compactMap(\.text).map(stack.secrets.shown) ?? []
         return (sorted(service.output), described)
     }

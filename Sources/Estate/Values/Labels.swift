@@ -16,6 +16,12 @@ package enum Labels {
     package static let rolledBack = "trivet.rolled-back"
     /// On a service that somebody paused: the replicas that it has again when it is resumed.
     package static let paused = "trivet.paused"
+    /// On a job: what tells this run from others.
+    package static let run = "trivet.run"
+    /// On the run of a job by the clock: the job's name.
+    package static let job = "trivet.job"
+    /// On a service that is not restarted when it ends well: the last task that did so by itself.
+    package static let ended = "trivet.ended"
     /// On a node: the names of the labels that the estate file gave it, with commas between them.
     package static let given = "trivet.labels"
     /// `auto`, `notify` or `off`.

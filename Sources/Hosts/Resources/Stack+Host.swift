@@ -25,8 +25,6 @@ extension Stack: HostResource {
     }
 
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
-        // In memory only: the files may hold secrets, and nothing of them stays after the deployment.
-        let directory = "/run/trivet/deploy-\(name)"
         try? FileManager.default.removeItem(atPath: directory)
         defer { try? FileManager.default.removeItem(atPath: directory) }
         try HostFile.makeDirectory("\(directory)/docker")
@@ -46,19 +44,30 @@ extension Stack: HostResource {
             let networks = try await Shell.check(Command("docker", ["network", "ls", "--format", "{{.Name}}"])).lines
             for network in proxyNetworks where !networks.contains(network) { document.replaceNetwork(network) }
         }
-        try HostFile.write("\(directory)/stack.yaml", Array(document.text.utf8), mode: "0600")
         let logins = logins?.reveal() ?? "{}"
         try HostFile.write("\(directory)/docker/config.json", Array(logins.utf8), mode: "0600")
         try await freePorts(there, report: report)
         await report("deploying the stack \(name)")
-        let deploy = ["stack", "deploy", "--prune", "--with-registry-auth", "-c", "\(directory)/stack.yaml", name]
+        if services.contains(where: \.isJob) {
+            try await deployInRounds(document, over: there, images: change.images ?? [:], report: report)
+        } else {
+            try await deploy(document, ["--prune"], report: report)
+        }
+        await removeUnused()
+    }
+
+    /// In memory only: the files may hold secrets, and nothing of them stays after the deployment.
+    private var directory: String { "/run/trivet/deploy-\(name)" }
+
+    func deploy(_ document: StackDocument, _ options: [String] = [], report: Reporter) async throws {
+        try HostFile.write("\(directory)/stack.yaml", Array(document.text.utf8), mode: "0600")
+        let deploy = ["stack", "deploy", "--with-registry-auth", "-c", "\(directory)/stack.yaml"] + options + [name]
         let said = try await carryOut(
             Command("docker", ["--config", "\(directory)/docker"] + deploy, timeout: 300)
         )
         for image in Self.imagesNotFound(in: said.output + said.errors) {
             await report("the image \(image) is not in its registry, or the registry does not answer")
         }
-        await removeUnused()
     }
 
     private func carryOut(_ deployment: Command) async throws -> CommandResult {
@@ -107,7 +116,7 @@ extension Stack: HostResource {
 extension Docker.Service {
     fileprivate func observed(in stack: String) -> Stack.Observed.Service {
         let paused = spec.labels?[Labels.paused].flatMap { Int($0) }
-        return Stack.Observed.Service(
+        var observed = Stack.Observed.Service(
             name: spec.name.hasPrefix("\(stack)_") ? String(spec.name.dropFirst(stack.count + 1)) : spec.name,
             image: spec.taskTemplate?.containerSpec?.image ?? "",
             replicas: spec.mode?.replicated.map { paused ?? $0.replicas ?? 1 },
@@ -117,5 +126,9 @@ extension Docker.Service {
             ports: Stack.ports(endpoint?.ports ?? []),
             healthTimeout: spec.taskTemplate?.containerSpec?.health?.timeout
         )
+        observed.restart = spec.taskTemplate?.restart?.condition ?? "any"
+        observed.ended = spec.labels?[Labels.ended]
+        observed.runningTasks = tasks?.running
+        return observed
     }
 }

@@ -37,14 +37,6 @@ extension Stack {
         }
     }
 
-    /// Of services that this deployment leaves as they are. Another timeout of the health check would replace their tasks.
-    func healthTimeouts(of running: [Observed.Service], images: [String: String]) -> [String: Int] {
-        running.reduce(into: [:]) { timeouts, there in
-            let isSame = services.contains { $0.name == there.name && $0.configuration == there.configuration }
-            if isSame, images[there.name] ?? there.image == there.image { timeouts[there.name] = there.healthTimeout }
-        }
-    }
-
     /// The stack's file with the images of the plan, and with none of the paused services running.
     func document(images: [String: String], over running: [Observed.Service], forDocker version: String) throws
         -> StackDocument
@@ -52,8 +44,11 @@ extension Stack {
         var document = try StackDocument(text.reveal())
         document.fit(toDocker: version)
         for (service, image) in images { document.setImage(image, of: service) }
-        for (service, timeout) in healthTimeouts(of: running, images: images) {
-            document.setHealthTimeout(nanoseconds: timeout, of: service)
+        for there in running {
+            // Defaults of a newer Trivet would replace the tasks of a service that the plan leaves as it is.
+            let stays = images[there.name] ?? there.image == there.image && services.contains { $0.name == there.name && $0.configuration == there.configuration }
+            if stays, let timeout = there.healthTimeout { document.setHealthTimeout(nanoseconds: timeout, of: there.name) }
+            document.keepEnding(of: there.name, label: there.ended, condition: stays ? there.restart : nil, isIdle: there.runningTasks == 0)
         }
         for service in services where running.contains(where: { $0.name == service.name && $0.isPaused }) {
             if let replicas = service.replicas { document.pause(service.name, replicas: replicas) }

@@ -16,7 +16,9 @@ extension HostSession {
         system: SystemName,
         report: @escaping Reporter
     ) async throws {
-        _ = try await ask(.apply(resource, change, system), within: 3600, report: report)
+        var seconds = 3600.0
+        if case .stack(let stack) = resource { seconds += 2 * min(Double(stack.timeout), 1e6) * Double(stack.services.count(where: \.isJob)) }
+        _ = try await ask(.apply(resource, change, system), within: seconds, report: report)
     }
 
     package func run(_ command: Command) async throws -> CommandResult {

@@ -22,6 +22,11 @@ extension Stack: ResourceValue {
             package var ports: [String: Int]?
             /// Nanoseconds that its health check has to answer, where its service says so.
             package var healthTimeout: Int?
+            /// The condition of its restarts, such as `any`.
+            package var restart: String?
+            /// Its label ``Labels/ended``.
+            package var ended: String?
+            package var runningTasks: Int?
 
             package init(
                 name: String,
@@ -84,7 +89,7 @@ extension Stack: ResourceValue {
             return Change(
                 .create,
                 "deploy",
-                details: services.map { "\($0.name): \(Self.words($0, observed))" } + remarks
+                details: services.map { "\($0.name): \(Self.words($0, observed))" } + remarks + jobs
             )
         }
         var details: [String] = []
@@ -100,7 +105,15 @@ extension Stack: ResourceValue {
         details += gone.map { "\($0.name): removed, with its \($0.replicas ?? 1) task(s)" }
         guard !details.isEmpty else { return nil }
         let caution = gone.isEmpty ? nil : "removes \(gone.map(\.name).joined(separator: ", "))"
-        return Change(.change, "update", details: details + remarks, caution: caution)
+        return Change(.change, "update", details: details + remarks + jobs, caution: caution)
+    }
+
+    private var jobs: [String] {
+        guard services.contains(where: \.isJob) else { return [] }
+        return rounds.joined().filter(\.isJob).map { job in
+            let waiting = services.filter { $0.needs.contains(job.name) }.map(\.name).joined(separator: ", ")
+            return "\(job.name): runs once" + (waiting.isEmpty ? "" : ", before \(waiting)")
+        }
     }
 
     private func differences(_ service: Service, _ there: Observed.Service, published: String?) -> [String] {
@@ -123,7 +136,7 @@ extension Stack: ResourceValue {
             }
         }
         if details.isEmpty, there.configuration != service.configuration {
-            details.append("\(service.name): settings change")
+            details.append("\(service.name): \(there.configuration == service.unfinished ? "has not succeeded yet" : "settings change")")
         }
         if !details.isEmpty, there.isPaused { details.append("\(service.name): stays paused") }
         if !details.isEmpty, there.update?.hasPrefix("rollback") ?? false {
@@ -148,6 +161,9 @@ extension Stack: ResourceValue {
 }
 
 extension Stack.Service {
+    /// What a job has in the place of its configuration until it has succeeded, so that the next plan has it again.
+    package var unfinished: String { "unfinished \(configuration)" }
+
     /// Those that still have a fixed port of the host: Swarm looks at the number again only after a service published
     /// nothing there, and until then no host has room for the next task.
     package func portsToFree(in there: Stack.Observed.Service) -> [String] {

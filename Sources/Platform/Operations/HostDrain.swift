@@ -1,4 +1,5 @@
 package import Engines
+import Estate
 package import Planning
 package import Systems
 
@@ -47,7 +48,8 @@ package struct HostDrain: Sendable {
         let touched = Set(own.map(\.service))
         // A global service has a task less while a host is drained.
         let short = swarm.services.filter { touched.contains($0.spec.name) }.compactMap { service -> String? in
-            let running = service.tasks?.running ?? 0
+            guard service.spec.labels?[Labels.run] == nil else { return nil }
+            let running = (service.tasks?.running ?? 0) + swarm.tasks(of: service).count(where: \.hasFinished)
             guard let wanted = service.spec.mode?.replicated?.replicas, running < wanted else { return nil }
             return "\(service.spec.name) \(running) of \(wanted)"
         }

@@ -1,4 +1,5 @@
 package import Engines
+import Estate
 package import Planning
 
 /// Services, tasks and nodes as a manager lists them, joined by their names.
@@ -12,6 +13,8 @@ package struct SwarmListing: Sendable {
         package var desired: String
         package var state: String
         package var error: String
+        /// It has done its work, and no other takes its place.
+        package var hasFinished: Bool
 
         package var host: String { node?.name ?? "" }
         package var isServing: Bool { desired == "running" && state == "running" }
@@ -38,6 +41,7 @@ package struct SwarmListing: Sendable {
         self.services = services.sorted { $0.spec.name < $1.spec.name }
         self.nodes = nodes
         let names = Dictionary(services.map { ($0.id, $0.spec.name) }) { first, _ in first }
+        let finished = Set(services.flatMap { $0.finished(among: tasks) }.map(\.id))
         self.tasks = tasks.sorted { $0.created ?? "" > $1.created ?? "" }.compactMap { task in
             guard let service = names[task.service ?? ""] else { return nil }
             return Task(
@@ -47,12 +51,21 @@ package struct SwarmListing: Sendable {
                 node: nodes.first { $0.id == task.node },
                 desired: task.desiredState ?? "",
                 state: task.status?.state ?? "",
-                error: task.status?.error ?? ""
+                error: task.status?.error ?? "",
+                hasFinished: finished.contains(task.id)
             )
         }
     }
 
     package func tasks(of service: Docker.Service) -> [Task] { tasks.filter { $0.service == service.spec.name } }
+}
+
+extension Docker.Service {
+    /// Its tasks that have done their work. Visitors would miss one that has routes.
+    package func finished(among tasks: [Docker.Task]) -> [Docker.Task] {
+        guard mayEnd, spec.labels?[Labels.routes] == nil else { return [] }
+        return tasks.filter { $0.service == id && $0.desiredState != "remove" }.newest.filter(\.isComplete)
+    }
 }
 
 extension HostAccess {

@@ -165,6 +165,8 @@ package struct RollOut: Sendable {
 
     private func judge(_ service: Docker.Service, _ tasks: [SwarmListing.Task], earlier: Set<String>) -> Judgement {
         let name = short(service.spec.name)
+        // The deployment has seen it to its end.
+        if isOfStack, service.spec.labels?[Labels.run] != nil { return .done }
         let failed = tasks.filter { !earlier.contains($0.id) && $0.hasFailed }
         let words = failed.first?.error
         let state = service.updateStatus?.state
@@ -180,7 +182,7 @@ package struct RollOut: Sendable {
                 )
             )
         }
-        let running = tasks.filter { $0.isServing && isAsked($0, earlier) }
+        let running = tasks.filter { ($0.isServing || $0.hasFinished) && isAsked($0, earlier) }
         let (count, wanted) = (running.count, service.wanted(among: tasks))
         if state == "updating" {
             let new = isOfStack ? running.count { !earlier.contains($0.id) } : count

@@ -57,7 +57,7 @@ extension Docker.Client {
 
 extension JSONValue {
     /// Swarm starts the tasks of a service again when this number changes.
-    fileprivate mutating func countUp() {
+    mutating func countUp() {
         let count = self["TaskTemplate"]["ForceUpdate"].integer ?? 0
         self["TaskTemplate"]["ForceUpdate"] = .integer(count + 1)
     }

@@ -43,7 +43,12 @@ extension Docker {
 
         package struct TaskTemplate: Decodable, Sendable, Equatable {
             package struct RestartPolicy: Decodable, Sendable, Equatable {
-                enum CodingKeys: String, CodingKey { case delay = "Delay" }
+                enum CodingKeys: String, CodingKey {
+case delay = "Delay"
+case condition = "Condition"
+}
+                /// `none`, `on-failure` or `any`.
+                package var condition: String?
                 /// In nanoseconds.
                 package var delay: Int?
             }
@@ -115,6 +120,7 @@ extension Docker {
 
         enum CodingKeys: String, CodingKey {
             case id = "ID"
+            case created = "CreatedAt"
             case spec = "Spec"
             case endpoint = "Endpoint"
             case previousSpec = "PreviousSpec"
@@ -122,11 +128,15 @@ extension Docker {
             case tasks = "ServiceStatus"
         }
         package var id: String
+        package var created: String?
         package var spec: Spec
         package var endpoint: Endpoint?
         /// What it is rolled back to.
         package var previousSpec: Spec?
         package var updateStatus: UpdateStatus?
         package var tasks: Tasks?
+
+        /// Whether Swarm leaves it at a task that ends well.
+        package var mayEnd: Bool { ["none", "on-failure"].contains(spec.taskTemplate?.restart?.condition) }
     }
 }

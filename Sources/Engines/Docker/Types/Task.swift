@@ -61,5 +61,23 @@ extension Docker {
         package var slot: Int?
         package var desiredState: String?
         package var status: Status?
+
+        package var isComplete: Bool { status?.state == "complete" }
+
+        /// Why it will not end well; nil while it may.
+        package var defeat: String? {
+            guard !isComplete else { return nil }
+            if let code = status?.container?.exitCode, code > 0, status?.state == "failed" { return "exit code \(code)" }
+            if status?.state == "failed" || status?.state == "rejected" { return status?.error ?? "it failed" }
+            return ["shutdown", "remove"].contains(desiredState) ? "it was stopped, or its host was lost" : nil
+        }
+    }
+}
+
+extension [Docker.Task] {
+    /// The newest task of each replica.
+    package var newest: [Docker.Task] {
+        Dictionary(grouping: self) { "\($0.service ?? "") \($0.slot.map(String.init) ?? $0.node ?? "")" }
+            .values.compactMap { $0.max { $0.created ?? "" < $1.created ?? "" } }.sorted { $0.id < $1.id }
     }
 }

@@ -1,0 +1,55 @@
+internal import FoundationEssentials
+
+/// What services that end need.
+extension Docker.Client {
+    /// The tasks of a service whose containers have a label.
+    package func tasks(of service: String, labelled label: String, _ value: String) async throws -> [Docker.Task] {
+        let all: [JSONValue] = try await get("/tasks", query: filters(["service": [service]]))
+        let own = all.filter { $0["Spec"]["ContainerSpec"]["Labels"][label] == .string(value) }
+        return try decode(Array(JSONEncoder().encode(own)), operation: "GET /tasks")
+    }
+
+    /// The node on which a service runs with one of these volumes.
+    package func node(using volumes: [String]) async throws -> String? {
+        let users = try await services().filter { $0.spec.taskTemplate?.containerSpec?.mounts?.contains { volumes.contains($0.source ?? "") } ?? false }
+        guard !users.isEmpty else { return nil }
+        return try await tasks(filters: ["service": users.map(\.id), "desired-state": ["running"]]).compactMap(\.node).min()
+    }
+
+    /// `GET /tasks/{id}/logs`: as many of the last lines as come within five seconds.
+    package func lastLines(_ count: Int, of task: String, hasTerminal: Bool) async -> [String] {
+        let options = Docker.LogOptions(tail: count, hasTerminal: hasTerminal)
+        return await withTaskGroup(of: [String].self) { group in
+            group.addTask {
+                var lines: [String] = []
+                guard let body = try? await stream("/tasks/\(task)/logs", query: options.query) else { return [] }
+                var log = Docker.Logs(body: body, options: options, hasDetails: false).makeAsyncIterator()
+                while lines.count < count, let line = try? await log.next() { lines.append(String(line.text.unicodeScalars.prefix(300))) }
+                return lines
+            }
+            group.addTask {
+                try? await Task.sleep(for: .seconds(5))
+                return []
+            }
+            let first = await group.next() ?? []
+            group.cancelAll()
+            return await first + (group.next() ?? [])
+        }
+    }
+
+    /// No task restarts for it.
+    package func setLabel(_ label: String, to value: String, service id: String) async throws {
+        try await change("/services/\(id)") { $0["Labels"][label] = .string(value) }
+    }
+
+    /// Starts a service whose tasks have ended; that they end again is no reason for a rollback.
+    package func startAgain(service id: String) async throws {
+        try await change("/services/\(id)") { spec in
+            spec["UpdateConfig"]["FailureAction"] = "continue"
+            spec.countUp()
+        }
+    }
+
+    /// `DELETE /services/{id}`
+    package func remove(service id: String) async throws { _ = try await call(.delete, "/services/\(id)") }
+}
