@@ -54,6 +54,8 @@ package struct CommandExample: Sendable {
         refusal("service resume nothing --timeout 5"),
         refusal("service scale nothing 2 --timeout 5"),
         refusal("service move nothing merlin --timeout 5"),
+        report("jobs --format json"),
+        refusal("jobs nothing --run"),
         done("events --limit 1 --format json"),
         report("alerts list --format json"),
         done("alerts silence kestrel --for 2m --because tried", "alerts unsilence kestrel"),

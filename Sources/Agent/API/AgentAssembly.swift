@@ -57,11 +57,12 @@ struct AgentAssembly {
         let database = DatabasePart(context)
         let writer = database.writer
         let updates = UpdatesPart(context, leaveDatabase: { _ = try? await writer.leave() })
+        let monitoring = MonitoringPart(context, storage: storage)
         // A new system's part is one more line here.
         let parts: [any AgentPart] = [
             EdgePart(context), volumes, FencePart(fence, volumes: volumes.keeper, routing: writer.news), space,
             database,
-            updates, TunnelPart(context), MonitoringPart(context, storage: storage),
+            updates, TunnelPart(context), monitoring, JobsPart(context, heartbeats: monitoring.heartbeats),
             ConsolePart(context),
             BackupsPart(context, volumes: volumes.files, isWriter: { await writer.writer == settings.host }),
         ]

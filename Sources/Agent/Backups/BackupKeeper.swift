@@ -98,7 +98,7 @@ actor BackupKeeper: Service {
             estate = await self.estate()
         }
         let now = Date()
-        let orders = BackupSchedule(settings: settings, zone: Self.zone(now)).next(estate, now: now)
+        let orders = BackupSchedule(settings: settings, zone: LocalZone.offset(at: now)).next(estate, now: now)
         for order in orders { await dependencies.start(order.job, order.host) }
         problems.put(estate.problems(now: now))
         times.put(estate.items.reduce(into: [:]) { $0[$1] = estate.saved($1) })
@@ -168,11 +168,5 @@ actor BackupKeeper: Service {
         return HostFile.exists(
             config.engine == .ceph ? "\(config.root)/registry/docker" : "/var/lib/docker-registry/docker"
         )
-    }
-
-    private static func zone(_ now: Date) -> Int {
-        var (seconds, parts) = (time_t(now.timeIntervalSince1970), unsafe tm())
-        _ = unsafe localtime_r(&seconds, &parts)
-        return unsafe Int(parts.tm_gmtoff)
     }
 }

@@ -58,12 +58,16 @@ struct HeartbeatStore: Service {
     /// False when no job has the secret.
     func take(_ report: JobRecord.Report, secret: String) async -> Bool {
         guard let watch = watches().first(where: { $0.secret == secret }) else { return false }
+        await take(report, of: watch.name)
+        return true
+    }
+
+    func take(_ report: JobRecord.Report, of name: String) async {
         let time = now()
         var record = JobRecord(since: time)
         record.take(report, at: time)
         // Merged as another host's would be: the same report within one second changes nothing, and is not handed on.
-        await state.change { [record] heard in heard.merge([watch.name: record]) }
-        return true
+        await state.change { [record] heard in heard.merge([name: record]) }
     }
 
     /// What another agent sent.

@@ -22,6 +22,8 @@ struct MonitoringPart: AgentPart {
     private let files = NewsBoard<StorageStatus?>(nil)
     private let problems = NewsBoard<[String]>([])
 
+    var heartbeats: HeartbeatStore { watches.heartbeats }
+
     init(_ context: AgentContext, storage: StorageReader) {
         let settings = context.settings
         alertmanagers = Alertmanagers(http: context.http, addresses: settings.alertmanagers ?? [])

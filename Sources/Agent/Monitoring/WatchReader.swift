@@ -58,7 +58,7 @@ struct WatchReader: Sendable {
                 isWell: state.problem == nil,
                 now: state.problem ?? (last == nil ? "has not reported yet" : "succeeded"),
                 last: last,
-                address: "\(base)/\(state.watch.secret)"
+                address: state.watch.isOwn == true ? nil : "\(base)/\(state.watch.secret)"
             )
         }
     }

@@ -74,7 +74,7 @@ struct SwarmReader: Sendable {
             .reduce(into: [String: Int]()) { $0[$1.service ?? "", default: 0] += 1 }
         // One that finds no host has not failed, and says why it waits.
         let stuck = Dictionary(grouping: tasks.filter { $0.waiting?.words != nil }) { $0.service ?? "" }
-        let statuses = services.map { service in
+        let statuses = services.filter { $0.spec.labels?[Labels.job] == nil }.map { service in
             let failed = (failed[service.id] ?? []) + (stuck[service.id] ?? [])
             var status = service.status(failed: failed, running: running[service.id] ?? 0)
             let finished = service.finished(among: tasks).count

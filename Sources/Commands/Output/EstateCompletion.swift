@@ -3,7 +3,7 @@ import Estate
 
 /// What the shell completes from the files of the estate at hand: no host is asked, so nobody waits for one that is away.
 enum EstateCompletion {
-    case hosts, stacks, services, volumes, databases, users, routes
+    case hosts, stacks, services, volumes, databases, users, routes, jobs
 
     func names(in workspace: Workspace) throws -> [String] {
         let text = try workspace.text()
@@ -11,6 +11,7 @@ enum EstateCompletion {
         switch self {
         case .hosts: return estate.hosts.map(\.name)
         case .stacks: return estate.stacks.map(\.name)
+        case .jobs: return estate.jobs.map(\.name)
         case .databases: return estate.database?.databases.map(\.name) ?? []
         case .users: return estate.database?.allUsers.map(\.name) ?? []
         case .routes: return estate.stacks.flatMap { $0.routes.map(\.hostName) }

@@ -62,9 +62,21 @@ package enum EstateCheck {
         let made = Set(result.stacks.flatMap(\.networks))
         for index in result.stacks.indices { result.stacks[index].proxyNetworks.removeAll(where: made.contains) }
         result.faults += doubled(result.stacks, places: reading.places)
+        result.faults += jobs(of: estate, result.stacks, places: reading.places)
         result.faults += unused(of: estate, result.stacks, places: reading.places)
         if estate.storage.engine == .ceph { result.faults += borrowed(result.stacks) }
         return result
+    }
+
+    private static func jobs(of estate: Estate, _ stacks: [Stack], places: Places) -> [Fault] {
+        let known = stacks.flatMap { stack in stack.services.map { "\(stack.name)/\($0.name)" } }
+        // A stack with faults may have the service all the same.
+        let unread = Set(estate.stacks.map(\.name)).subtracting(stacks.map(\.name))
+        return estate.jobs.compactMap { job in
+            let name = "\(job.stack)/\(job.service)"
+            guard !known.contains(name), !unread.contains(job.stack) else { return nil }
+            return places.fault(at: "jobs.\(job.name).run", "there is no service `\(name)`", known.isEmpty ? "add its stack" : Spelling.remedy(for: name, among: known))
+        }
     }
 
     /// Two stacks may come to one volume, by `name:` or by the underscores of their names.

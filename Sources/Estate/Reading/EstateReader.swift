@@ -44,7 +44,7 @@ package enum EstateReader {
 
     private static let keys = [
         "estate", "hosts", "network", "storage", "database", "registries", "registry", "stacks", "edge",
-        "upgrade_hosts", "monitoring", "watch", "notify", "backup", "console",
+        "upgrade_hosts", "monitoring", "watch", "notify", "backup", "console", "jobs",
     ]
     private static let smallest = "`estate: my-estate`, `hosts:` and below it `  box: local`"
 
@@ -61,7 +61,7 @@ package enum EstateReader {
         let monitoring = MonitoringReader.read(mapping)
         let image = monitoring?.grafanaImage ?? StackSpec.grafanaImage
         let own = monitoring?.grafana.map { [StackSpec.grafana(at: $0, image: image, network, edge)] } ?? []
-        let estate = Estate(
+        var estate = Estate(
             name: name ?? "",
             hosts: hosts.map(\.host),
             network: network,
@@ -76,6 +76,7 @@ package enum EstateReader {
             backup: mapping["backup"].flatMap(BackupReader.read),
             consoleName: mapping["console"].flatMap(EdgeReader.console)
         )
+        estate.jobs = mapping["jobs"].map(JobsReader.read) ?? []
         Semantics(estate: estate, hosts: hosts, root: mapping).check()
         return estate
     }

@@ -24,6 +24,8 @@ package struct Estate: Sendable, Equatable {
     package var backup: BackupSpec?
     /// The name at which every host serves the console; nil where none does.
     package var consoleName: String?
+    /// Sorted by name.
+    package var jobs: [Job] = []
 
     package init(
         name: String,

@@ -11,7 +11,7 @@ package enum AllSystems {
         [VolumesSystem.self, ContainersSystem.self, LabelsSystem.self, DatabaseSystem.self, RouterSystem.self],
         [
             RegistrySystem.self, EdgeSystem.self, ConsoleSystem.self, AgentsSystem.self, TunnelSystem.self,
-            MonitoringSystem.self, BackupsSystem.self,
+            MonitoringSystem.self, BackupsSystem.self, JobsSystem.self,
         ],
     ]
     /// Whose cluster steps come after the stacks: a name must never lead to nothing.

@@ -10,6 +10,8 @@ package struct HeartbeatWatch: Sendable, Equatable, Codable {
     package var runs: Int?
     /// The last part of the address that the job calls: who knows it may speak for the job.
     package var secret: String
+    /// One of `jobs:`, for which the agents report.
+    package var isOwn: Bool?
 
     package init(name: String, within: Int, runs: Int? = nil, secret: String) {
         self.name = name
@@ -20,10 +22,11 @@ package struct HeartbeatWatch: Sendable, Equatable, Codable {
 
     /// The file for agents, in which the secrets alone are secret.
     static func text(in design: Design) -> SealedText {
-        let watches = (design.estate.monitoring?.watches ?? []).compactMap { watch -> [SealedText.Part]? in
+        let jobs = design.estate.jobs.map { Watch(name: Job.watch($0.name), check: .heartbeat(within: $0.patience, runs: nil)) }
+        let watches = ((design.estate.monitoring?.watches ?? []) + jobs).compactMap { watch -> [SealedText.Part]? in
             guard case .heartbeat(let within, let runs) = watch.check else { return nil }
             let secret = Digest.sha256("\(design.certificates.console.reveal())/heartbeat/\(watch.name)").prefix(24)
-            let limit = runs.map { ", \"runs\": \($0)" } ?? ""
+            let limit = runs.map { ", \"runs\": \($0)" } ?? (jobs.contains(watch) ? ", \"isOwn\": true" : "")
             return [
                 .text(
                     "  { \"name\": \(PrometheusFiles.quoted(watch.name)), \"within\": \(within)\(limit), \"secret\": "

@@ -50,6 +50,35 @@ extension Docker.Client {
         }
     }
 
+    /// A service's whole spec.
+    package func spec(service id: String) async throws -> JSONValue {
+        let service: JSONValue = try await get("/services/\(id)")
+        return service["Spec"]
+    }
+
+    /// `POST /services/create`
+    package func create(service spec: JSONValue) async throws {
+        _ = try await call(.post, "/services/create", body: Array(JSONEncoder().encode(spec)))
+    }
+
+    /// `GET /configs`: the contents of those with a label, by their names.
+    package func configs(labelled label: String) async throws -> [String: [UInt8]] {
+        let all: [JSONValue] = try await get("/configs", query: filters(["label": [label]]))
+        return all.reduce(into: [:]) { configs, config in
+            guard case .string(let name) = config["Spec"]["Name"], case .string(let data) = config["Spec"]["Data"] else { return }
+            configs[name] = Data(base64Encoded: data).map(Array.init)
+        }
+    }
+
+    /// `POST /configs/create`
+    package func create(config name: String, _ content: [UInt8], labels: JSONValue) async throws {
+        let spec: JSONValue = ["Name": .string(name), "Labels": labels, "Data": .string(Data(content).base64EncodedString())]
+        _ = try await call(.post, "/configs/create", body: Array(JSONEncoder().encode(spec)))
+    }
+
+    /// `DELETE /configs/{id}`
+    package func remove(config name: String) async throws { _ = try await call(.delete, "/configs/\(name)") }
+
     /// `DELETE /services/{id}`
     package func remove(service id: String) async throws { _ = try await call(.delete, "/services/\(id)") }
 }

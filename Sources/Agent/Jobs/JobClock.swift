@@ -1,0 +1,56 @@
+internal import Estate
+internal import FoundationEssentials
+internal import Hosts
+internal import Logging
+internal import ServiceLifecycle
+internal import Systems
+
+/// Starts jobs at their times and sees them to their ends, while this host's Docker leads the Swarm.
+struct JobClock: Service {
+    let runner: JobRunner
+    let table: TableKeeper
+    let address: String
+    let logger: Logger
+    let ended: @Sendable (JobRun) async -> Void
+    private let memo = FileMemo<[Job]>()
+
+    var jobs: [Job] {
+        memo.value(of: JobsSystem.path) { HostFile.read(JobsSystem.path).flatMap { try? JSONDecoder().decode([Job].self, from: Data($0)) } ?? [] }
+    }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            var begun: [String: Int] = [:]
+            while (try? await Beat.wait(.seconds(jobs.isEmpty ? 10 : 2))) != nil {
+                guard await table.isLeader(address) else { continue }
+                do { try await pass(&begun) } catch { logger.warning("jobs wait for the Swarm", metadata: ["problem": "\(error)"]) }
+            }
+        }
+    }
+
+    /// - Parameter begun: the last turn of each job that is known to have begun, so that the Swarm is not asked again.
+    private func pass(_ begun: inout [String: Int]) async throws {
+        let (jobs, now) = (jobs, Date())
+        if await table.lastReading()?.view.services.contains(where: { $0.name.hasPrefix(JobRunner.prefix) }) == true {
+            try await runner.collect(jobs, now: now, ended: ended)
+        }
+        for job in jobs {
+            let since = Int(FileStamp(JobsSystem.path)?.modified ?? 0)
+            guard let turn = Self.turn(of: job, now: Int(now.timeIntervalSince1970), zone: LocalZone.offset(at: now), since: since), begun[job.name] != turn else { continue }
+            let runs = try await runner.runs().filter { $0.job == job.name }
+            // A turn at which the run before still goes on is left out.
+            if !runs.contains(where: { $0.id == "\(turn)" || $0.state == .running }) {
+                let run = try await runner.start(job, id: "\(turn)", now: now)
+                if run.state != .running { await ended(run) }
+                try await runner.forget(keeping: jobs)
+            }
+            begun[job.name] = turn
+        }
+    }
+
+    /// The turn that is due. One that was missed is made up for within two hours, unless the job was applied after it.
+    static func turn(of job: Job, now: Int, zone: Int, since: Int) -> Int? {
+        let last = job.schedule.last(before: now, zone: zone)
+        return last.time >= since && now - last.time < 7200 ? last.turn : nil
+    }
+}

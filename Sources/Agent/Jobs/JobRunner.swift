@@ -1,0 +1,119 @@
+internal import Engines
+internal import Estate
+internal import FoundationEssentials
+internal import Systems
+
+/// Keeps runs in the Swarm: one that runs is a service, one that has ended a config. The Swarm gives each name once, so no second
+/// leader begins the same run.
+struct JobRunner: Sendable {
+    static let prefix = "trivet-job-"
+    private static let kept = 10
+
+    let docker: Docker.Client
+
+    /// The running ones are read first: a run gets its config before its service goes.
+    func runs() async throws -> [JobRun] {
+        let running = try await services().map(Self.run)
+        let ended = try await docker.configs(labelled: Labels.job).values.compactMap { try? StatusCoding.decoder().decode(JobRun.self, from: Data($0)) }
+        return running.filter { run in !ended.contains { Self.name(of: $0) == Self.name(of: run) } } + ended
+    }
+
+    /// - Returns: the run, which has ended already where it cannot begin.
+    func start(_ job: Job, id: String, now: Date) async throws -> JobRun {
+        var run = JobRun(job: job.name, id: id, start: now)
+        let name = "\(job.stack)_\(job.service)"
+        let model = try await docker.services().first { $0.spec.name == name }
+        guard let model, model.spec.labels?[Labels.paused] == nil else {
+            (run.state, run.reason) = model == nil ? (.failed, "\(name) is not deployed") : (.skipped, "\(name) is paused")
+            run.end = now
+            try await record(run)
+            return run
+        }
+        // Beside the service: that host has its volumes, and its image without a login.
+        let beside = try await docker.tasks(filters: ["service": [model.id], "desired-state": ["running"]]).compactMap(\.node).randomElement()
+        let volumes = model.spec.taskTemplate?.containerSpec?.mounts?.filter { $0.kind == "volume" }.compactMap(\.source) ?? []
+        let node = if let beside { beside } else { try await docker.node(using: volumes) }
+        try await docker.create(service: Self.spec(of: job, run: id, like: try await docker.spec(service: model.id), on: node))
+        return run
+    }
+
+    /// Like the service, but nobody can take it for that: without its ports, names, labels and health check.
+    static func spec(of job: Job, run: String, like model: JSONValue, on node: String?) -> JSONValue {
+        var task = model["TaskTemplate"]
+        task["RestartPolicy"] = ["Condition": "none"]
+        task["ContainerSpec"]["Labels"] = [:]
+        task["ContainerSpec"]["Healthcheck"] = ["Test": ["NONE"]]
+        task["ContainerSpec"]["TTY"] = false
+        if let command = job.command {
+            task["ContainerSpec"]["Command"] = .array(command.map(JSONValue.string))
+            task["ContainerSpec"]["Args"] = .null
+        }
+        if case .array(let networks) = task["Networks"] { task["Networks"] = .array(networks.map { ["Target": $0["Target"]] }) }
+        if let node { task["Placement"] = ["Constraints": [.string("node.id==\(node)")]] }
+        return [
+            "Name": .string(prefix + job.name), "Labels": [Labels.job: .string(job.name), Labels.run: .string(run)], "TaskTemplate": task,
+            "Mode": ["Replicated": ["Replicas": 1]], "EndpointSpec": ["Mode": "dnsrr"],
+        ]
+    }
+
+    /// Records the runs that have ended, and removes their services.
+    func collect(_ jobs: [Job], now: Date, ended: (JobRun) async -> Void) async throws {
+        for service in try await services() {
+            let task = try await docker.tasks(filters: ["service": [service.id]]).newest.first
+            let timeout = jobs.first { $0.name == service.spec.labels?[Labels.job] }?.timeout
+            var run = Self.judged(Self.run(service), by: task, timeout: timeout, now: now)
+            guard run.state != .running else { continue }
+            if let task {
+                run.host = try await docker.nodes().first { $0.id == task.node }?.name
+                run.log = await docker.lastLines(100, of: task.id, hasTerminal: false)
+            }
+            await ended(run)
+            try await record(run)
+            try await docker.remove(service: service.id)
+        }
+    }
+
+    static func judged(_ run: JobRun, by task: Docker.Task?, timeout: Int?, now: Date) -> JobRun {
+        var run = run
+        let age = now.timeIntervalSince(run.start)
+        run.reason = task?.defeat
+        if task?.isComplete == true || run.reason != nil {
+            let hasExited = ["complete", "failed"].contains(task?.status?.state)
+            run.end = hasExited ? task?.status?.timestamp.flatMap(DockerTime.parse) : nil
+            run.exitCode = hasExited ? task?.status?.container?.exitCode : nil
+        } else if let timeout, age > Double(timeout) {
+            run.reason = "it was stopped after \(Periods.text(timeout))"
+        } else if task?.node == nil, age > 120 {
+            run.reason = "no host took it: \(task?.status?.error ?? "Swarm gives no reason")"
+        } else {
+            return run
+        }
+        run.state = run.reason == nil ? .succeeded : .failed
+        run.end = run.end ?? now
+        return run
+    }
+
+    /// Removes old runs, and those of jobs that have left the estate. Runs that people asked for push out none of the clock's.
+    func forget(keeping jobs: [Job]) async throws {
+        let groups = Dictionary(grouping: try await runs().filter { $0.state != .running }) { "\($0.job) \(Int($0.id) == nil)" }
+        for runs in groups.values {
+            let count = jobs.contains { $0.name == runs[0].job } ? Self.kept : 0
+            for run in runs.sorted(by: { $0.start > $1.start }).dropFirst(count) { try await docker.remove(config: Self.name(of: run)) }
+        }
+    }
+
+    private func record(_ run: JobRun) async throws {
+        let content = Array(try StatusCoding.encoder().encode(run))
+        // The leader before may have come so far.
+        do { try await docker.create(config: Self.name(of: run), content, labels: [Labels.job: .string(run.job)]) } catch let failure as Docker.Failure where failure.code == .conflict {}
+    }
+
+    private func services() async throws -> [Docker.Service] { try await docker.services(filters: ["label": [Labels.job]]) }
+
+    private static func name(of run: JobRun) -> String { "\(prefix)\(run.job).\(run.id)" }
+
+    private static func run(_ service: Docker.Service) -> JobRun {
+        let labels = service.spec.labels ?? [:]
+        return JobRun(job: labels[Labels.job] ?? "", id: labels[Labels.run] ?? "", start: service.created.flatMap(DockerTime.parse) ?? Date())
+    }
+}

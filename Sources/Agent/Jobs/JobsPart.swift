@@ -1,0 +1,54 @@
+internal import Engines
+internal import Estate
+internal import FoundationEssentials
+internal import Hummingbird
+internal import Planning
+internal import ServiceLifecycle
+internal import Systems
+
+/// Jobs by the clock.
+struct JobsPart: AgentPart {
+    let system = JobsSystem.name
+    private let clock: JobClock
+    private let peers: Peers
+
+    init(_ context: AgentContext, heartbeats: HeartbeatStore) {
+        peers = context.peers
+        clock = JobClock(runner: JobRunner(docker: context.docker), table: context.table, address: context.settings.address, logger: context.logger) { run in
+            // Somebody who pauses a service needs no alert about its jobs.
+            await heartbeats.take(run.state == .failed ? .failed(code: run.exitCode) : .succeeded, of: Job.watch(run.job))
+            if run.state == .failed { await context.journal.note(what: "job failed", subject: run.job, detail: run.reason ?? "") }
+        }
+    }
+
+    var services: [any Service] { [clock] }
+
+    func addRoutes(to router: Router<BasicRequestContext>) {
+        router.get("v1/jobs") { _, _ in try await Answers.guarded { try Answers.json(await statuses()) } }
+        router.get("v1/estate/jobs") { _, _ in
+            try await Answers.guarded {
+                do { return try Answers.json(await statuses()) } catch {
+                    guard let told: [JobStatus] = await peers.first("/v1/jobs") else { throw error }
+                    return try Answers.json(told)
+                }
+            }
+        }
+        router.post("v1/jobs/:name/run") { _, context in
+            let name = try context.parameters.require("name")
+            return try await Answers.guarded {
+                guard let job = clock.jobs.first(where: { $0.name == name }) else { throw Answers.NotFound(message: "there is no job \(name)") }
+                if let running = try await clock.runner.runs().first(where: { $0.job == name && $0.state == .running }) { return try Answers.json(running) }
+                let now = Date()
+                return try Answers.json(await clock.runner.start(job, id: "asked-\(Int(now.timeIntervalSince1970))", now: now))
+            }
+        }
+    }
+
+    private func statuses() async throws -> [JobStatus] {
+        let (runs, now) = (try await clock.runner.runs(), Date())
+        return clock.jobs.map { job in
+            let last = job.schedule.last(before: Int(now.timeIntervalSince1970), zone: LocalZone.offset(at: now))
+            return JobStatus(job, next: Date(timeIntervalSince1970: Double(last.time + job.schedule.period)), runs: runs)
+        }
+    }
+}

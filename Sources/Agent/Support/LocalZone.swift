@@ -1,0 +1,12 @@
+internal import FoundationEssentials
+internal import Glibc
+
+/// The time zone of this host.
+enum LocalZone {
+    /// Seconds east of Greenwich.
+    static func offset(at now: Date) -> Int {
+        var (seconds, parts) = (time_t(now.timeIntervalSince1970), unsafe tm())
+        _ = unsafe localtime_r(&seconds, &parts)
+        return unsafe Int(parts.tm_gmtoff)
+    }
+}

@@ -1,0 +1,41 @@
+package import Estate
+package import FoundationEssentials
+
+/// One run of a job by the clock.
+package struct JobRun: Sendable, Equatable, Codable {
+    package enum State: String, Sendable, Codable { case running, succeeded, failed, skipped }
+
+    package var job: String
+    /// The number of its turn, or `asked-` and a time.
+    package var id: String
+    package var state = State.running
+    package var start: Date
+    package var end: Date?
+    package var host: String?
+    /// Why it failed or was skipped.
+    package var reason: String?
+    package var exitCode: Int?
+    /// Its last lines.
+    package var log: [String] = []
+
+    package init(job: String, id: String, start: Date) {
+        self.job = job
+        self.id = id
+        self.start = start
+    }
+}
+
+/// A job and its last runs, the newest first.
+package struct JobStatus: Sendable, Equatable, Codable {
+    package var name: String
+    package var service: String
+    package var at: String
+    package var next: Date
+    package var runs: [JobRun]
+
+    package init(_ job: Job, next: Date, runs: [JobRun]) {
+        (name, service, at) = (job.name, "\(job.stack)_\(job.service)", job.schedule.text)
+        self.next = next
+        self.runs = runs.filter { $0.job == job.name }.sorted { ($0.start, $0.id) > ($1.start, $1.id) }
+    }
+}
