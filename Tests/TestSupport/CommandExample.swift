@@ -29,7 +29,8 @@ package struct CommandExample: Sendable {
 
     private static let estate = [
         done("init --name weather-watch"),
-        done("check --format json"),
+        refusal("add /nowhere --name tried --route tried.example --set A=b --yes --format json"),
+        done("check --format json", "check --show site"),
         done("plan --only base --skip firewall --host kestrel --exit-code --full --take-over --format json"),
         done("apply --only base --skip firewall --host kestrel --take-over --yes --timeout 60"),
         done("deploy almanac --yes --timeout 60"),

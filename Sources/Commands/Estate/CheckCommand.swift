@@ -1,5 +1,6 @@
 import ArgumentParser
 import Estate
+import Planning
 import Trust
 
 /// `trivet check`
@@ -13,11 +14,15 @@ struct CheckCommand: AsyncParsableCommand {
             EXAMPLES
               trivet check
               trivet check --format json
+              trivet check --show site
             """
     )
 
     @OptionGroup var estate: EstateOption
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+
+    @Option(help: ArgumentHelp("Print this stack as Docker gets it, without its secrets.", valueName: "stack"), completion: .estate(.stacks))
+    var show: String?
 
     private struct Report: Encodable {
         var faults: [Fault]
@@ -31,6 +36,12 @@ struct CheckCommand: AsyncParsableCommand {
         if let fault = Authority.fault(in: workspace.directory, secrets: secrets) { result.faults.append(fault) }
         let notes = result.notes.map {
             Fault(file: $0.file, line: $0.line, column: $0.column, path: $0.path, problem: $0.text, remedy: "")
+        }
+        if let show, result.faults.isEmpty {
+            guard let stack = result.stacks.first(where: { $0.name == show }) else {
+                throw Failure.unknown("the estate has no stack", [show], among: result.stacks.map(\.name))
+            }
+            return print(String(stack.text.shown.dropLast()))
         }
         switch format {
         case .json:

@@ -119,6 +119,7 @@ extension ServiceConversion {
             guard checkBind(source, isReadOnly, cursor) else { return nil }
         } else if let source {
             guard parts.volumes.rendered[source] != nil else {
+                undeclaredVolumes.append(source)
                 let meant = Spelling.nearest(to: source, among: parts.volumes.rendered.keys.sorted())
                 let guess = meant.map { "did you mean `\($0)`? Else " } ?? ""
                 cursor.fault(

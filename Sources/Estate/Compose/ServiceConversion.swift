@@ -16,6 +16,7 @@ final class ServiceConversion {
     var ports: [ServicePort] = []
     var usedNetworks: Set<String> = []
     var usedVolumes: Set<String> = []
+    var undeclaredVolumes: [String] = []
     var volumeUses: [VolumeUse] = []
     var usedConfigs: Set<String> = []
     var usedSecrets: Set<String> = []

@@ -35,6 +35,7 @@ extension StackConversion {
         checkNamed(services: converted.map(\.name), written: services.entries.map(\.key))
         checkPorts(of: converted)
         checkExclusive(converted)
+        inspect(converted)
         var stack = StackRendering(stack: self, parts: parts, services: converted).render()
         stack.externalUses = externalUses(converted)
         stack.remarks = parts.remarks.sorted()

@@ -15,6 +15,10 @@ final class StackConversion {
     /// By the paths of the stack's Compose files.
     var projects: [String: Project] = [:]
     var filesRead = 0
+    /// Variables without a value; of a required one what the file says to that.
+    private(set) var missing: [String: String?] = [:]
+    /// Sees the services once they are converted, also where they have faults.
+    var inspect: ([ServiceConversion]) -> Void = { _ in }
 
     init(spec: StackSpec, estate: Estate, files: FileSource, secrets values: [String: Secret], places: Places) {
         self.spec = spec
@@ -142,11 +146,13 @@ extension StackConversion {
     private func report(_ problem: Interpolation.Problem, at cursor: Cursor) {
         switch problem {
         case .unset(let name):
+            missing.updateValue(missing[name] ?? nil, forKey: name)
             let remedy =
                 "write `env: { \(name): … }` for `\(spec.name)` in \(places.file), a default here: `${\(name):-…}`,"
                 + " or `$$\(name)` when it is the container's own"
             cursor.fault("the variable `\(name)` is not set", remedy)
         case .required(let name, let message):
+            missing[name] = message
             let words = message.isEmpty ? "" : ": \(message)"
             cursor.fault(
                 "the variable `\(name)` is required\(words)",

@@ -15,6 +15,12 @@ package struct FileSource: Sendable {
         self.init({ files[$0] }) { path in path.isEmpty || files.keys.contains { $0.hasPrefix("\(path)/") } }
     }
 
+    /// The same files, with others in front of them.
+    package func below(_ files: [String: String]) -> FileSource {
+        let own = FileSource(files)
+        return FileSource { try files[$0] ?? read($0) } isDirectory: { isDirectory($0) || own.isDirectory($0) }
+    }
+
     /// A file that must be text. Windows also saves it in UTF-16.
     package func text(_ path: String) throws -> String? {
         guard let content = try read(path), FileText.isBinary(content) else { return try read(path) }

@@ -17,7 +17,7 @@ package enum Names {
         return text.utf8.count <= 253 && labels.allSatisfy { isLabel(String($0)) } && AddressRange.address(text) == nil
     }
 
-    static func isStack(_ text: String) -> Bool {
+    package static func isStack(_ text: String) -> Bool {
         guard let first = text.utf8.first, isLower(first) || isDigit(first) else { return false }
         return text.utf8.count <= 40
             && text.utf8.allSatisfy { isLower($0) || isDigit($0) || $0 == dash || $0 == underscore }

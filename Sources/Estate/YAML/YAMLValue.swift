@@ -36,6 +36,23 @@ indirect enum YAMLValue: Sendable, Equatable {
         }
     }
 
+    /// Sets a value below several keys, making the mappings on the way.
+    mutating func set(_ path: [String], to value: YAMLValue) {
+        guard let key = path.first else { return self = value }
+        var below = self[key] ?? .mapping([])
+        below.set(Array(path.dropFirst()), to: value)
+        self[key] = below
+    }
+
+    /// In one line.
+    var flow: String {
+        switch self {
+        case .mapping(let entries): "{ \(entries.map { "\(YAMLWriter.scalar($0.key)): \($0.value.flow)" }.joined(separator: ", ")) }"
+        case .list(let items): "[\(items.map(\.flow).joined(separator: ", "))]"
+        default: String(YAMLWriter.write(self, doublingDollars: false).dropLast())
+        }
+    }
+
     var entries: [Entry] {
         if case .mapping(let entries) = self { entries } else { [] }
     }

@@ -51,7 +51,7 @@ struct YAMLWriter {
         "true", "false", "yes", "no", "on", "off", "y", "n", "null", "nan", "inf",
     ]
 
-    private static func scalar(_ text: String) -> String {
+    static func scalar(_ text: String) -> String {
         let isPlain = text.utf8.allSatisfy { Names.isAlphanumeric($0) || "_./-".utf8.contains($0) }
         let starts = text.utf8.first.map { Names.isAlphanumeric($0) && !Names.isDigit($0) || $0 == UInt8(ascii: "/") }
         if isPlain, starts == true, !reserved.contains(text.lowercased()) { return text }

@@ -1,0 +1,120 @@
+/// Makes a stack of somebody's Compose file, which stays as it is: values and routes go into the estate file, and what must differ
+/// here into a file that is merged over it.
+package final class StackAddition {
+    package struct Question {
+        package var text: String
+        package var isSecret = false
+    }
+
+    /// What the operator has said already, and how to ask for more.
+    package struct Answers {
+        /// By variable.
+        var values: [String: String]
+        /// `NAME`, or `NAME=SERVICE:PORT`.
+        var routes: [String]
+        /// Empty where nobody answers.
+        var ask: (Question) -> String
+
+        package init(values: [String: String] = [:], routes: [String] = [], ask: @escaping (Question) -> String = { _ in "" }) {
+            self.values = values
+            self.routes = routes
+            self.ask = ask
+        }
+    }
+
+    package internal(set) var spec: StackSpec
+    /// New ones, by their names.
+    package private(set) var secrets: [String: Secret] = [:]
+    /// Files to write, by their paths among those of the source.
+    package internal(set) var written: [String: String] = [:]
+    /// What the operator should know.
+    package internal(set) var remarks: [String] = []
+    /// Why it cannot be added.
+    package private(set) var faults: [Fault] = []
+
+    let estate: Estate
+    let source: FileSource
+    var answers: Answers
+    /// Merged over the Compose file.
+    var changes = YAMLValue.mapping([])
+    /// A catalogue's own value for a variable, given what the file says of a required one.
+    var convention: (_ variable: String, _ message: String?) -> (value: String, isSecret: Bool)? = { _, _ in nil }
+
+    package static let usualNames = StackConversion.usualNames
+
+    package init(name: String, compose: String, to estate: Estate, from source: FileSource, answers: Answers) {
+        spec = StackSpec(name: name, compose: compose, overrides: StackConversion.override(of: compose, in: source).map { [$0] } ?? [])
+        self.estate = estate
+        self.source = source
+        self.answers = answers
+        for (variable, value) in answers.values { set(variable, to: value, isSecret: Passwords.isSecret(variable)) }
+        takeGivenRoutes()
+        if let text = try? source.text(compose), let root = YAMLNode.read(text) {
+            let isOfCatalogue = readUmbrel(root) || readDokploy() || readCoolify(root, text)
+            findValues()
+            if !isOfCatalogue || !self.answers.routes.isEmpty { findRoutes(convert().services) }
+            declareVolumes(convert().services)
+            adjust(convert().services)
+        }
+        convention = { _, _ in nil }
+        let last = convert().conversion
+        faults += (last.faults.sorted + last.otherFaults).map(last.withoutSecrets).unique
+    }
+
+    func beside(_ path: String) -> String { Paths.join(Paths.directory(of: spec.compose), path) }
+
+    func fault(_ problem: String, _ remedy: String) { faults = (faults + [Fault(file: spec.compose, problem: problem, remedy: remedy)]).unique }
+
+    /// The first value of a variable stays.
+    func set(_ variable: String, to value: String, isSecret: Bool = false) {
+        guard !spec.environment.contains(where: { $0.name == variable }) else { return }
+        guard isSecret, !value.isEmpty else { return spec.environment.append(EnvironmentValue(name: variable, value: .text(value))) }
+        var name = "\(spec.name)-\(Paths.slug(String(variable.lowercased().suffix(60 - min(40, spec.name.count)))))"
+        if secrets[name] != nil { name += "\(secrets.count)" }
+        secrets[name] = Secret(value)
+        spec.environment.append(EnvironmentValue(name: variable, value: .secret(SecretReference(name))))
+    }
+
+    /// With all that is known so far.
+    private func convert() -> (conversion: StackConversion, services: [ServiceConversion]) {
+        if !changes.isEmpty {
+            let path = beside("\(spec.name).trivet.yaml")
+            written[path] = "# What differs in this estate; merged over \(Paths.name(of: spec.compose)).\n" + YAMLWriter.write(changes, doublingDollars: false)
+            spec.overrides = ((spec.overrides ?? []) + [path]).unique
+        }
+        let conversion = StackConversion(spec: spec, estate: estate, files: source.below(written), secrets: secrets, places: Places(file: "trivet.yaml"))
+        var services: [ServiceConversion] = []
+        conversion.inspect = { services = $0 }
+        _ = conversion.run()
+        conversion.inspect = { _ in }
+        return (conversion, services)
+    }
+
+    private func findValues() {
+        var examples: [String: String] = [:]
+        let example = [".env.example", "example.env", ".env.sample"].lazy.compactMap { try? self.source.text(self.beside($0)) }.first
+        EnvironmentFile.read(example ?? "", into: &examples, faults: FaultList(file: "")) { _ in nil }
+        // People are told to copy it; its passwords are known to all.
+        if example != nil, (try? source.read(beside(".env"))) == nil, written[beside(".env")] == nil {
+            for (variable, value) in examples { set(variable, to: Passwords.canBeMade(variable) ? Passwords.make() : value, isSecret: Passwords.isSecret(variable)) }
+            passOn(Array(examples.keys))
+        }
+        var empty: [String] = []
+        for (variable, message) in convert().conversion.missing.sorted(by: { $0.key < $1.key }) {
+            let known = convention(variable, message) ?? (Passwords.canBeMade(variable) ? (Passwords.make(), true) : nil)
+            let isSecret = known?.isSecret ?? Passwords.isSecret(variable)
+            let hint = message.map { $0.isEmpty ? "required" : $0 } ?? "Enter leaves it empty"
+            let value = known?.value ?? answers.ask(Question(text: "\(variable) (\(hint)):", isSecret: isSecret))
+            if value.isEmpty, message != nil { fault("the variable `\(variable)` is required", "add `--set \(variable)=…`") }
+            if value.isEmpty { empty.append(variable) }
+            set(variable, to: value.isEmpty && message != nil ? "1" : value, isSecret: isSecret)
+        }
+        if !empty.isEmpty { remarks.append("left empty: \(empty.joined(separator: ", "))") }
+    }
+
+    /// For `env_file: .env`: the values stand in the estate file, where they can be secrets.
+    func passOn(_ variables: [String]) {
+        guard (try? source.text(spec.compose))?.contains("env_file") == true else { return }
+        written[beside(".env")] = (written[beside(".env")] ?? "") + variables.sorted().map { "\($0)=${\($0)}\n" }.joined()
+    }
+}

@@ -1,0 +1,90 @@
+/// Reads as much of TOML as Dokploy's templates use: tables, lists of tables, texts, lists and bare values.
+struct TOML {
+    private var rest: Substring
+
+    /// Each table with its name, in the order of the file; nil for what cannot be read.
+    static func tables(in text: String) -> [(name: String, values: YAMLValue)]? {
+        var reader = TOML(rest: text.replacing("\r\n", with: "\n").drop { $0 == "\u{feff}" })
+        var tables: [(name: String, values: YAMLValue)] = [("", .mapping([]))]
+        while reader.skipBlanks() {
+            if reader.take("[") {
+                tables.append((String(reader.take { $0 != "]" }.filter { $0 != "[" && $0 != " " }), .mapping([])))
+                _ = reader.take { $0 == "]" }
+            } else {
+                guard let entry = reader.entry(depth: 0) else { return nil }
+                tables[tables.count - 1].values[entry.key] = entry.value
+            }
+        }
+        return tables
+    }
+
+    private mutating func entry(depth: Int) -> YAMLValue.Entry? {
+        let key = String(take { $0 != "=" && $0 != "\n" }.filter { !" \t\"'".contains($0) })
+        return take("=") && skipBlanks() ? value(depth: depth).map { .init(key: key, value: $0) } : nil
+    }
+
+    private mutating func value(depth: Int) -> YAMLValue? {
+        guard depth < 10 else { return nil }
+        for quote in ["\"\"\"", "'''", "\"", "'"] where take(quote) { return text(until: quote).map(YAMLValue.text) }
+        if take("[") { return parts(until: "]") { $0.value(depth: depth + 1) }.map(YAMLValue.list) }
+        if take("{") { return parts(until: "}") { $0.entry(depth: depth + 1) }.map(YAMLValue.mapping) }
+        let word = take { !$0.isWhitespace && !",]}#".contains($0) }
+        return word.isEmpty ? nil : .text(word.filter { $0 != "_" })
+    }
+
+    private mutating func parts<Part>(until end: String, _ next: (inout TOML) -> Part?) -> [Part]? {
+        var parts: [Part] = []
+        while skipBlanks() {
+            if take(end) { return parts }
+            if take(",") { continue }
+            guard let part = next(&self) else { return nil }
+            parts.append(part)
+        }
+        return nil
+    }
+
+    private mutating func text(until quote: String) -> String? {
+        if quote.count == 3 { _ = take("\n") }
+        var text = ""
+        while quote.count == 3 && rest.hasPrefix(quote + quote.prefix(1)) || !take(quote) {
+            guard let next = rest.popFirst() else { return nil }
+            guard next == "\\", quote.first == "\"", let escaped = rest.popFirst() else {
+                text.append(next)
+                continue
+            }
+            if escaped.isWhitespace {
+                _ = take(while: \.isWhitespace)
+            } else if escaped == "u", let scalar = UInt32(rest.prefix(4), radix: 16).flatMap(Unicode.Scalar.init) {
+                text.unicodeScalars.append(scalar)
+                rest = rest.dropFirst(4)
+            } else {
+                text.append(Self.escapes[escaped] ?? escaped)
+            }
+        }
+        return text
+    }
+
+    private static let escapes: [Character: Character] = ["n": "\n", "t": "\t", "r": "\r"]
+
+    /// - Returns: whether anything follows.
+    private mutating func skipBlanks() -> Bool {
+        _ = take(while: \.isWhitespace)
+        while take("#") {
+            _ = take { $0 != "\n" }
+            _ = take(while: \.isWhitespace)
+        }
+        return !rest.isEmpty
+    }
+
+    private mutating func take(_ prefix: String) -> Bool {
+        guard rest.hasPrefix(prefix) else { return false }
+        rest = rest.dropFirst(prefix.count)
+        return true
+    }
+
+    private mutating func take(while isPart: (Character) -> Bool) -> String {
+        let part = rest.prefix(while: isPart)
+        rest = rest[part.endIndex...]
+        return String(part)
+    }
+}
