@@ -1,0 +1,99 @@
+import Estate
+import Testing
+
+@Suite struct `Adding a Compose file` {
+    private func add(_ files: [String: String], routes: [String] = ["app.example"], answer: String = "") throws -> (StackAddition, CheckResult) {
+        let estate = try #require(EstateReader.read(threeHosts, file: "trivet.yaml").value)
+        let addition = StackAddition(name: "app", compose: "app/compose.yaml", to: estate, from: FileSource(files), answers: .init(routes: routes) { _ in answer })
+        let text = try #require(EstateText.adding(addition.spec, to: threeHosts))
+        return (addition, EstateCheck.check(estateText: text, file: "", files: FileSource(files).below(addition.written), secretNames: nil))
+    }
+
+    @Test func `makes passwords, asks for other values, and puts a route in the place of a port`() throws {
+        let compose = """
+            services:
+              db: { image: b, ports: ["3306:3306"], environment: [MYSQL_PASSWORD=], volumes: ["db:/db"] }
+              web: { image: a, ports: ["8080:80", "2222:22"], environment: [MYSQL_PASSWORD=, A=$JWT_SECRET, B=$SMTP_PASSWORD, TZ=$TZ] }
+            volumes: { db: { driver: local } }
+            """
+        let (addition, result) = try add(["app/compose.yaml": compose], answer: "typed")
+        #expect(addition.spec.routes == [Route(hostName: "app.example", service: "web", port: 80)])
+        #expect(addition.secrets.mapValues { $0.reveal().count } == ["app-mysql-password": 32, "app-jwt-secret": 32, "app-smtp-password": 5])
+        #expect(result["web"]?["environment"]?["TZ"]?.text == "typed")
+        #expect(result["db"]?["environment"]?["MYSQL_PASSWORD"]?.text == "secret-app-mysql-password")
+        #expect(result["web"]?["ports"]?.items.map { $0["published"]?.text } == ["2222", nil])
+        #expect(result.stacks.first?.volumes.map(\.name) == ["app_db"])
+    }
+
+    @Test func `writes the routes of labels, but none that another proxy protects`() throws {
+        let compose = """
+            services:
+              web: { image: a, labels: { caddy: a.example, caddy.reverse_proxy: "{{upstreams 81}}" } }
+              admin: { image: a, labels: { caddy: b.example, caddy.reverse_proxy: "{{upstreams}}", caddy.basicauth.ann: x } }
+            """
+        #expect(try add(["app/compose.yaml": compose], routes: []).0.spec.routes.map(\.hostName) == ["a.example"])
+    }
+
+    @Test func `lets services share a volume, one task of each at a time`() throws {
+        let (addition, result) = try add(["app/compose.yaml": "services: { a: &a { image: a, volumes: ['./d:/d'] }, b: *a }"])
+        #expect(result["b"]?["deploy"]?["update_config"]?["order"]?.text == "stop-first")
+        #expect(addition.remarks.contains { $0.contains("not exclusive") })
+    }
+
+    @Test(arguments: [
+        [
+            "app/compose.yaml": """
+            services:
+              web:
+                image: a
+                environment: [SERVICE_URL_WEB_3000, URL=$SERVICE_URL_WEB, WORD=$SERVICE_PASSWORD_64_DB]
+                volumes: ["data:/data", { type: bind, source: ./a.conf, target: /a.conf, content: $own }]
+            """
+        ],
+        [
+            "app/compose.yaml": "services: { web: { image: a, env_file: .env, volumes: ['../files/a.conf:/a.conf', './data:/data'] } }",
+            "app/template.toml": """
+            [variables]
+            main = "${domain}" # its name
+            password = "${password:64}"
+            [config]
+            env = ["URL=https://${main}", 'WORD="${password}"']
+            [[config.domains]]
+            serviceName = "web"
+            port = 3_000
+            host = "${main}"
+            [[config.mounts]]
+            filePath = "../../a.conf"
+            content = \"""
+            $own\"""
+            """,
+        ],
+        [
+            "app/compose.yaml": """
+            services:
+              app_proxy: { environment: { APP_HOST: app_web_1, APP_PORT: $APP_WEB_PORT } }
+              web:
+                image: a
+                environment: { URL: "https://$APP_DOMAIN", WORD: $APP_SEED }
+                volumes: ["${APP_DATA_DIR}/data:/data", "${APP_DATA_DIR}/a.conf:/a.conf"]
+            """, "app/exports.sh": "export APP_WEB_PORT=\"3000\"", "app/a.conf": "$own",
+        ],
+    ])
+    func `does what Coolify, Dokploy and Umbrel would do`(files: [String: String]) throws {
+        let (addition, result) = try add(files)
+        #expect(addition.faults == [] && addition.spec.routes == [Route(hostName: "app.example", service: "web", port: 3000)])
+        #expect(result["web"]?["environment"]?["URL"]?.text == "https://app.example")
+        #expect(addition.secrets.values.map { $0.reveal().count } == [64] && !addition.written.keys.contains { $0.hasPrefix("..") })
+        #expect(result.stacks.first?.attachments.map(\.content) == ["$own"] && result.stacks.first?.volumes.map(\.name) == ["app_data"])
+        #expect(try add(files, routes: []).0.faults.map { $0.remedy.contains("--route") } == [true])
+    }
+
+    @Test(arguments: ["", "stacks:", "stacks: {}", "stacks: { a: { compose: a } }", "stacks: # ours\n    a:\n        compose: a\nedge: acme\n"], ["\n", "\r\n"])
+    func `leaves the rest of the estate file as it stands`(stacks: String, end: String) throws {
+        let before = ("\u{feff}" + threeHosts + stacks).replacing("\n", with: end)
+        let spec = StackSpec(name: "new", compose: "b c", environment: [.init(name: "A", value: .secret(SecretReference("a")))])
+        let after = try #require(EstateText.adding(spec, to: before))
+        #expect(EstateReader.read(after, file: "").value?.stack(named: "new") == spec)
+        #expect(after.difference(from: before).removals.isEmpty)
+    }
+}

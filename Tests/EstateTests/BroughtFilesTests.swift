@@ -1,0 +1,63 @@
+import Estate
+import Testing
+
+@Suite struct `A Compose file for one machine` {
+    private func web(_ keys: String, _ rest: String = "", files: [String: String] = [:]) -> CheckResult {
+        checked(files.merging(["compose.yaml": "services:\n  web: { image: a, \(keys) }\n\(rest)"]) { $1 })
+    }
+
+    @Test func `has configs for its files and volumes for its directories`() throws {
+        let result = web(
+            "user: '33', volumes: ['./run:/run.sh', './data/db:/db', './pages/:/pages:ro']",
+            files: ["run": "#!/bin/sh", "pages/index.html": "Sun"]
+        )
+        let stack = try #require(result.stacks.first)
+        #expect(stack.remarks == ["./data/db is the volume site_data-db", "./pages/ is the volume site_pages", "./run is a config"])
+        #expect(stack.volumes.map(\.seed) == [nil, "pages"] && stack.volumes.map(\.exclusive) == [true, false])
+        #expect(stack.volumes.last?.owner == "33" && result["web"]?["configs"]?.items.first?["mode"]?.text == "\(0o555)")
+    }
+
+    @Test(arguments: [
+        ("'./nginx.conf:/a'", "there is no file"), ("'./empty:/a'", "is empty"), ("'./a/b:/a', './a-b:/b'", "another of this name"),
+        ("'~/data:/a'", "on this machine"),
+    ])
+    func `has a fault where a path cannot mean the same`(volumes: String, words: String) {
+        #expect(web("volumes: [\(volumes)]", files: ["empty": ""]).faults.map { $0.problem.contains(words) } == [true])
+    }
+
+    @Test(arguments: [
+        ("labels: { traefik.frontend.rule: 'Host:a.example,b.example', traefik.port: 81 }", "{ a.example: web:81, b.example: web:81 }"),
+        (
+            "labels: { traefik.http.routers.r.rule: 'Host(`a.example`)', traefik.http.routers.r.service: z, "
+                + "traefik.http.services.a.loadbalancer.server.port: 1, traefik.http.services.z.loadbalancer.server.port: 2 }",
+            "{ a.example: web:2 }"
+        ),
+        ("labels: { traefik.http.routers.r.rule: 'Host(`a.example`)', traefik.http.routers.r.middlewares: authelia }", "lets everybody in"),
+        ("labels: { caddy_1: 'https://a.example', caddy_1.reverse_proxy: '{{upstreams 3000}}' }", "{ a.example: web:3000 }"),
+        ("environment: [VIRTUAL_HOST=a.example], expose: [8000]", "{ a.example: web:8000 }"),
+    ])
+    func `has the routes of its proxy noted, and does without that proxy's network`(keys: String, words: String) {
+        let result = web("\(keys), networks: [proxy, db]", "networks: { proxy: { external: true }, db: { external: true } }")
+        #expect(result.notes.contains { $0.text.contains(words) }, "\(result.notes)")
+        #expect(result.stacks.first?.proxyNetworks == ["proxy"])
+    }
+
+    @Test func `is deployed in rounds around its jobs, which may use the volumes of its services`() {
+        let result = web(
+            "volumes: ['./data:/d'], depends_on: { migrate: { condition: service_completed_successfully } }",
+            "  migrate: { image: a, volumes: ['./data:/d'], depends_on: [db] }\n  db: { image: b }\n  proxy: { image: c, depends_on: [web] }"
+        )
+        #expect(result.stacks.first?.rounds.map { $0.map(\.name) } == [["db"], ["migrate"], ["proxy", "web"]])
+        let job = result["migrate"]?["deploy"]
+        #expect(job?["mode"]?.text == "replicated-job" && job?["update_config"] == nil)
+        #expect(web("depends_on: { web: { condition: service_completed_successfully } }").faults.count == 1)
+    }
+
+    @Test(arguments: [
+        ("tty: true", "on-failure"), ("restart: always", "any"), ("ports: [80]", nil), ("healthcheck: { test: a }", nil),
+        ("deploy: { replicas: 2 }", nil), ("deploy: { restart_policy: { delay: 1h } }", nil),
+    ])
+    func `restarts a program that ends well only where it looks like a server`(keys: String, condition: String?) {
+        #expect(web(keys)["web"]?["deploy"]?["restart_policy"]?["condition"]?.text == condition)
+    }
+}
