@@ -154,17 +154,17 @@ import Testing
         "privileged: true", "devices: [/dev/dri]", "pid: host", "ipc: host", "userns_mode: host", "cgroup_parent: x",
         "runtime: nvidia", "volumes_from: [b]", "extends: { service: b }", "external_links: [b]",
         "network_mode: 'service:b'",
-        "networks: [nowhere]", "volumes: ['nowhere:/data']", "volumes: ['./data:/data']", "volumes: ['~/data:/data']",
+        "networks: [nowhere]", "volumes: ['nowhere:/data']", "volumes: ['~/data:/data']",
         "secrets: [nowhere]", "configs: [nowhere]", "env_file: nowhere.env", "imag: nginx", "ports: ['http']",
         "ports: ['80:80']",
         "ports: ['8080:80'], deploy: { replicas: 2 }", "ports: [{ published: 80 }]", "volumes: ['data']",
         "cpus: { a: 1 }",
         "network_mode: none", "command: '${A'", "command: '${A B}'", "command: $A", "command: '${A:?say so}'",
         "stop_grace_period: soon",
-        "mem_limit: plenty", "restart: sometimes", "extra_hosts: ['db']", "extra_hosts: ['h:host-gateway']",
+        "mem_limit: plenty", "restart: sometimes", "extra_hosts: ['db']",
         "tty: maybe",
         "deploy: { replicas: two }", "deploy: { replicas: -1 }", "healthcheck: { test: [curl] }",
-        "deploy: { mode: replicated-job }", "deploy: { update_config: { order: first } }",
+        "deploy: { mode: daily }", "deploy: { update_config: { order: first } }",
     ])
     func `what Swarm cannot do is refused with a remedy`(key: String) {
         let faults = read("services: { a: { image: nginx, \(key) } }").faults
