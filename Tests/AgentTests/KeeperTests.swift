@@ -136,6 +136,8 @@ struct KeeperTests {
         #expect(pace.interval(now: start + .seconds(1), isUpdating: false) == .milliseconds(250))
         #expect(pace.interval(now: start + .seconds(30), isUpdating: false) == .seconds(1))
         #expect(pace.interval(now: start + .seconds(90), isUpdating: false) == .seconds(5))
+        #expect(pace.interval(now: start + .seconds(30), isUpdating: false, isSettled: true) == .seconds(1))
+        #expect(pace.interval(now: start + .seconds(90), isUpdating: false, isSettled: true) == Pace.rest)
     }
 
     @Test func `a wrong word about a task is forgotten after a while`() {

@@ -5,7 +5,7 @@ internal import Planning
 internal import Platform
 internal import Systems
 
-/// This host's own status, and the whole estate's, asked again each time.
+/// This host's own status, and the whole estate's.
 struct StatusReader: Sendable {
     let settings: AgentSettings
     let docker: Docker.Client
@@ -47,7 +47,7 @@ struct StatusReader: Sendable {
             agent: version,
             clock: Date()
         )
-        await DockerReader(docker: docker, settings: settings).write(to: &status)
+        await DockerReader(docker: docker, settings: settings).write(to: &status, by: keeper)
         status.health = await health
         let problems = (status.problem.map { [$0] } ?? []) + (await stopped ?? []) + endings()
         status.problem = problems.isEmpty ? nil : problems.joined(separator: ", ")
@@ -83,7 +83,7 @@ struct StatusReader: Sendable {
     }
 
     func containers() async throws -> [ContainerStatus] {
-        try await docker.containers().map { container in
+        try await keeper.containers().map { container in
             var status = container.status(host: settings.host)
             let usage = status.state == "running" ? ContainerUsage(of: status.id) : nil
             status.memory = usage?.memory
@@ -96,7 +96,10 @@ struct StatusReader: Sendable {
     func estate(isFollowed: Bool) async -> EstateStatus {
         async let own = host()
         async let others: [(peer: Peers.Peer, answer: Result<HostStatus, Peers.Failure>)] = peers.ask("/v1/status")
-        async let services = Result.of { try await self.services() }
+        async let services = Result.of {
+            if isFollowed, let services = await keeper.restingServices() { return services }
+            return try await self.services()
+        }
         async let storage = storageStatus(upTo: isFollowed ? .seconds(60) : .zero)
         async let routes = routes()
         let hosts =

@@ -34,8 +34,14 @@ struct CertificateKeeper: Service {
         await cancelWhenGracefulShutdown {
             var memory = Memory()
             let start = clock.now
-            repeat { await pass(&memory, now: clock.now - start) } while (try? await Beat.wait(.seconds(5))) != nil
+            repeat { await pass(&memory, now: clock.now - start) } while (try? await pause()) != nil
         }
+    }
+
+    /// A renewed certificate can wait a minute, a missing one cannot.
+    private func pause() async throws {
+        let missing = wayIn.names(with: await table.current()).subtracting(board.certificates?.names ?? [])
+        try await missing.allSatisfy(Route.isLocalhost) ? table.doze(.seconds(5)) : Beat.wait(.seconds(5))
     }
 
     func pass(_ memory: inout Memory, now: Duration) async {

@@ -36,7 +36,7 @@ struct EdgeFeeder: Service {
                     memory = Memory()
                     pause = backoff.next()
                 }
-                guard (try? await keeper.changed.wait(upTo: pause)) != nil else { return }
+                guard (try? await Beat.wait(for: keeper.changed, pause)) != nil else { return }
             }
         }
     }
@@ -46,6 +46,9 @@ struct EdgeFeeder: Service {
         var loaded: String?
         /// What Caddy gave back right after it was loaded; the same again means that nothing changed.
         var echo: [UInt8]?
+        /// What that was made of.
+        var table: RoutingTable?
+        var certificates: EdgeCertificates?
     }
 
     /// Caddy asks for the tasks itself, so it is loaded only for other routes: each load costs a busy one a request or two.
@@ -53,7 +56,9 @@ struct EdgeFeeder: Service {
         guard let table = await keeper.current() else { return }
         let known = certificates.certificates
         guard !wayIn.isSecure || known != nil else { return }
-        let text = try CaddyConfiguration.render(
+        let isSame = memory.table == table && memory.certificates == known
+        (memory.table, memory.certificates) = (table, known)
+        let text = try (isSame ? memory.loaded : nil) ?? CaddyConfiguration.render(
             table,
             port: port,
             resolverPort: resolverPort,
@@ -63,9 +68,10 @@ struct EdgeFeeder: Service {
             console: console
         )
         if memory.loaded == text, let echo = memory.echo, try await caddy.configuration() == echo { return }
+        memory.loaded = nil
         try await caddy.load(text)
         // Remembered only once Caddy has given it back, so that a failure in between loads it again.
-        memory = Memory(loaded: text, echo: try await caddy.configuration())
+        (memory.loaded, memory.echo) = (text, try await caddy.configuration())
         health.loads.add(1, ordering: .relaxed)
         logger.info("routes loaded", metadata: ["routes": "\(table.routes.count)"])
     }

@@ -31,13 +31,12 @@ struct ContainerUsage: Sendable, Equatable {
         return nil
     }
 
-    private static func number(_ path: String) -> Int? {
-        HostFile.text(path)?.split(whereSeparator: \.isWhitespace).first.flatMap { Int($0) }
-    }
+    private static func number(_ path: String) -> Int? { HostFile.read(path).flatMap { number($0[...]) } }
 
     private static func value(_ key: String, in path: String) -> Int? {
-        HostFile.text(path)?.split(separator: "\n").first { $0.hasPrefix("\(key) ") }.flatMap {
-            Int($0.dropFirst(key.utf8.count + 1))
-        }
+        let start = Array("\(key) ".utf8)
+        return HostFile.read(path)?.split(separator: 10).first { $0.starts(with: start) }.flatMap { number($0.dropFirst(start.count)) }
     }
+
+    private static func number(_ line: ArraySlice<UInt8>) -> Int? { Int(String(decoding: line.prefix { $0 != 10 }, as: UTF8.self)) }
 }

@@ -15,8 +15,10 @@ struct DockerReader: Sendable {
     /// Seconds for what a Swarm without a leader does not answer.
     var swarmPatience = 1.4
 
-    func write(to status: inout HostStatus) async {
-        async let containers = within(patience, "Docker does not say what runs") { try await docker.containers() }
+    func write(to status: inout HostStatus, by keeper: TableKeeper? = nil) async {
+        async let containers = within(patience, "Docker does not say what runs") {
+            if let keeper { try await keeper.containers() } else { try await docker.containers() }
+        }
         async let nodes = within(swarmPatience, "the Swarm's managers do not answer; they may be electing a leader") {
             try await docker.nodes()
         }

@@ -15,7 +15,7 @@ struct TaskTargets: Service {
                 guard let view = await table.lastReading()?.view else { continue }
                 let text = MetricsTargets.text(of: view)
                 if text != written, (try? HostFile.write(path, Array(text.utf8))) != nil { written = text }
-            } while (try? await Beat.wait(.seconds(5))) != nil
+            } while (try? await table.doze(.seconds(5))) != nil
         }
     }
 }

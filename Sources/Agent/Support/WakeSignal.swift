@@ -4,6 +4,7 @@ internal import Synchronization
 final class WakeSignal: Sendable {
     private struct State {
         var isRaised = false
+        var waits = 0
         var waiter: CheckedContinuation<Void, Never>?
     }
 
@@ -32,26 +33,28 @@ final class WakeSignal: Sendable {
         try Task.checkCancellation()
     }
 
-    private func raised() async {
+    /// - Parameter setAlarm: is given what ends this wait, and no later one.
+    func raised(or setAlarm: (@escaping @Sendable () -> Void) -> Void = { _ in }) async {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
-                let isDue = state.withLock { state in
+                let number = state.withLock { state -> Int? in
                     if state.isRaised || Task.isCancelled {
                         // A cancelled wait leaves the signal for the next one.
                         if !Task.isCancelled { state.isRaised = false }
-                        return true
+                        return nil
                     }
                     state.waiter = continuation
-                    return false
+                    state.waits += 1
+                    return state.waits
                 }
-                if isDue { continuation.resume() }
+                if let number { setAlarm { self.end(number) } } else { continuation.resume() }
             }
         } onCancel: {
-            let waiter = state.withLock { state in
-                defer { state.waiter = nil }
-                return state.waiter
-            }
-            waiter?.resume()
+            end(nil)
         }
+    }
+
+    private func end(_ number: Int?) {
+        state.withLock { number == nil || number == $0.waits ? $0.waiter.take() : nil }?.resume()
     }
 }

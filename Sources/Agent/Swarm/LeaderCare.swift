@@ -11,13 +11,14 @@ struct LeaderCare: Service {
     let journal: Journal
     let host: String
     var isLeader: @Sendable () async -> Bool
+    var pause: @Sendable () async throws -> Void = { try await Beat.wait(.seconds(20)) }
     var run: @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
             // What its Docker had to say of the leader before counts for nothing.
             var looks = 0
-            while (try? await Beat.wait(.seconds(20))) != nil {
+            while (try? await pause()) != nil {
                 looks = await isLeader() ? looks + 1 : 0
                 if looks > 3 { await pass() }
             }

@@ -25,7 +25,7 @@ struct LeaderRescuer: Service {
             var settled: Set<String> = []
             let start = clock.now
             // All that decides stands in a reading, or makes the keeper ask for one.
-            while (try? await keeper.heard.wait(upTo: .seconds(5))) != nil {
+            while (try? await Beat.wait(for: keeper.heard, .seconds(5))) != nil {
                 guard let reading = await keeper.lastReading() else { continue }
                 await giveOrdersBack(reading)
                 let seen = Self.seen(reading, address: address, silent: await silent(reading))

@@ -20,6 +20,10 @@ struct SwarmReader: Sendable {
         /// Of services that are not restarted when they end well.
         var endings: [Ending] = []
         var isUpdating: Bool { services.contains(where: \.isUpdating) }
+        var isSettled: Bool {
+            waiting.isEmpty && held.isEmpty && endings.isEmpty && nodes.allSatisfy { $0.state == "ready" }
+                && services.allSatisfy { $0.running == $0.desired }
+        }
     }
 
     let docker: Docker.Client

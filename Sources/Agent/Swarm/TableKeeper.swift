@@ -32,7 +32,8 @@ actor TableKeeper {
     private var lingering = Lingering()
     private var pace = Pace()
     private var reading: SwarmReader.Reading?
-    private var lastFull: ContinuousClock.Instant?
+    private var lastFull: (at: ContinuousClock.Instant, services: [ServiceStatus])?
+    private var listed: (at: ContinuousClock.Instant, containers: [Docker.Container])?
     private var failures: [String: TaskFailures] = [:]
     private var seenFailures: [String: Set<String>] = [:]
     private var published: RoutingTable?
@@ -104,15 +105,38 @@ actor TableKeeper {
         if interval() >= .seconds(1) { try await signal.wait(upTo: duration) }
     }
 
-    func interval() -> Duration { pace.interval(now: .now, isUpdating: reading?.isUpdating ?? false) }
+    func interval() -> Duration {
+        let isSettled = problem == nil && suspects.current.isEmpty && reading?.isSettled == true
+        return pace.interval(now: .now, isUpdating: reading?.isUpdating ?? false, isSettled: isSettled)
+    }
+
+    /// All runs, and nothing has happened for a minute: what was seen within it still holds.
+    var isAtRest: Bool { interval() == Pace.rest }
+
+    /// Waits for the beat; while all rests, for the next full minute.
+    nonisolated func doze(_ beat: Duration) async throws {
+        let end = Beat.next(.seconds(60), after: .now)
+        repeat { try await Beat.wait(beat) } while await isAtRest && .now < end
+    }
+
+    /// Nil unless all rests.
+    func restingServices() -> [ServiceStatus]? { isAtRest ? lastFull?.services : nil }
+
+    /// This host's.
+    func containers() async throws -> [Docker.Container] {
+        if isAtRest, let listed, .now - listed.at < .seconds(55) { return listed.containers }
+        let fresh = (at: ContinuousClock.now, containers: try await reader.docker.containers())
+        listed = fresh
+        return fresh.containers
+    }
 
     func refresh() async {
         lastPass = .now
         do {
-            let full = lastFull.map { .now - $0 > .seconds(30) } ?? true
+            let full = lastFull.map { .now - $0.at > .seconds(30) } ?? true
             var fresh = try await reader.read(full: full)
             fresh.view = await ports.complete(fresh.view)
-            if full { lastFull = .now }
+            if full { lastFull = (.now, fresh.services) }
             await adopt(fresh)
             problem = nil
         } catch let failure as Docker.Failure where failure.code == .notManager {

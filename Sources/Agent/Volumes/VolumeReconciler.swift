@@ -11,7 +11,7 @@ struct VolumeReconciler: Service {
     var mounted: @Sendable () -> Set<String> = { MountTable.mountedVolumes() }
     var dockerStarted: @Sendable () -> Duration? = { DockerProcess.running?.started }
     var isMaking: @Sendable () -> Bool = { ContainerFolders().isMaking }
-    var clock: any Clock<Duration> = ContinuousClock()
+    var pause: @Sendable () async throws -> Void = { try await Beat.wait(.seconds(10)) }
 
     struct Memory {
         /// The start of the Docker that was seen to have loaded the driver.
@@ -27,7 +27,7 @@ struct VolumeReconciler: Service {
                 } catch {
                     logger.debug("volumes cannot be compared with containers", metadata: ["problem": "\(error)"])
                 }
-                guard (try? await clock.sleep(for: .seconds(10))) != nil else { return }
+                guard (try? await pause()) != nil else { return }
             }
         }
     }
