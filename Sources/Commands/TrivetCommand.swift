@@ -22,7 +22,8 @@ package struct TrivetCommand: AsyncParsableCommand {
             CommandGroup(
                 name: "The estate",
                 subcommands: [
-                    InitCommand.self, AddCommand.self, CheckCommand.self, PlanCommand.self, ApplyCommand.self, DeployCommand.self,
+                    InitCommand.self, AddCommand.self, CheckCommand.self, PlanCommand.self, ApplyCommand.self,
+                    DeployCommand.self,
                     ImageCommand.self, SecretCommand.self, TrustCommand.self, AuthorityCommand.self, EdgeCommand.self,
                 ]
             ),

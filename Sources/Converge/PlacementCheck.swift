@@ -13,17 +13,25 @@ enum PlacementCheck {
 
     static func refusals(in design: Design, nodes: [String: Docker.Node]) -> [String: Failure] {
         let managers = ContainersSystem.swarm(of: design.estate).members.filter(\.manager).map(\.host)
-        func hostname(_ host: Host) -> String { nodes[host.name]?.name ?? design.facts[host.name]?.hostname ?? host.name }
+        func hostname(_ host: Host) -> String {
+            nodes[host.name]?.name ?? design.facts[host.name]?.hostname ?? host.name
+        }
         func isMet(_ constraints: [Constraint], isLabelled: Bool = true) -> Bool {
             design.estate.hosts.contains { host in
                 let (node, role) = (nodes[host.name], managers.contains(host.name) ? "manager" : "worker")
                 let labels = isLabelled ? NodeLabels.labels(of: node, as: host) : node?.spec?.labels ?? [:]
-                return constraints.allSatisfy { $0.isMet(hostname: hostname(host), role: role, id: node?.id ?? "", labels: labels) }
+                return constraints.allSatisfy {
+                    $0.isMet(hostname: hostname(host), role: role, id: node?.id ?? "", labels: labels)
+                }
             }
         }
         return design.stacks.reduce(into: [:]) { refusals, stack in
             let homeless = stack.services.filter { service in
-                service.replicas ?? 0 > 0 && !isMet(service.constraints.compactMap(Constraint.init), isLabelled: design.selection.has(LabelsSystem.name))
+                service.replicas ?? 0 > 0
+                    && !isMet(
+                        service.constraints.compactMap(Constraint.init),
+                        isLabelled: design.selection.has(LabelsSystem.name)
+                    )
             }
             guard let first = homeless.first?.constraints.compactMap(Constraint.init) else { return }
             let remedy = first.first { !isMet([$0]) }?.remedy(hosts: design.estate.hosts.map(hostname))
@@ -31,7 +39,8 @@ enum PlacementCheck {
                 .refused,
                 "no host meets the constraints of the stack \(stack.name)",
                 words: homeless.map { "\($0.name): \($0.constraints.joined(separator: ", "))" }.joined(separator: "\n"),
-                next: isMet(first) ? "`trivet apply` gives the hosts their labels" : remedy ?? "change them so that one host meets all"
+                next: isMet(first)
+                    ? "`trivet apply` gives the hosts their labels" : remedy ?? "change them so that one host meets all"
             )
         }
     }

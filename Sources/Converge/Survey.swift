@@ -161,8 +161,10 @@ extension Survey {
         let refusals = deployed.isEmpty ? [] : await SpaceCheck.refusals(hosts)
         var lacking: [String: Failure] = [:]
         if !deployed.isEmpty {
-            lacking = await ExternalCheck.refusals(design.stacks, hosts).merging(PlacementCheck.refusals(in: design, hosts)) { first, _ in first }
-                .filter { deployed.contains($0.key) }
+            lacking = await ExternalCheck.refusals(design.stacks, hosts).merging(
+                PlacementCheck.refusals(in: design, hosts)
+            ) { first, _ in first }
+            .filter { deployed.contains($0.key) }
         }
         plan.steps += SpaceCheck.permitted(steps, refusals).filter {
             $0.change.action == .remove || lacking[$0.resource.name] == nil

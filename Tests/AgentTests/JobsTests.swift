@@ -7,23 +7,31 @@ import Testing
 @testable import Agent
 
 struct JobsTests {
-    private func decoded<Value: Decodable>(_ text: String) throws -> Value { try JSONDecoder().decode(Value.self, from: Data(text.utf8)) }
+    private func decoded<Value: Decodable>(_ text: String) throws -> Value {
+        try JSONDecoder().decode(Value.self, from: Data(text.utf8))
+    }
     private func time(_ seconds: Double) -> String { Date(timeIntervalSince1970: seconds).ISO8601Format() }
 
     private func job() throws -> Job {
-        let text = "estate: x\nhosts: { box: local }\njobs: { clean: { run: site/web, command: [tidy], at: daily 01:00 } }"
+        let text =
+            "estate: x\nhosts: { box: local }\njobs: { clean: { run: site/web, command: [tidy], at: daily 01:00 } }"
         return try #require(EstateReader.read(text, file: "").value?.jobs.first)
     }
 
     @Test(arguments: [(90_000, 0, true), (97_000, 0, true), (98_000, 0, false), (91_000, 90_500, false)])
-    func `a missed turn is made up for within two hours, unless the job is newer`(now: Int, since: Int, isDue: Bool) throws {
+    func `a missed turn is made up for within two hours, unless the job is newer`(now: Int, since: Int, isDue: Bool)
+        throws
+    {
         #expect(JobClock.turn(of: try job(), now: now, zone: 0, since: since) == (isDue ? 90_000 : nil))
     }
 
     @Test func `a run has the settings of its service, and none of its names and ports`() throws {
         let model: JSONValue = [
             "EndpointSpec": ["Ports": [80]], "Labels": ["trivet.routes": "a:80"],
-            "TaskTemplate": ["ContainerSpec": ["Env": ["A=1"], "Args": ["serve"]], "Networks": [["Target": "n", "Aliases": ["web"]]]],
+            "TaskTemplate": [
+                "ContainerSpec": ["Env": ["A=1"], "Args": ["serve"]],
+                "Networks": [["Target": "n", "Aliases": ["web"]]],
+            ],
         ]
         let spec = JobRunner.spec(of: try job(), run: "1", like: model, on: "id")
         let text = String(decoding: try JSONEncoder().encode(spec), as: UTF8.self)
@@ -32,11 +40,19 @@ struct JobsTests {
     }
 
     @Test(arguments: [
-        ("running", "running", 10, JobRun.State.running), ("complete", "shutdown", 900, .succeeded), ("failed", "shutdown", 10, .failed),
+        ("running", "running", 10, JobRun.State.running), ("complete", "shutdown", 900, .succeeded),
+        ("failed", "shutdown", 10, .failed),
         ("running", "shutdown", 10, .failed), ("running", "running", 601, .failed),
     ])
-    func `a run ends with its task, its host or its time`(state: String, desired: String, age: Double, result: JobRun.State) throws {
-        let task: Docker.Task = try decoded(#"{"ID":"t","NodeID":"n","DesiredState":"\#(desired)","Status":{"State":"\#(state)"}}"#)
+    func `a run ends with its task, its host or its time`(
+        state: String,
+        desired: String,
+        age: Double,
+        result: JobRun.State
+    ) throws {
+        let task: Docker.Task = try decoded(
+            #"{"ID":"t","NodeID":"n","DesiredState":"\#(desired)","Status":{"State":"\#(state)"}}"#
+        )
         let run = JobRun(job: "clean", id: "1", start: Date())
         #expect(JobRunner.judged(run, by: task, timeout: 600, now: run.start + age).state == result)
     }
@@ -45,11 +61,18 @@ struct JobsTests {
         (0, "ready", 1010, Ending.Verdict.unknown), (500, "ready", 1200, .finished), (995, "ready", 1001, .stopped),
         (9000, "ready", 9001, .stopped), (0, "down", 1010, .stopped),
     ])
-    func `a service that ends well runs again when its Docker ended it`(change: Double, state: String, now: Double, verdict: Ending.Verdict) throws {
+    func `a service that ends well runs again when its Docker ended it`(
+        change: Double,
+        state: String,
+        now: Double,
+        verdict: Ending.Verdict
+    ) throws {
         func ending(known: String) throws -> Ending? {
             Ending(
                 of: try decoded(#"{"ID":"s","Spec":{"Name":"a","Labels":{"trivet.ended":"\#(known)"}}}"#),
-                tasks: try decoded(#"[{"ID":"t","ServiceID":"s","NodeID":"n","CreatedAt":"\#(time(100))","Status":{"State":"complete","Timestamp":"\#(time(1000))"}}]"#),
+                tasks: try decoded(
+                    #"[{"ID":"t","ServiceID":"s","NodeID":"n","CreatedAt":"\#(time(100))","Status":{"State":"complete","Timestamp":"\#(time(1000))"}}]"#
+                ),
                 nodes: try decoded(#"[{"ID":"n","UpdatedAt":"\#(time(change))","Status":{"State":"\#(state)"}}]"#)
             )
         }

@@ -3,7 +3,9 @@ import Planning
 import Testing
 
 extension EndToEnd.Deploying {
-    @Test func `a Compose file for one machine runs after add and apply, with its files, its migration and a job`() async throws {
+    @Test func `a Compose file for one machine runs after add and apply, with its files, its migration and a job`()
+        async throws
+    {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
             let compose = """
@@ -26,14 +28,23 @@ extension EndToEnd.Deploying {
 
                 """
             let source = "\(lab.directory)/../wiki"
-            for (path, text) in ["compose.yaml": compose, "data/log": "seeded\n", "migrate": "#!/bin/sh\necho no table; exit 3\n"] {
+            for (path, text) in [
+                "compose.yaml": compose, "data/log": "seeded\n", "migrate": "#!/bin/sh\necho no table; exit 3\n",
+            ] {
                 try HostFile.write("\(source)/\(path)", Array(text.utf8))
             }
             try await lab.trivet("add", source).expect(0).says("wrote stacks/wiki/data/", "wiki.weather.example")
-            try await lab.trivet("plan", "--only", "stacks").says("no host meets the constraints", "labels: { disk: ssd }")
+            try await lab.trivet("plan", "--only", "stacks").says(
+                "no host meets the constraints",
+                "labels: { disk: ssd }"
+            )
 
             try lab.edit("trivet.yaml", "merlin: {", "merlin: { labels: { disk: ssd },")
-            try lab.write("trivet.yaml", try lab.read("trivet.yaml") + "\njobs: { read: { run: wiki/app, command: [cat, /data/log], at: every 52w } }\n")
+            try lab.write(
+                "trivet.yaml",
+                try lab.read("trivet.yaml")
+                    + "\njobs: { read: { run: wiki/app, command: [cat, /data/log], at: every 52w } }\n"
+            )
             let failed = try await lab.trivet("apply", "--yes")
             failed.says("./migrate is a config", "the job wiki_migrate failed", "exit code 3", "no table")
             try await lab.on("kestrel", "docker service inspect wiki_app").expect(1)
@@ -42,7 +53,10 @@ extension EndToEnd.Deploying {
             try lab.write("stacks/wiki/data/log", "changed\n")
             try await lab.trivet("deploy", "wiki", "--yes").expect(0)
             #expect(try await lab.ask("wiki.weather.example", path: "/healthz", edge: "kestrel").code == 200)
-            try await lab.trivet("jobs", "read", "--run").expect(0).says("on merlin: succeeded", "    seeded\n    migrated\nnext")
+            try await lab.trivet("jobs", "read", "--run").expect(0).says(
+                "on merlin: succeeded",
+                "    seeded\n    migrated\nnext"
+            )
             try await lab.trivet("plan", "--exit-code").expect(0)
             #expect(try await lab.on("kestrel", "docker service ps -q wiki_once").lines.count == 1)
             try await lab.becomesWell(within: .seconds(30))

@@ -2,11 +2,27 @@ import Estate
 import Testing
 
 @Suite struct `Adding a Compose file` {
-    private func add(_ files: [String: String], routes: [String] = ["app.example"], answer: String = "") throws -> (StackAddition, CheckResult) {
+    private func add(_ files: [String: String], routes: [String] = ["app.example"], answer: String = "") throws -> (
+        StackAddition, CheckResult
+    ) {
         let estate = try #require(EstateReader.read(threeHosts, file: "trivet.yaml").value)
-        let addition = StackAddition(name: "app", compose: "app/compose.yaml", to: estate, from: FileSource(files), answers: .init(routes: routes) { _ in answer })
+        let addition = StackAddition(
+            name: "app",
+            compose: "app/compose.yaml",
+            to: estate,
+            from: FileSource(files),
+            answers: .init(routes: routes) { _ in answer }
+        )
         let text = try #require(EstateText.adding(addition.spec, to: threeHosts))
-        return (addition, EstateCheck.check(estateText: text, file: "", files: FileSource(files).below(addition.written), secretNames: nil))
+        return (
+            addition,
+            EstateCheck.check(
+                estateText: text,
+                file: "",
+                files: FileSource(files).below(addition.written),
+                secretNames: nil
+            )
+        )
     }
 
     @Test func `makes passwords, asks for other values, and puts a route in the place of a port`() throws {
@@ -18,7 +34,11 @@ import Testing
             """
         let (addition, result) = try add(["app/compose.yaml": compose], answer: "typed")
         #expect(addition.spec.routes == [Route(hostName: "app.example", service: "web", port: 80)])
-        #expect(addition.secrets.mapValues { $0.reveal().count } == ["app-mysql-password": 32, "app-jwt-secret": 32, "app-smtp-password": 5])
+        #expect(
+            addition.secrets.mapValues { $0.reveal().count } == [
+                "app-mysql-password": 32, "app-jwt-secret": 32, "app-smtp-password": 5,
+            ]
+        )
         #expect(result["web"]?["environment"]?["TZ"]?.text == "typed")
         #expect(result["db"]?["environment"]?["MYSQL_PASSWORD"]?.text == "secret-app-mysql-password")
         #expect(result["web"]?["ports"]?.items.map { $0["published"]?.text } == ["2222", nil])
@@ -35,7 +55,9 @@ import Testing
     }
 
     @Test func `lets services share a volume, one task of each at a time`() throws {
-        let (addition, result) = try add(["app/compose.yaml": "services: { a: &a { image: a, volumes: ['./d:/d'] }, b: *a }"])
+        let (addition, result) = try add([
+            "app/compose.yaml": "services: { a: &a { image: a, volumes: ['./d:/d'] }, b: *a }"
+        ])
         #expect(result["b"]?["deploy"]?["update_config"]?["order"]?.text == "stop-first")
         #expect(addition.remarks.contains { $0.contains("not exclusive") })
     }
@@ -51,7 +73,8 @@ import Testing
             """
         ],
         [
-            "app/compose.yaml": "services: { web: { image: a, env_file: .env, volumes: ['../files/a.conf:/a.conf', './data:/data'] } }",
+            "app/compose.yaml":
+                "services: { web: { image: a, env_file: .env, volumes: ['../files/a.conf:/a.conf', './data:/data'] } }",
             "app/template.toml": """
             [variables]
             main = "${domain}" # its name
@@ -81,17 +104,36 @@ import Testing
     ])
     func `does what Coolify, Dokploy and Umbrel would do`(files: [String: String]) throws {
         let (addition, result) = try add(files)
-        #expect(addition.faults == [] && addition.spec.routes == [Route(hostName: "app.example", service: "web", port: 3000)])
+        #expect(
+            addition.faults == []
+                && addition.spec.routes == [Route(hostName: "app.example", service: "web", port: 3000)]
+        )
         #expect(result["web"]?["environment"]?["URL"]?.text == "https://app.example")
-        #expect(addition.secrets.values.map { $0.reveal().count } == [64] && !addition.written.keys.contains { $0.hasPrefix("..") })
-        #expect(result.stacks.first?.attachments.map(\.content) == ["$own"] && result.stacks.first?.volumes.map(\.name) == ["app_data"])
+        #expect(
+            addition.secrets.values.map { $0.reveal().count } == [64]
+                && !addition.written.keys.contains { $0.hasPrefix("..") }
+        )
+        #expect(
+            result.stacks.first?.attachments.map(\.content) == ["$own"]
+                && result.stacks.first?.volumes.map(\.name) == ["app_data"]
+        )
         #expect(try add(files, routes: []).0.faults.map { $0.remedy.contains("--route") } == [true])
     }
 
-    @Test(arguments: ["", "stacks:", "stacks: {}", "stacks: { a: { compose: a } }", "stacks: # ours\n    a:\n        compose: a\nedge: acme\n"], ["\n", "\r\n"])
+    @Test(
+        arguments: [
+            "", "stacks:", "stacks: {}", "stacks: { a: { compose: a } }",
+            "stacks: # ours\n    a:\n        compose: a\nedge: acme\n",
+        ],
+        ["\n", "\r\n"]
+    )
     func `leaves the rest of the estate file as it stands`(stacks: String, end: String) throws {
         let before = ("\u{feff}" + threeHosts + stacks).replacing("\n", with: end)
-        let spec = StackSpec(name: "new", compose: "b c", environment: [.init(name: "A", value: .secret(SecretReference("a")))])
+        let spec = StackSpec(
+            name: "new",
+            compose: "b c",
+            environment: [.init(name: "A", value: .secret(SecretReference("a")))]
+        )
         let after = try #require(EstateText.adding(spec, to: before))
         #expect(EstateReader.read(after, file: "").value?.stack(named: "new") == spec)
         #expect(after.difference(from: before).removals.isEmpty)

@@ -6,19 +6,34 @@ import Testing
         checked(files.merging(["compose.yaml": "services:\n  web: { image: a, \(keys) }\n\(rest)"]) { $1 })
     }
 
+    @Test func `may name an empty text, and a restart policy in Compose's words`() {
+        let web = web(
+            "volumes: ['./a.css:/a'], deploy: { restart_policy: { condition: always } }",
+            files: ["a.css": ""]
+        )["web"]
+        #expect(web?["configs"]?.items.count == 1 && web?["deploy"]?["restart_policy"]?["condition"]?.text == "any")
+    }
+
     @Test func `has configs for its files and volumes for its directories`() throws {
         let result = web(
             "user: '33', volumes: ['./run:/run.sh', './data/db:/db', './pages/:/pages:ro']",
             files: ["run": "#!/bin/sh", "pages/index.html": "Sun"]
         )
         let stack = try #require(result.stacks.first)
-        #expect(stack.remarks == ["./data/db is the volume site_data-db", "./pages/ is the volume site_pages", "./run is a config"])
+        #expect(
+            stack.remarks == [
+                "./data/db is the volume site_data-db", "./pages/ is the volume site_pages", "./run is a config",
+            ]
+        )
         #expect(stack.volumes.map(\.seed) == [nil, "pages"] && stack.volumes.map(\.exclusive) == [true, false])
-        #expect(stack.volumes.last?.owner == "33" && result["web"]?["configs"]?.items.first?["mode"]?.text == "\(0o555)")
+        #expect(
+            stack.volumes.last?.owner == "33" && result["web"]?["configs"]?.items.first?["mode"]?.text == "\(0o555)"
+        )
     }
 
     @Test(arguments: [
-        ("'./nginx.conf:/a'", "there is no file"), ("'./empty:/a'", "is empty"), ("'./a/b:/a', './a-b:/b'", "another of this name"),
+        ("'./nginx.conf:/a'", "there is no file"), ("'./empty:/a'", "is empty"),
+        ("'./a/b:/a', './a-b:/b'", "another of this name"),
         ("'~/data:/a'", "on this machine"),
     ])
     func `has a fault where a path cannot mean the same`(volumes: String, words: String) {
@@ -26,18 +41,30 @@ import Testing
     }
 
     @Test(arguments: [
-        ("labels: { traefik.frontend.rule: 'Host:a.example,b.example', traefik.port: 81 }", "{ a.example: web:81, b.example: web:81 }"),
+        (
+            "labels: { traefik.frontend.rule: 'Host:a.example,b.example', traefik.port: 81 }",
+            "{ a.example: web:81, b.example: web:81 }"
+        ),
         (
             "labels: { traefik.http.routers.r.rule: 'Host(`a.example`)', traefik.http.routers.r.service: z, "
                 + "traefik.http.services.a.loadbalancer.server.port: 1, traefik.http.services.z.loadbalancer.server.port: 2 }",
             "{ a.example: web:2 }"
         ),
-        ("labels: { traefik.http.routers.r.rule: 'Host(`a.example`)', traefik.http.routers.r.middlewares: authelia }", "lets everybody in"),
-        ("labels: { caddy_1: 'https://a.example', caddy_1.reverse_proxy: '{{upstreams 3000}}' }", "{ a.example: web:3000 }"),
+        (
+            "labels: { traefik.http.routers.r.rule: 'Host(`a.example`)', traefik.http.routers.r.middlewares: authelia }",
+            "lets everybody in"
+        ),
+        (
+            "labels: { caddy_1: 'https://a.example', caddy_1.reverse_proxy: '{{upstreams 3000}}' }",
+            "{ a.example: web:3000 }"
+        ),
         ("environment: [VIRTUAL_HOST=a.example], expose: [8000]", "{ a.example: web:8000 }"),
     ])
     func `has the routes of its proxy noted, and does without that proxy's network`(keys: String, words: String) {
-        let result = web("\(keys), networks: [proxy, db]", "networks: { proxy: { external: true }, db: { external: true } }")
+        let result = web(
+            "\(keys), networks: [proxy, db]",
+            "networks: { proxy: { external: true }, db: { external: true } }"
+        )
         #expect(result.notes.contains { $0.text.contains(words) }, "\(result.notes)")
         #expect(result.stacks.first?.proxyNetworks == ["proxy"])
     }
@@ -54,7 +81,8 @@ import Testing
     }
 
     @Test(arguments: [
-        ("tty: true", "on-failure"), ("restart: always", "any"), ("ports: [80]", nil), ("healthcheck: { test: a }", nil),
+        ("tty: true", "on-failure"), ("restart: always", "any"), ("ports: [80]", nil),
+        ("healthcheck: { test: a }", nil),
         ("deploy: { replicas: 2 }", nil), ("deploy: { restart_policy: { delay: 1h } }", nil),
     ])
     func `restarts a program that ends well only where it looks like a server`(keys: String, condition: String?) {

@@ -5,19 +5,30 @@ import Testing
     /// Sunday, 25 October 2026, 00:00 in Greenwich; an hour later Europe's summer time ends.
     static let sunday = 1_792_886_400
 
-    @Test(arguments: [("daily 03:00", 0, 3), ("daily 03:00", 7200, 1), ("Saturday 23:00", 0, -1), ("hourly", 1800, 12), ("every 8h", 0, 8)])
+    @Test(arguments: [
+        ("daily 03:00", 0, 3), ("daily 03:00", 7200, 1), ("Saturday 23:00", 0, -1), ("hourly", 1800, 12),
+        ("every 8h", 0, 8),
+    ])
     func `knows its last time`(text: String, zone: Int, hour: Int) {
         #expect(Schedule(text)?.last(before: Self.sunday + 12 * 3600 + 5, zone: zone).time == Self.sunday + hour * 3600)
     }
 
     @Test func `has one turn in the night in which its time comes twice`() throws {
         let schedule = try #require(Schedule("daily 02:30"))
-        #expect(schedule.last(before: Self.sunday + 1800, zone: 7200).turn == schedule.last(before: Self.sunday + 5400, zone: 3600).turn)
+        #expect(
+            schedule.last(before: Self.sunday + 1800, zone: 7200).turn
+                == schedule.last(before: Self.sunday + 5400, zone: 3600).turn
+        )
     }
 
     @Test func `has all its faults at once`() {
-        let jobs = "jobs:\n  a: { run: site/wbe, at: hourly }\n  B: { run: web, at: every 5s, timeout: soon, command: [] }"
+        let jobs =
+            "jobs:\n  a: { run: site/wbe, at: hourly }\n  B: { run: web, at: every 5s, timeout: soon, command: [] }"
         let faults = checked(["compose.yaml": "services: { web: { image: a } }"], more: jobs).faults
-        #expect(faults.map(\.path) == ["jobs.B", "jobs.B.run", "jobs.B.at", "jobs.B.timeout", "jobs.B.command", "jobs.a.run"])
+        #expect(
+            faults.map(\.path) == [
+                "jobs.B", "jobs.B.run", "jobs.B.at", "jobs.B.timeout", "jobs.B.command", "jobs.a.run",
+            ]
+        )
     }
 }

@@ -14,7 +14,9 @@ struct StackOutputTests {
     ) -> String? {
         let feeder = Stack.Service(name: "feeder", image: "feeder", replicas: 2, configuration: "c")
         let stack = Stack(name: "s", text: SealedText(text), services: [feeder])
-        return (try? stack.document(images: images, over: running, forDocker: docker)).map { String($0.text.dropLast()) }
+        return (try? stack.document(images: images, over: running, forDocker: docker)).map {
+            String($0.text.dropLast())
+        }
     }
 
     @Test func `images that Docker did not find in their registry are named once`() {
@@ -153,7 +155,8 @@ struct StackOutputTests {
         #expect(deployed(text, over: [running("feeder")]) == end + feeder)
     }
 
-    @Test func `a service that a deployment leaves as it is keeps its restarts, and one that has ended is not rolled back`() {
+    @Test
+    func `a service that a deployment leaves as it is keeps its restarts, and one that has ended is not rolled back`() {
         let text = """
             services:
               feeder:

@@ -228,7 +228,8 @@ enum BlueprintText {
         case let step as SwarmStep:
             step.goal.members.map { "\($0.host) \($0.address) \($0.manager ? "manager" : "worker")\n" }.joined()
         case let step as DatabaseStep: database(step.goal)
-        case let step as NodeLabels: step.hosts.flatMap { host in host.labels.map { "\(host.name) \($0): \($1)\n" }.sorted() }.joined()
+        case let step as NodeLabels:
+            step.hosts.flatMap { host in host.labels.map { "\(host.name) \($0): \($1)\n" }.sorted() }.joined()
         default: "unknown\n"
         }
     }

@@ -116,7 +116,12 @@ struct AgentAssembly {
                 address: settings.address
             ),
             MemoryTrim(),
-            LeaderCare(journal: journal, host: settings.host, isLeader: { await keeper.isLeader(settings.address) }, pause: { try await keeper.doze(.seconds(20)) }),
+            LeaderCare(
+                journal: journal,
+                host: settings.host,
+                isLeader: { await keeper.isLeader(settings.address) },
+                pause: { try await keeper.doze(.seconds(20)) }
+            ),
             Listener(place: .socket(paths.socket), router: { api.router(isForPeers: false) }, logger: logger),
         ]
         services += parts.flatMap(\.services)

@@ -58,15 +58,17 @@ struct EdgeFeeder: Service {
         guard !wayIn.isSecure || known != nil else { return }
         let isSame = memory.table == table && memory.certificates == known
         (memory.table, memory.certificates) = (table, known)
-        let text = try (isSame ? memory.loaded : nil) ?? CaddyConfiguration.render(
-            table,
-            port: port,
-            resolverPort: resolverPort,
-            adminSocket: adminSocket,
-            wayIn: wayIn,
-            certificates: known ?? EdgeCertificates(),
-            console: console
-        )
+        let text =
+            try (isSame ? memory.loaded : nil)
+            ?? CaddyConfiguration.render(
+                table,
+                port: port,
+                resolverPort: resolverPort,
+                adminSocket: adminSocket,
+                wayIn: wayIn,
+                certificates: known ?? EdgeCertificates(),
+                console: console
+            )
         if memory.loaded == text, let echo = memory.echo, try await caddy.configuration() == echo { return }
         memory.loaded = nil
         try await caddy.load(text)

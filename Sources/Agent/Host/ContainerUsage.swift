@@ -35,8 +35,12 @@ struct ContainerUsage: Sendable, Equatable {
 
     private static func value(_ key: String, in path: String) -> Int? {
         let start = Array("\(key) ".utf8)
-        return HostFile.read(path)?.split(separator: 10).first { $0.starts(with: start) }.flatMap { number($0.dropFirst(start.count)) }
+        return HostFile.read(path)?.split(separator: 10).first { $0.starts(with: start) }.flatMap {
+            number($0.dropFirst(start.count))
+        }
     }
 
-    private static func number(_ line: ArraySlice<UInt8>) -> Int? { Int(String(decoding: line.prefix { $0 != 10 }, as: UTF8.self)) }
+    private static func number(_ line: ArraySlice<UInt8>) -> Int? {
+        Int(String(decoding: line.prefix { $0 != 10 }, as: UTF8.self))
+    }
 }

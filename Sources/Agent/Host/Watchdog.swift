@@ -22,7 +22,9 @@ struct Watchdog: Service {
                     logger.error("the agent does not do its work")
                 }
                 // Until it is ready, the start-up is what is waited for.
-                guard (try? await Beat.wait(isReady ? interval : .milliseconds(200), clock: clock)) != nil else { break }
+                guard (try? await Beat.wait(isReady ? interval : .milliseconds(200), clock: clock)) != nil else {
+                    break
+                }
             }
         }
         ServiceManager.tell("STOPPING=1", environment: environment)

@@ -15,7 +15,9 @@ struct JobClock: Service {
     private let memo = FileMemo<[Job]>()
 
     var jobs: [Job] {
-        memo.value(of: JobsSystem.path) { HostFile.read(JobsSystem.path).flatMap { try? JSONDecoder().decode([Job].self, from: Data($0)) } ?? [] }
+        memo.value(of: JobsSystem.path) {
+            HostFile.read(JobsSystem.path).flatMap { try? JSONDecoder().decode([Job].self, from: Data($0)) } ?? []
+        }
     }
 
     func run() async throws {
@@ -23,7 +25,9 @@ struct JobClock: Service {
             var begun: [String: Int] = [:]
             while (try? await Beat.wait(.seconds(jobs.isEmpty ? 10 : 2))) != nil {
                 guard await table.isLeader(address) else { continue }
-                do { try await pass(&begun) } catch { logger.warning("jobs wait for the Swarm", metadata: ["problem": "\(error)"]) }
+                do { try await pass(&begun) } catch {
+                    logger.warning("jobs wait for the Swarm", metadata: ["problem": "\(error)"])
+                }
             }
         }
     }
@@ -36,7 +40,14 @@ struct JobClock: Service {
         }
         for job in jobs {
             let since = Int(FileStamp(JobsSystem.path)?.modified ?? 0)
-            guard let turn = Self.turn(of: job, now: Int(now.timeIntervalSince1970), zone: LocalZone.offset(at: now), since: since), begun[job.name] != turn else { continue }
+            guard
+                let turn = Self.turn(
+                    of: job,
+                    now: Int(now.timeIntervalSince1970),
+                    zone: LocalZone.offset(at: now),
+                    since: since
+                ), begun[job.name] != turn
+            else { continue }
             let runs = try await runner.runs().filter { $0.job == job.name }
             // A turn at which the run before still goes on is left out.
             if !runs.contains(where: { $0.id == "\(turn)" || $0.state == .running }) {

@@ -14,7 +14,9 @@ struct JobRunner: Sendable {
     /// The running ones are read first: a run gets its config before its service goes.
     func runs() async throws -> [JobRun] {
         let running = try await services().map(Self.run)
-        let ended = try await docker.configs(labelled: Labels.job).values.compactMap { try? StatusCoding.decoder().decode(JobRun.self, from: Data($0)) }
+        let ended = try await docker.configs(labelled: Labels.job).values.compactMap {
+            try? StatusCoding.decoder().decode(JobRun.self, from: Data($0))
+        }
         return running.filter { run in !ended.contains { Self.name(of: $0) == Self.name(of: run) } } + ended
     }
 
@@ -24,16 +26,22 @@ struct JobRunner: Sendable {
         let name = "\(job.stack)_\(job.service)"
         let model = try await docker.services().first { $0.spec.name == name }
         guard let model, model.spec.labels?[Labels.paused] == nil else {
-            (run.state, run.reason) = model == nil ? (.failed, "\(name) is not deployed") : (.skipped, "\(name) is paused")
+            (run.state, run.reason) =
+                model == nil ? (.failed, "\(name) is not deployed") : (.skipped, "\(name) is paused")
             run.end = now
             try await record(run)
             return run
         }
         // Beside the service: that host has its volumes, and its image without a login.
-        let beside = try await docker.tasks(filters: ["service": [model.id], "desired-state": ["running"]]).compactMap(\.node).randomElement()
-        let volumes = model.spec.taskTemplate?.containerSpec?.mounts?.filter { $0.kind == "volume" }.compactMap(\.source) ?? []
+        let beside = try await docker.tasks(filters: ["service": [model.id], "desired-state": ["running"]]).compactMap(
+            \.node
+        ).randomElement()
+        let volumes =
+            model.spec.taskTemplate?.containerSpec?.mounts?.filter { $0.kind == "volume" }.compactMap(\.source) ?? []
         let node = if let beside { beside } else { try await docker.node(using: volumes) }
-        try await docker.create(service: Self.spec(of: job, run: id, like: try await docker.spec(service: model.id), on: node))
+        try await docker.create(
+            service: Self.spec(of: job, run: id, like: try await docker.spec(service: model.id), on: node)
+        )
         return run
     }
 
@@ -48,10 +56,13 @@ struct JobRunner: Sendable {
             task["ContainerSpec"]["Command"] = .array(command.map(JSONValue.string))
             task["ContainerSpec"]["Args"] = .null
         }
-        if case .array(let networks) = task["Networks"] { task["Networks"] = .array(networks.map { ["Target": $0["Target"]] }) }
+        if case .array(let networks) = task["Networks"] {
+            task["Networks"] = .array(networks.map { ["Target": $0["Target"]] })
+        }
         if let node { task["Placement"] = ["Constraints": [.string("node.id==\(node)")]] }
         return [
-            "Name": .string(prefix + job.name), "Labels": [Labels.job: .string(job.name), Labels.run: .string(run)], "TaskTemplate": task,
+            "Name": .string(prefix + job.name), "Labels": [Labels.job: .string(job.name), Labels.run: .string(run)],
+            "TaskTemplate": task,
             "Mode": ["Replicated": ["Replicas": 1]], "EndpointSpec": ["Mode": "dnsrr"],
         ]
     }
@@ -95,25 +106,37 @@ struct JobRunner: Sendable {
 
     /// Removes old runs, and those of jobs that have left the estate. Runs that people asked for push out none of the clock's.
     func forget(keeping jobs: [Job]) async throws {
-        let groups = Dictionary(grouping: try await runs().filter { $0.state != .running }) { "\($0.job) \(Int($0.id) == nil)" }
+        let groups = Dictionary(grouping: try await runs().filter { $0.state != .running }) {
+            "\($0.job) \(Int($0.id) == nil)"
+        }
         for runs in groups.values {
             let count = jobs.contains { $0.name == runs[0].job } ? Self.kept : 0
-            for run in runs.sorted(by: { $0.start > $1.start }).dropFirst(count) { try await docker.remove(config: Self.name(of: run)) }
+            for run in runs.sorted(by: { $0.start > $1.start }).dropFirst(count) {
+                try await docker.remove(config: Self.name(of: run))
+            }
         }
     }
 
     private func record(_ run: JobRun) async throws {
         let content = Array(try StatusCoding.encoder().encode(run))
         // The leader before may have come so far.
-        do { try await docker.create(config: Self.name(of: run), content, labels: [Labels.job: .string(run.job)]) } catch let failure as Docker.Failure where failure.code == .conflict {}
+        do {
+            try await docker.create(config: Self.name(of: run), content, labels: [Labels.job: .string(run.job)])
+        } catch let failure as Docker.Failure where failure.code == .conflict {}
     }
 
-    private func services() async throws -> [Docker.Service] { try await docker.services(filters: ["label": [Labels.job]]) }
+    private func services() async throws -> [Docker.Service] {
+        try await docker.services(filters: ["label": [Labels.job]])
+    }
 
     private static func name(of run: JobRun) -> String { "\(prefix)\(run.job).\(run.id)" }
 
     private static func run(_ service: Docker.Service) -> JobRun {
         let labels = service.spec.labels ?? [:]
-        return JobRun(job: labels[Labels.job] ?? "", id: labels[Labels.run] ?? "", start: service.created.flatMap(DockerTime.parse) ?? Date())
+        return JobRun(
+            job: labels[Labels.job] ?? "",
+            id: labels[Labels.run] ?? "",
+            start: service.created.flatMap(DockerTime.parse) ?? Date()
+        )
     }
 }

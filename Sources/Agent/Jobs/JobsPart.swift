@@ -14,10 +14,20 @@ struct JobsPart: AgentPart {
 
     init(_ context: AgentContext, heartbeats: HeartbeatStore) {
         peers = context.peers
-        clock = JobClock(runner: JobRunner(docker: context.docker), table: context.table, address: context.settings.address, logger: context.logger) { run in
+        clock = JobClock(
+            runner: JobRunner(docker: context.docker),
+            table: context.table,
+            address: context.settings.address,
+            logger: context.logger
+        ) { run in
             // Somebody who pauses a service needs no alert about its jobs.
-            await heartbeats.take(run.state == .failed ? .failed(code: run.exitCode) : .succeeded, of: Job.watch(run.job))
-            if run.state == .failed { await context.journal.note(what: "job failed", subject: run.job, detail: run.reason ?? "") }
+            await heartbeats.take(
+                run.state == .failed ? .failed(code: run.exitCode) : .succeeded,
+                of: Job.watch(run.job)
+            )
+            if run.state == .failed {
+                await context.journal.note(what: "job failed", subject: run.job, detail: run.reason ?? "")
+            }
         }
     }
 
@@ -36,10 +46,17 @@ struct JobsPart: AgentPart {
         router.post("v1/jobs/:name/run") { _, context in
             let name = try context.parameters.require("name")
             return try await Answers.guarded {
-                guard let job = clock.jobs.first(where: { $0.name == name }) else { throw Answers.NotFound(message: "there is no job \(name)") }
-                if let running = try await clock.runner.runs().first(where: { $0.job == name && $0.state == .running }) { return try Answers.json(running) }
+                guard let job = clock.jobs.first(where: { $0.name == name }) else {
+                    throw Answers.NotFound(message: "there is no job \(name)")
+                }
+                if let running = try await clock.runner.runs().first(where: { $0.job == name && $0.state == .running })
+                {
+                    return try Answers.json(running)
+                }
                 let now = Date()
-                return try Answers.json(await clock.runner.start(job, id: "asked-\(Int(now.timeIntervalSince1970))", now: now))
+                return try Answers.json(
+                    await clock.runner.start(job, id: "asked-\(Int(now.timeIntervalSince1970))", now: now)
+                )
             }
         }
     }
@@ -48,7 +65,11 @@ struct JobsPart: AgentPart {
         let (runs, now) = (try await clock.runner.runs(), Date())
         return clock.jobs.map { job in
             let last = job.schedule.last(before: Int(now.timeIntervalSince1970), zone: LocalZone.offset(at: now))
-            return JobStatus(job, next: Date(timeIntervalSince1970: Double(last.time + job.schedule.period)), runs: runs)
+            return JobStatus(
+                job,
+                next: Date(timeIntervalSince1970: Double(last.time + job.schedule.period)),
+                runs: runs
+            )
         }
     }
 }

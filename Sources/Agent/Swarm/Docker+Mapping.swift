@@ -50,7 +50,8 @@ extension Docker.Service {
             isPaused: spec.labels?[Labels.paused] == nil ? nil : true,
             metrics: MetricsLabel(spec.labels?[Labels.metrics]),
             startsFirst: !isJob && spec.mode?.replicated != nil && spec.update?.order == "start-first",
-            isFenced: !isJob && spec.mode?.replicated != nil && spec.update?.order != "start-first" && writesToFencedVolumesOnly,
+            isFenced: !isJob && spec.mode?.replicated != nil && spec.update?.order != "start-first"
+                && writesToFencedVolumesOnly,
             // Right after the change there is no state: the update is yet to begin.
             wantsOrderBack: spec.labels?[Labels.lentOrder] != nil && ![nil, "updating"].contains(updateStatus?.state)
         )

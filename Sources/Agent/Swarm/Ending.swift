@@ -13,15 +13,21 @@ struct Ending: Sendable {
 
     /// Nil where there is none, or it is known to have finished.
     init?(of service: Docker.Service, tasks: [Docker.Task], nodes: [Docker.Node]) {
-        guard let known = service.spec.labels?[Labels.ended], service.updateStatus?.state != "updating" else { return nil }
-        let complete = tasks.filter { $0.service == service.id && $0.desiredState != "remove" }.newest.filter(\.isComplete)
-        guard let task = complete.max(by: { $0.status?.timestamp ?? "" < $1.status?.timestamp ?? "" }), task.id != known else { return nil }
+        guard let known = service.spec.labels?[Labels.ended], service.updateStatus?.state != "updating" else {
+            return nil
+        }
+        let complete = tasks.filter { $0.service == service.id && $0.desiredState != "remove" }.newest.filter(
+            \.isComplete
+        )
+        guard let task = complete.max(by: { $0.status?.timestamp ?? "" < $1.status?.timestamp ?? "" }), task.id != known
+        else { return nil }
         (self.service, self.task, node) = (service, task, nodes.first { $0.id == task.node })
     }
 
     /// The task's end is reported before its Docker goes, or when that is back. Either way its node changes at about that time.
     func verdict(now: Date) -> Verdict {
-        guard let start = task.created.flatMap(DockerTime.parse), let end = task.status?.timestamp.flatMap(DockerTime.parse),
+        guard let start = task.created.flatMap(DockerTime.parse),
+            let end = task.status?.timestamp.flatMap(DockerTime.parse),
             let node, node.isReady, let change = node.updated.flatMap(DockerTime.parse), change <= max(start, end - 120)
         else { return .stopped }
         return now > end + 120 ? .finished : .unknown

@@ -88,8 +88,14 @@ struct LeaderRescuer: Service {
             switch ending.verdict(now: Date()) {
             case .unknown: continue
             case .finished:
-                guard (try? await docker.setLabel(Labels.ended, to: ending.task.id, service: id)) != nil else { continue }
-                await journal.note(what: "ended", subject: name, detail: "with exit code 0; `restart: always` would restart it")
+                guard (try? await docker.setLabel(Labels.ended, to: ending.task.id, service: id)) != nil else {
+                    continue
+                }
+                await journal.note(
+                    what: "ended",
+                    subject: name,
+                    detail: "with exit code 0; `restart: always` would restart it"
+                )
             case .stopped:
                 guard (try? await docker.startAgain(service: id)) != nil else { continue }
                 await journal.note(what: "restarted", subject: name, detail: "it ended with its host's Docker")

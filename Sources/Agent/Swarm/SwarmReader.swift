@@ -39,7 +39,9 @@ struct SwarmReader: Sendable {
         async let tasks = docker.tasks(filters: full ? [:] : ["desired-state": ["running", "ready"]])
         // Whether these have done their work shows in tasks that ended.
         let idle = try await services.filter { !full && $0.mayEnd && $0.tasks?.running ?? 0 < $0.tasks?.desired ?? 0 }
-        let ended = idle.isEmpty ? [] : try await docker.tasks(filters: ["service": idle.map(\.id), "desired-state": ["shutdown"]])
+        let ended =
+            idle.isEmpty
+            ? [] : try await docker.tasks(filters: ["service": idle.map(\.id), "desired-state": ["shutdown"]])
         return try await Self.map(nodes: nodes, services: services, tasks: tasks + ended, settings: settings)
     }
 
@@ -86,7 +88,9 @@ struct SwarmReader: Sendable {
             status.desired = service.isJob ? status.running : max(0, status.desired - finished)
             if status.desired == 0, finished > 0 {
                 (status.outcome, status.problem) = ("done", nil)
-            } else if service.isJob, tasks.filter({ $0.service == service.id }).newest.contains(where: { $0.defeat != nil }) {
+            } else if service.isJob,
+                tasks.filter({ $0.service == service.id }).newest.contains(where: { $0.defeat != nil })
+            {
                 status.outcome = "failed"
             }
             return status

@@ -51,7 +51,12 @@ struct VolumesPart: AgentPart {
                 plugin: VolumePlugin(driver: VolumeDriverAnswers(keeper: keeper, trash: trash), logger: logger),
                 logger: logger
             ),
-            VolumeReconciler(docker: docker, keeper: keeper, logger: logger, pause: { try await table.doze(.seconds(10)) }),
+            VolumeReconciler(
+                docker: docker,
+                keeper: keeper,
+                logger: logger,
+                pause: { try await table.doze(.seconds(10)) }
+            ),
             VolumeChores(files: files, trash: trash, journal: journal, logger: logger, full: full) {
                 await table.isLeader(address)
             },

@@ -23,8 +23,12 @@ struct AddCommand: AsyncParsableCommand {
     @OptionGroup var estate: EstateOption
     @Argument(help: "A Compose file, its directory, or an address of either.", completion: .file()) var source: String
     @Option(help: "The stack's name; else that of the file or its directory.") var name: String?
-    @Option(name: .customLong("route"), help: ArgumentHelp("A host name for its site, or NAME=SERVICE:PORT.", valueName: "name")) var routes: [String] = []
-    @Option(name: .customLong("set"), help: ArgumentHelp("The value of a variable.", valueName: "name=value")) var values: [String] = []
+    @Option(
+        name: .customLong("route"),
+        help: ArgumentHelp("A host name for its site, or NAME=SERVICE:PORT.", valueName: "name")
+    ) var routes: [String] = []
+    @Option(name: .customLong("set"), help: ArgumentHelp("The value of a variable.", valueName: "name=value"))
+    var values: [String] = []
     @Flag(name: .shortAndLong, help: "Ask nothing: other values stay empty.") var yes = false
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
@@ -46,7 +50,9 @@ struct AddCommand: AsyncParsableCommand {
         let source = AddSource(source)
         let compose = try await source.composeFile()
         let name = try checked(name ?? Self.name(of: compose), in: estate)
-        let given = values.reduce(into: [String: String]()) { $0[String($1.prefix { $0 != "=" })] = String($1.drop { $0 != "=" }.dropFirst()) }
+        let given = values.reduce(into: [String: String]()) {
+            $0[String($1.prefix { $0 != "=" })] = String($1.drop { $0 != "=" }.dropFirst())
+        }
         func addition(asking: Bool) -> StackAddition {
             let answers = StackAddition.Answers(values: given, routes: routes) { asking ? Self.ask($0) : "" }
             return StackAddition(name: name, compose: compose, to: estate, from: source.files, answers: answers)
@@ -55,22 +61,38 @@ struct AddCommand: AsyncParsableCommand {
         let made = addition(asking: !yes && Terminal.isInteractive)
         let added = try AddedStack(made, from: source, into: workspace, secrets: secrets)
         try await added.write()
-        let kept = made.secrets.keys.filter { secrets[$0] != nil }.sorted().map { "the secret \($0) keeps the value it has" }
+        let kept = made.secrets.keys.filter { secrets[$0] != nil }.sorted().map {
+            "the secret \($0) keeps the value it has"
+        }
         let files = (added.files.keys + added.directories.keys.map { "\($0)/" }).sorted()
-        let report = Report(stack: name, files: files, secrets: added.secrets.keys.sorted(), routes: added.spec.routes, notes: made.remarks + kept)
+        let report = Report(
+            stack: name,
+            files: files,
+            secrets: added.secrets.keys.sorted(),
+            routes: added.spec.routes,
+            notes: made.remarks + kept
+        )
         if format == .json { try Listing.json(report) } else { tell(report, added.spec, workspace) }
     }
 
     /// `gitea` of `gitea.yaml` and of `gitea/docker-compose.yml`.
     static func name(of compose: String) -> String {
-        let usual = ["compose", "docker-compose", "stack", "docker-stack", "docker", "deploy", "main", "master", "head", ""]
-        let names = compose.lowercased().split(separator: "/").map { Paths.slug(String($0.prefix { $0 != "." }.prefix(30))) }
+        let usual = [
+            "compose", "docker-compose", "stack", "docker-stack", "docker", "deploy", "main", "master", "head", "",
+        ]
+        let names = compose.lowercased().split(separator: "/").map {
+            Paths.slug(String($0.prefix { $0 != "." }.prefix(30)))
+        }
         return names.last { !usual.contains($0) } ?? "app"
     }
 
     private func checked(_ name: String, in estate: Estate) throws -> String {
         guard Names.isStack(name) else {
-            throw Failure(.invalid, "`\(name)` cannot name a stack", next: "give `--name` lower-case letters, digits and dashes, at most 40")
+            throw Failure(
+                .invalid,
+                "`\(name)` cannot name a stack",
+                next: "give `--name` lower-case letters, digits and dashes, at most 40"
+            )
         }
         guard estate.stack(named: name) == nil else {
             throw Failure(.invalid, "the estate has a stack \(name) already", next: "`--name OTHER` adds a second one")
@@ -90,6 +112,9 @@ struct AddCommand: AsyncParsableCommand {
         print("added to \(workspace.file):\n" + EstateText.lines(of: spec).map { "  \($0)" }.joined(separator: "\n"))
         for note in report.notes { Terminal.say("note: \(note)") }
         workspace.tellOfClosedDoors()
-        Terminal.say("next: `trivet apply`" + (report.secrets.isEmpty ? "" : "; then `trivet exec \(spec.name)_SERVICE -- env` shows its passwords"))
+        Terminal.say(
+            "next: `trivet apply`"
+                + (report.secrets.isEmpty ? "" : "; then `trivet exec \(spec.name)_SERVICE -- env` shows its passwords")
+        )
     }
 }

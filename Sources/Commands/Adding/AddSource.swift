@@ -23,19 +23,27 @@ final class AddSource: Sendable {
     init(_ given: String) {
         let parts = Self.raw(given).split(separator: "/", omittingEmptySubsequences: false)
         guard parts.count > 2, ["http:", "https:"].contains(parts[0]) else {
-            (server, path) = (nil, String(HostFile.followed(Paths.join(FileManager.default.currentDirectoryPath, given)).dropFirst()))
+            (server, path) = (
+                nil, String(HostFile.followed(Paths.join(FileManager.default.currentDirectoryPath, given)).dropFirst())
+            )
             return
         }
-        (server, path) = (parts.prefix(3).joined(separator: "/"), Paths.join("", "./" + parts.dropFirst(3).joined(separator: "/")))
+        (server, path) = (
+            parts.prefix(3).joined(separator: "/"), Paths.join("", "./" + parts.dropFirst(3).joined(separator: "/"))
+        )
     }
 
     /// The address of the file itself, for that of its page at GitHub or GitLab.
     static func raw(_ address: String) -> String {
         guard address.hasPrefix("http"), address.contains("://") else { return address }
         let plain = String(address.prefix { $0 != "?" && $0 != "#" })
-        guard plain.hasPrefix("https://github.com/") else { return plain.replacing("/-/blob/", with: "/-/raw/").replacing("/-/tree/", with: "/-/raw/") }
+        guard plain.hasPrefix("https://github.com/") else {
+            return plain.replacing("/-/blob/", with: "/-/raw/").replacing("/-/tree/", with: "/-/raw/")
+        }
         let parts = plain.split(separator: "/").dropFirst(2)
-        guard parts.dropFirst(2).first.map({ ["blob", "tree", "raw"].contains(String($0)) }) ?? true else { return plain }
+        guard parts.dropFirst(2).first.map({ ["blob", "tree", "raw"].contains(String($0)) }) ?? true else {
+            return plain
+        }
         let rest = parts.count > 3 ? parts.dropFirst(3).joined(separator: "/") : "HEAD"
         return "https://raw.githubusercontent.com/\(parts.prefix(2).joined(separator: "/"))/\(rest)"
     }
@@ -45,7 +53,11 @@ final class AddSource: Sendable {
             state.withLock { state in
                 if let known = state.files[path] { return known }
                 let content = server == nil ? HostFile.read("/" + path).map(FileText.text) : nil
-                if server == nil || Self.isOutside(path) { state.files[path] = .some(content) } else { state.toDownload.insert(path) }
+                if server == nil || Self.isOutside(path) {
+                    state.files[path] = .some(content)
+                } else {
+                    state.toDownload.insert(path)
+                }
                 return content
             }
         } isDirectory: { [self] path in
@@ -56,19 +68,26 @@ final class AddSource: Sendable {
     }
 
     /// The files that were read, without those of absolute paths.
-    var found: [String: String] { state.withLock { $0.files.compactMapValues(\.self).filter { !Self.isOutside($0.key) } } }
+    var found: [String: String] {
+        state.withLock { $0.files.compactMapValues(\.self).filter { !Self.isOutside($0.key) } }
+    }
     var directories: [String] { state.withLock { $0.directories.sorted() } }
     var asked: [String] { state.withLock { Array($0.files.keys) + $0.directories + $0.toDownload } }
 
     static func isOutside(_ path: String) -> Bool { path.hasPrefix("/") || path.split(separator: "/").first == ".." }
 
     func composeFile() async throws -> String {
-        let isFile = server == nil ? !FileSystem.isDirectory("/" + path) : path.hasSuffix(".yaml") || path.hasSuffix(".yml")
+        let isFile =
+            server == nil ? !FileSystem.isDirectory("/" + path) : path.hasSuffix(".yaml") || path.hasSuffix(".yml")
         for candidate in isFile ? [path] : StackAddition.usualNames.map({ Paths.join(path, $0) }) + [path] {
             try await download { _ = try? files.read(candidate) }
             if try files.read(candidate) != nil { return candidate }
         }
-        throw Failure(.invalid, "there is no Compose file at \(server ?? "")/\(path)", next: "name the file, or a directory with a compose.yaml or docker-compose.yml")
+        throw Failure(
+            .invalid,
+            "there is no Compose file at \(server ?? "")/\(path)",
+            next: "name the file, or a directory with a compose.yaml or docker-compose.yml"
+        )
     }
 
     /// Downloads what `reading` asks for, until it asks for nothing new.
@@ -80,7 +99,9 @@ final class AddSource: Sendable {
                 return (state.toDownload.sorted(), state.files.count)
             }
             guard !paths.isEmpty else { return }
-            guard known + paths.count <= 200 else { throw Failure(.invalid, "it names more than 200 files", next: "download its directory, and add that") }
+            guard known + paths.count <= 200 else {
+                throw Failure(.invalid, "it names more than 200 files", next: "download its directory, and add that")
+            }
             for path in paths {
                 let content = try await content(of: "\(server)/\(path.replacing(" ", with: "%20"))")
                 state.withLock { $0.files[path] = .some(content) }
@@ -91,12 +112,20 @@ final class AddSource: Sendable {
     private func content(of address: String) async throws -> String? {
         do {
             guard let bytes = try await Web.download(address) else { return nil }
-            guard bytes.count <= 2 << 20 else { throw Failure(.invalid, "\(address) is larger than 2 MiB", next: "download its directory, and add that") }
+            guard bytes.count <= 2 << 20 else {
+                throw Failure(.invalid, "\(address) is larger than 2 MiB", next: "download its directory, and add that")
+            }
             // Servers answer with a page for a directory, and some for what they do not have.
             let start = String(decoding: bytes.prefix(20), as: UTF8.self).lowercased()
-            return ["<!doctype html", "<html"].contains(where: start.hasPrefix) && !address.hasSuffix(".html") ? nil : FileText.text(of: bytes)
+            return ["<!doctype html", "<html"].contains(where: start.hasPrefix) && !address.hasSuffix(".html")
+                ? nil : FileText.text(of: bytes)
         } catch let failure as Web.Failure {
-            throw Failure(.unreachable, "\(address) cannot be downloaded", words: "\(failure)", next: "check the address, or add a copy of the file")
+            throw Failure(
+                .unreachable,
+                "\(address) cannot be downloaded",
+                words: "\(failure)",
+                next: "check the address, or add a copy of the file"
+            )
         }
     }
 }

@@ -21,7 +21,10 @@ struct CheckCommand: AsyncParsableCommand {
     @OptionGroup var estate: EstateOption
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
-    @Option(help: ArgumentHelp("Print this stack as Docker gets it, without its secrets.", valueName: "stack"), completion: .estate(.stacks))
+    @Option(
+        help: ArgumentHelp("Print this stack as Docker gets it, without its secrets.", valueName: "stack"),
+        completion: .estate(.stacks)
+    )
     var show: String?
 
     private struct Report: Encodable {

@@ -35,7 +35,12 @@ struct JobsCommand: AsyncParsableCommand {
         var jobs = try await view.get("/v1/estate/jobs", as: [JobStatus].self)
         if let name {
             guard var job = jobs.first(where: { $0.name == name }) else {
-                throw Failure.unknown("the hosts have no job", [name], among: jobs.map(\.name), listing: "write it below `jobs:`, then `trivet apply`")
+                throw Failure.unknown(
+                    "the hosts have no job",
+                    [name],
+                    among: jobs.map(\.name),
+                    listing: "write it below `jobs:`, then `trivet apply`"
+                )
             }
             if runs { job.runs = [try await perform(name, view.workspace)] }
             if format == .json { try Listing.json(job) } else { print(job.story) }
@@ -53,7 +58,11 @@ struct JobsCommand: AsyncParsableCommand {
             guard let manager = SwarmState.manager(among: sessions, seen: await SwarmState.read(sessions)) else {
                 throw Failure(.unreachable, "no Swarm manager with a quorum can be seen", next: "trivet status")
             }
-            var run = try await sessions.ask(AgentRequest("POST", "/v1/jobs/\(name)/run"), of: [manager], as: JobRun.self)
+            var run = try await sessions.ask(
+                AgentRequest("POST", "/v1/jobs/\(name)/run"),
+                of: [manager],
+                as: JobRun.self
+            )
             if run.state == .running { Terminal.say("\(name) runs, and goes on if you stop waiting") }
             while run.state == .running {
                 try await Task.sleep(for: .seconds(1))
@@ -72,13 +81,17 @@ extension JobStatus: Listable {
     static let columns = ["JOB", "SERVICE", "AT", "NEXT", "LAST", "RESULT"]
     static let spare = ["SERVICE", "NEXT"]
     var cells: [String] {
-        [name, service, at, LocalTime.text(next), runs.first.map { LocalTime.text($0.start) } ?? "-", runs.first?.result ?? "has not run yet"]
+        [
+            name, service, at, LocalTime.text(next), runs.first.map { LocalTime.text($0.start) } ?? "-",
+            runs.first?.result ?? "has not run yet",
+        ]
     }
 
     /// The newest run is the last.
     var story: String {
         let told = runs.reversed().flatMap { run in
-            ["\(LocalTime.text(run.start))\(run.host.map { " on \($0)" } ?? ""): \(run.result)"] + run.log.map { "    \(Terminal.visible($0))" }
+            ["\(LocalTime.text(run.start))\(run.host.map { " on \($0)" } ?? ""): \(run.result)"]
+                + run.log.map { "    \(Terminal.visible($0))" }
         }
         return (told + ["next: \(LocalTime.text(next))"]).joined(separator: "\n")
     }
@@ -87,6 +100,7 @@ extension JobStatus: Listable {
 extension JobRun {
     fileprivate var result: String {
         if let reason { return "\(state.rawValue): \(reason)" }
-        return end.map { "\(state.rawValue) in \(Age.text(max(0, Int($0.timeIntervalSince(start)))))" } ?? state.rawValue
+        return end.map { "\(state.rawValue) in \(Age.text(max(0, Int($0.timeIntervalSince(start)))))" }
+            ?? state.rawValue
     }
 }

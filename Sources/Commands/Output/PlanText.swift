@@ -16,7 +16,7 @@ enum PlanText {
         guard !plan.isEmpty else {
             return plan.unseen.isEmpty
                 ? "Nothing to do: the hosts match the estate."
-                : "Nothing to do where it could be seen; the rest could not."
+                : "Nothing to do, but a part could not be planned."
         }
         func count(_ actions: Set<Change.Action>) -> Int {
             plan.steps.filter { actions.contains($0.change.action) }.count

@@ -5,7 +5,9 @@ extension Web {
     package static func download(_ address: String) async throws -> [UInt8]? {
         do {
             let answer = try await Wire(http: .shared, base: address, deadline: .seconds(20)).send(.get, "")
-            guard answer.status < 500, answer.status != 429 else { throw Failure(description: "the server answers \(answer.status)") }
+            guard answer.status < 500, answer.status != 429 else {
+                throw Failure(description: "the server answers \(answer.status)")
+            }
             return answer.status == 200 ? answer.body : nil
         } catch Wire.Failure.unreachable(let words) {
             throw Failure(description: words)

@@ -4,22 +4,33 @@ package enum EstateText {
     package static func adding(_ spec: StackSpec, to text: String) -> String? {
         guard let root = YAMLNode.read(text), root.position == root.entries.first?.position else { return nil }
         let end = text.contains("\r\n") ? "\r\n" : "\n"
-        func block(at column: Int) -> String { lines(of: spec).map { String(repeating: " ", count: column - 1) + $0 + end }.joined() }
+        func block(at column: Int) -> String {
+            lines(of: spec).map { String(repeating: " ", count: column - 1) + $0 + end }.joined()
+        }
         var text = text.last?.isNewline == true ? text : text + end
         let margin = String(repeating: " ", count: root.position.column - 1)
-        guard let stacks = root.entries.first(where: { $0.key == "stacks" }) else { return "\(text)\(end)\(margin)stacks:\(end)\(block(at: margin.count + 3))" }
+        guard let stacks = root.entries.first(where: { $0.key == "stacks" }) else {
+            return "\(text)\(end)\(margin)stacks:\(end)\(block(at: margin.count + 3))"
+        }
         if let brace = TextPlaces.index(of: stacks.value.position, in: text), text[brace] == "{" {
-            let entry = " \(YAMLWriter.scalar(spec.name)): \(value(of: spec).flow)\(stacks.value.entries.isEmpty ? " " : ",")"
+            let entry =
+                " \(YAMLWriter.scalar(spec.name)): \(value(of: spec).flow)\(stacks.value.entries.isEmpty ? " " : ",")"
             text.insert(contentsOf: entry, at: text.index(after: brace))
         } else {
-            let next = TextPlaces.index(of: Position(line: stacks.position.line + 1, column: 1), in: text) ?? text.endIndex
-            text.insert(contentsOf: block(at: stacks.value.entries.first?.position.column ?? margin.count + 3), at: next)
+            let next =
+                TextPlaces.index(of: Position(line: stacks.position.line + 1, column: 1), in: text) ?? text.endIndex
+            text.insert(
+                contentsOf: block(at: stacks.value.entries.first?.position.column ?? margin.count + 3),
+                at: next
+            )
         }
         return YAMLNode.read(text)?["stacks"]?.entries.count == stacks.value.entries.count + 1 ? text : nil
     }
 
     package static func lines(of spec: StackSpec) -> [String] {
-        YAMLWriter.write(.mapping([.init(key: spec.name, value: value(of: spec))]), doublingDollars: false).split(separator: "\n").map(String.init)
+        YAMLWriter.write(.mapping([.init(key: spec.name, value: value(of: spec))]), doublingDollars: false).split(
+            separator: "\n"
+        ).map(String.init)
     }
 
     private static func value(of spec: StackSpec) -> YAMLValue {

@@ -15,12 +15,19 @@ extension StackAddition {
     /// Gives a site a route, if the operator names one.
     @discardableResult
     func name(_ site: ForeignRoute) -> String? {
-        if let known = spec.routes.first(where: { $0.service == site.service && $0.port == site.port ?? $0.port }), site.hostName == nil { return known.hostName }
+        if let known = spec.routes.first(where: { $0.service == site.service && $0.port == site.port ?? $0.port }),
+            site.hostName == nil
+        {
+            return known.hostName
+        }
         let target = "\(site.service):\(site.port ?? 80)"
         // Nobody opens by a slip what another proxy protects.
         let usual = site.caution == nil ? site.hostName : nil
-        let question = "\(site.caution.map { "Careful: \($0). " } ?? "")Host name for \(target) (Enter for \(usual ?? "none")):"
-        let answer = answers.routes.isEmpty ? answers.ask(Question(text: question)).filter { !$0.isWhitespace } : answers.routes.removeFirst()
+        let question =
+            "\(site.caution.map { "Careful: \($0). " } ?? "")Host name for \(target) (Enter for \(usual ?? "none")):"
+        let answer =
+            answers.routes.isEmpty
+            ? answers.ask(Question(text: question)).filter { !$0.isWhitespace } : answers.routes.removeFirst()
         let name = answer.isEmpty ? usual : answer.lowercased()
         if let caution = site.caution { remarks.append("\(target): \(caution)") }
         guard let name, !spec.routes.contains(where: { $0.hostName == name }) else {
@@ -34,16 +41,23 @@ extension StackAddition {
     /// For a variable that holds the name of a site; where that has no route, the stack's first one.
     func hostName(_ own: String? = nil) -> String {
         if let name = own ?? spec.routes.first?.hostName ?? answers.routes.first { return name }
-        fault("the application must know its host name", "add `--route NAME`, such as `--route \(spec.name).example.org`")
+        fault(
+            "the application must know its host name",
+            "add `--route NAME`, such as `--route \(spec.name).example.org`"
+        )
         return "example.org"
     }
 
     func findRoutes(_ services: [ServiceConversion]) {
         let others: Set = [21, 25, 53, 110, 143, 465, 587, 993, 1883, 3306, 5432, 5672, 6379, 11211, 27017]
         let served = services.filter { !$0.usedNetworks.contains("host") }
-        var sites = served.flatMap(\.foreignRoutes).filter { site in !spec.routes.contains { $0.service == site.service } }
+        var sites = served.flatMap(\.foreignRoutes).filter { site in
+            !spec.routes.contains { $0.service == site.service }
+        }
         if sites.isEmpty, spec.routes.isEmpty {
-            sites = served.compactMap { service in service.likelyPort.flatMap { others.contains($0) ? nil : ForeignRoute(service: service.name, port: $0) } }
+            sites = served.compactMap { service in
+                service.likelyPort.flatMap { others.contains($0) ? nil : ForeignRoute(service: service.name, port: $0) }
+            }
             // An application before its helpers.
             let needed = Set(services.flatMap(\.needs).map(\.service))
             sites = sites.filter { !needed.contains($0.service) } + sites.filter { needed.contains($0.service) }
@@ -61,7 +75,8 @@ extension StackAddition {
     func declareVolumes(_ services: [ServiceConversion]) {
         for name in services.flatMap(\.undeclaredVolumes) { changes.set(["volumes", name], to: .mapping([])) }
         // A new stack has no files on one host yet.
-        for (name, volume) in (services.first?.parts.volumes.rendered ?? [:]).sorted(by: { $0.key < $1.key }) where volume["driver"]?.text == "local" && volume["driver_opts"] == nil {
+        for (name, volume) in (services.first?.parts.volumes.rendered ?? [:]).sorted(by: { $0.key < $1.key })
+        where volume["driver"]?.text == "local" && volume["driver_opts"] == nil {
             changes.set(["volumes", name, "driver"], to: .text(StackConversion.driver))
         }
     }
@@ -76,20 +91,33 @@ extension StackAddition {
 
     /// A route takes the place of a fixed port, and the engines keep theirs.
     private func dropPorts(of service: ServiceConversion) {
+        guard !service.usedNetworks.contains("host") || service.ports.isEmpty else {
+            return changes.set(["services", service.name, "ports"], to: .number("!reset []"))
+        }
         let dropped = service.published.filter { port in
-            estate.owner(of: port.onHost) != nil || port.transport == "tcp" && service.routes.contains { $0.port == port.target }
+            estate.owner(of: port.onHost) != nil
+                || port.transport == "tcp" && service.routes.contains { $0.port == port.target }
         }
         guard !dropped.isEmpty else { return }
         let kept = service.published.filter { port in !dropped.contains { $0.onHost == port.onHost } }
-        changes.set(["services", service.name, "ports"], to: .number("!override " + YAMLValue.texts(kept.map { "\($0.published):\($0.target)/\($0.transport)" }).flow))
+        changes.set(
+            ["services", service.name, "ports"],
+            to: .number(
+                "!override " + YAMLValue.texts(kept.map { "\($0.published):\($0.target)/\($0.transport)" }).flow
+            )
+        )
         for port in dropped where !service.routes.contains(where: { $0.port == port.target }) {
-            remarks.append("\(service.name): port \(port.onHost) belongs to \(estate.owner(of: port.onHost) ?? ""), and is not published")
+            remarks.append(
+                "\(service.name): port \(port.onHost) belongs to \(estate.owner(of: port.onHost) ?? ""), and is not published"
+            )
         }
     }
 
     /// Manuals leave the passwords of databases for their readers to fill in.
     private func fillPasswords(of service: ServiceConversion, among services: [ServiceConversion]) {
-        let isMeant = services.flatMap { $0.output["environment"]?.entries ?? [] }.contains { $0.key.contains("ALLOW_EMPTY") || $0.key.hasSuffix("AUTH_METHOD") }
+        let isMeant = services.flatMap { $0.output["environment"]?.entries ?? [] }.contains {
+            $0.key.contains("ALLOW_EMPTY") || $0.key.hasSuffix("AUTH_METHOD")
+        }
         for entry in service.output["environment"]?.entries ?? [] where Passwords.canBeMade(entry.key) {
             let value = entry.value.text ?? ""
             if value.isEmpty, !isMeant, ["MYSQL_", "MARIADB_", "POSTGRES_"].contains(where: entry.key.hasPrefix) {
@@ -106,11 +134,15 @@ extension StackAddition {
         for name in Set(services.flatMap(\.held).map(\.volume)).sorted() {
             let users = services.filter { !$0.isJob && $0.held.contains { $0.volume == name } }
             let isCeph = estate.storage.engine == .ceph
-            guard users.count > 1 && isCeph || users.contains(where: { $0.replicas.map { $0 > 1 } ?? isCeph }) else { continue }
+            guard users.count > 1 && isCeph || users.contains(where: { $0.replicas.map { $0 > 1 } ?? isCeph }) else {
+                continue
+            }
             var volume = VolumeSpec(name: name)
             volume.exclusive = false
             spec.volumes.append(volume)
-            for user in users { changes.set(["services", user.name, "deploy", "update_config", "order"], to: .text("stop-first")) }
+            for user in users {
+                changes.set(["services", user.name, "deploy", "update_config", "order"], to: .text("stop-first"))
+            }
             remarks.append(
                 "the volume \(name) is shared by \(users.map(\.name).joined(separator: ", ")), so it is not exclusive: "
                     + "keep no database on it, unless a constraint holds them on one host"

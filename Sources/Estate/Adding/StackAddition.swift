@@ -15,7 +15,11 @@ package final class StackAddition {
         /// Empty where nobody answers.
         var ask: (Question) -> String
 
-        package init(values: [String: String] = [:], routes: [String] = [], ask: @escaping (Question) -> String = { _ in "" }) {
+        package init(
+            values: [String: String] = [:],
+            routes: [String] = [],
+            ask: @escaping (Question) -> String = { _ in "" }
+        ) {
             self.values = values
             self.routes = routes
             self.ask = ask
@@ -43,7 +47,11 @@ package final class StackAddition {
     package static let usualNames = StackConversion.usualNames
 
     package init(name: String, compose: String, to estate: Estate, from source: FileSource, answers: Answers) {
-        spec = StackSpec(name: name, compose: compose, overrides: StackConversion.override(of: compose, in: source).map { [$0] } ?? [])
+        spec = StackSpec(
+            name: name,
+            compose: compose,
+            overrides: StackConversion.override(of: compose, in: source).map { [$0] } ?? []
+        )
         self.estate = estate
         self.source = source
         self.answers = answers
@@ -57,18 +65,22 @@ package final class StackAddition {
             adjust(convert().services)
         }
         convention = { _, _ in nil }
-        let last = convert().conversion
-        faults += (last.faults.sorted + last.otherFaults).map(last.withoutSecrets).unique
+        let last = convert().conversion.allFaults
+        faults += last
     }
 
     func beside(_ path: String) -> String { Paths.join(Paths.directory(of: spec.compose), path) }
 
-    func fault(_ problem: String, _ remedy: String) { faults = (faults + [Fault(file: spec.compose, problem: problem, remedy: remedy)]).unique }
+    func fault(_ problem: String, _ remedy: String) {
+        faults = (faults + [Fault(file: spec.compose, problem: problem, remedy: remedy)]).unique
+    }
 
     /// The first value of a variable stays.
     func set(_ variable: String, to value: String, isSecret: Bool = false) {
         guard !spec.environment.contains(where: { $0.name == variable }) else { return }
-        guard isSecret, !value.isEmpty else { return spec.environment.append(EnvironmentValue(name: variable, value: .text(value))) }
+        guard isSecret, !value.isEmpty else {
+            return spec.environment.append(EnvironmentValue(name: variable, value: .text(value)))
+        }
         var name = "\(spec.name)-\(Paths.slug(String(variable.lowercased().suffix(60 - min(40, spec.name.count)))))"
         if secrets[name] != nil { name += "\(secrets.count)" }
         secrets[name] = Secret(value)
@@ -79,10 +91,18 @@ package final class StackAddition {
     private func convert() -> (conversion: StackConversion, services: [ServiceConversion]) {
         if !changes.isEmpty {
             let path = beside("\(spec.name).trivet.yaml")
-            written[path] = "# What differs in this estate; merged over \(Paths.name(of: spec.compose)).\n" + YAMLWriter.write(changes, doublingDollars: false)
+            written[path] =
+                "# What differs in this estate; merged over \(Paths.name(of: spec.compose)).\n"
+                + YAMLWriter.write(changes, doublingDollars: false)
             spec.overrides = ((spec.overrides ?? []) + [path]).unique
         }
-        let conversion = StackConversion(spec: spec, estate: estate, files: source.below(written), secrets: secrets, places: Places(file: "trivet.yaml"))
+        let conversion = StackConversion(
+            spec: spec,
+            estate: estate,
+            files: source.below(written),
+            secrets: secrets,
+            places: Places(file: "trivet.yaml")
+        )
         var services: [ServiceConversion] = []
         conversion.inspect = { services = $0 }
         _ = conversion.run()
@@ -92,20 +112,31 @@ package final class StackAddition {
 
     private func findValues() {
         var examples: [String: String] = [:]
-        let example = [".env.example", "example.env", ".env.sample"].lazy.compactMap { try? self.source.text(self.beside($0)) }.first
+        let example = [".env.example", "example.env", ".env.sample"].lazy.compactMap {
+            try? self.source.text(self.beside($0))
+        }.first
         EnvironmentFile.read(example ?? "", into: &examples, faults: FaultList(file: "")) { _ in nil }
         // People are told to copy it; its passwords are known to all.
         if example != nil, (try? source.read(beside(".env"))) == nil, written[beside(".env")] == nil {
-            for (variable, value) in examples { set(variable, to: Passwords.canBeMade(variable) ? Passwords.make() : value, isSecret: Passwords.isSecret(variable)) }
+            for (variable, value) in examples {
+                set(
+                    variable,
+                    to: Passwords.canBeMade(variable) ? Passwords.make() : value,
+                    isSecret: Passwords.isSecret(variable)
+                )
+            }
             passOn(Array(examples.keys))
         }
         var empty: [String] = []
         for (variable, message) in convert().conversion.missing.sorted(by: { $0.key < $1.key }) {
-            let known = convention(variable, message) ?? (Passwords.canBeMade(variable) ? (Passwords.make(), true) : nil)
+            let known =
+                convention(variable, message) ?? (Passwords.canBeMade(variable) ? (Passwords.make(), true) : nil)
             let isSecret = known?.isSecret ?? Passwords.isSecret(variable)
             let hint = message.map { $0.isEmpty ? "required" : $0 } ?? "Enter leaves it empty"
             let value = known?.value ?? answers.ask(Question(text: "\(variable) (\(hint)):", isSecret: isSecret))
-            if value.isEmpty, message != nil { fault("the variable `\(variable)` is required", "add `--set \(variable)=…`") }
+            if value.isEmpty, message != nil {
+                fault("the variable `\(variable)` is required", "add `--set \(variable)=…`")
+            }
             if value.isEmpty { empty.append(variable) }
             set(variable, to: value.isEmpty && message != nil ? "1" : value, isSecret: isSecret)
         }
@@ -115,6 +146,7 @@ package final class StackAddition {
     /// For `env_file: .env`: the values stand in the estate file, where they can be secrets.
     func passOn(_ variables: [String]) {
         guard (try? source.text(spec.compose))?.contains("env_file") == true else { return }
-        written[beside(".env")] = (written[beside(".env")] ?? "") + variables.sorted().map { "\($0)=${\($0)}\n" }.joined()
+        written[beside(".env")] =
+            (written[beside(".env")] ?? "") + variables.sorted().map { "\($0)=${\($0)}\n" }.joined()
     }
 }

@@ -75,7 +75,11 @@ package enum EstateCheck {
         return estate.jobs.compactMap { job in
             let name = "\(job.stack)/\(job.service)"
             guard !known.contains(name), !unread.contains(job.stack) else { return nil }
-            return places.fault(at: "jobs.\(job.name).run", "there is no service `\(name)`", known.isEmpty ? "add its stack" : Spelling.remedy(for: name, among: known))
+            return places.fault(
+                at: "jobs.\(job.name).run",
+                "there is no service `\(name)`",
+                known.isEmpty ? "add its stack" : Spelling.remedy(for: name, among: known)
+            )
         }
     }
 

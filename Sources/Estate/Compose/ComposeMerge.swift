@@ -32,13 +32,21 @@ enum ComposeMerge {
         case .scalar: break
         case .list(let items): node.content = .list(items.compactMap(untagged))
         case .mapping(let entries):
-            node.content = .mapping(entries.compactMap { entry in untagged(entry.value).map { .init(key: entry.key, position: entry.position, value: $0) } })
+            node.content = .mapping(
+                entries.compactMap { entry in
+                    untagged(entry.value).map { .init(key: entry.key, position: entry.position, value: $0) }
+                }
+            )
         }
         return node
     }
 
-    private static func entries(_ base: YAMLNode, _ over: YAMLNode, _ merge: (String, YAMLNode?, YAMLNode) -> YAMLNode?) -> YAMLNode? {
-        guard case .mapping = base.content, case .mapping(let entries) = over.content, over.tag == nil else { return untagged(over) }
+    private static func entries(_ base: YAMLNode, _ over: YAMLNode, _ merge: (String, YAMLNode?, YAMLNode) -> YAMLNode?)
+        -> YAMLNode?
+    {
+        guard case .mapping = base.content, case .mapping(let entries) = over.content, over.tag == nil else {
+            return untagged(over)
+        }
         return entries.reduce(into: base) { $0.set($1.key, to: merge($1.key, base[$1.key], $1.value), at: $1.position) }
     }
 
@@ -46,13 +54,18 @@ enum ComposeMerge {
     private static func items(_ base: YAMLNode, _ over: YAMLNode, by key: (YAMLNode) -> String?) -> YAMLNode? {
         guard case .list(var items) = base.content, case .list(let more) = over.content else { return untagged(over) }
         for item in more.compactMap(untagged) {
-            if let own = key(item), let index = items.firstIndex(where: { key($0) == own }) { items[index] = item } else { items.append(item) }
+            if let own = key(item), let index = items.firstIndex(where: { key($0) == own }) {
+                items[index] = item
+            } else {
+                items.append(item)
+            }
         }
         return YAMLNode(content: .list(items), tag: over.tag, position: base.position)
     }
 
     private static func target(_ mount: YAMLNode) -> String? {
-        mount["target"]?.text ?? mount["source"]?.text ?? mount.text?.split(separator: ":").prefix(2).last.map(String.init)
+        mount["target"]?.text ?? mount["source"]?.text
+            ?? mount.text?.split(separator: ":").prefix(2).last.map(String.init)
     }
 
     /// A list of `KEY=value` or `KEY` as a mapping.
@@ -67,7 +80,9 @@ enum ComposeMerge {
     }
 
     private static func listed(_ node: YAMLNode) -> YAMLNode {
-        let pairs = node.entries.map { YAMLNode(content: .scalar("\($0.key)=\($0.value.text ?? "")", plain: false), position: $0.position) }
+        let pairs = node.entries.map {
+            YAMLNode(content: .scalar("\($0.key)=\($0.value.text ?? "")", plain: false), position: $0.position)
+        }
         return YAMLNode(content: .list(node.text == nil ? node.items + pairs : [node]), position: node.position)
     }
 }

@@ -11,8 +11,7 @@ package enum ComposeReader {
     ) -> ComposeReading {
         let conversion = StackConversion(spec: stack, estate: estate, files: files, secrets: secrets, places: places)
         let deployable = conversion.run()
-        // A file that several services extend is read several times.
-        let faults = (conversion.faults.sorted + conversion.otherFaults).map(conversion.withoutSecrets).unique
+        let faults = conversion.allFaults
         let notes = (conversion.faults.sortedNotes + conversion.otherNotes).map { note in
             var note = note
             note.text = conversion.secrets.shown(note.text)
@@ -23,6 +22,14 @@ package enum ComposeReader {
 }
 
 extension StackConversion {
+    /// Each once: what several services extend is read several times.
+    var allFaults: [Fault] {
+        var seen: Set<String> = []
+        return (faults.sorted + otherFaults).map(withoutSecrets).filter {
+            seen.insert("\($0.file):\($0.line.map(String.init) ?? $0.path):\($0.column ?? 0) \($0.problem)").inserted
+        }
+    }
+
     /// Nil when the file cannot be read at all.
     func run() -> Stack? {
         loadVariables()

@@ -64,7 +64,9 @@ extension ServiceConversion {
         guard let context, !context.contains(":") else { return nil }
         let directory = stack.beside(context, at: build)
         var words = [directory.isEmpty ? "." : directory]
-        if let file = parts?["dockerfile"]?.text("") { words += ["--file", stack.beside("\(context)/\(file)", at: build)] }
+        if let file = parts?["dockerfile"]?.text("") {
+            words += ["--file", stack.beside("\(context)/\(file)", at: build)]
+        }
         if let target = parts?["target"]?.text("") { words += ["--target", target] }
         for (key, value) in (parts?["args"]?.pairs() ?? [:]).sorted(by: { $0.key < $1.key }) {
             // A secret stays unseen: its value is taken from the environment then.

@@ -9,7 +9,8 @@ extension ServiceConversion {
     ])
     private static let shapes: [String: Shape] = [
         "labels": .pairs, "replicas": .count, "update_config": update, "rollback_config": rollback,
-        "mode": .oneOf(["replicated", "global", "replicated-job", "global-job"]), "endpoint_mode": .oneOf(["vip", "dnsrr"]),
+        "mode": .oneOf(["replicated", "global", "replicated-job", "global-job"]),
+        "endpoint_mode": .oneOf(["vip", "dnsrr"]),
         "resources": .object([
             "limits": .object(["cpus": .numberText, "memory": .size, "pids": .count]),
             "reservations": .object([
@@ -20,7 +21,8 @@ extension ServiceConversion {
             ]),
         ]),
         "restart_policy": .object([
-            "condition": .oneOf(["none", "on-failure", "any"]), "delay": .duration, "max_attempts": .count,
+            "condition": .oneOf(["none", "on-failure", "any", "no", "always", "unless-stopped"]), "delay": .duration,
+            "max_attempts": .count,
             "window": .duration,
         ]),
         "placement": .object([
@@ -60,7 +62,10 @@ extension ServiceConversion {
         for item in cursor.list("a list") ?? [] {
             guard let text = item.node.text else { continue }
             guard let constraint = Constraint(text) else {
-                item.fault("`\(text)` is no constraint", "write `node.labels.disk == ssd`, or `!=`, without quotes around the value")
+                item.fault(
+                    "`\(text)` is no constraint",
+                    "write `node.labels.disk == ssd`, or `!=`, without quotes around the value"
+                )
                 continue
             }
             // The plan knows labels that were given by hand too.
@@ -88,11 +93,15 @@ extension ServiceConversion {
     }
 
     private func restart(_ cursor: Cursor?) {
-        guard let cursor, let text = cursor.text("`always`, `unless-stopped`, `on-failure` or `\"no\"`") else { return }
-        let parts = text.split(separator: ":").map(String.init)
         let conditions = [
             "always": "any", "unless-stopped": "any", "on-failure": "on-failure", "no": "none", "false": "none",
         ]
+        // Compose takes these words there too.
+        if let condition = deploy["restart_policy"]?["condition"]?.text.flatMap({ conditions[$0] }) {
+            deploy["restart_policy"]?["condition"] = .text(condition)
+        }
+        guard let cursor, let text = cursor.text("`always`, `unless-stopped`, `on-failure` or `\"no\"`") else { return }
+        let parts = text.split(separator: ":").map(String.init)
         guard let condition = parts.first.flatMap({ conditions[$0] }) else {
             return cursor.fault(
                 "`\(text)` is not known here",

@@ -7,7 +7,12 @@ extension ServiceConversion {
             guard let text = stack.content(of: file.path, namedBy: file.cursor, isRequired: file.isRequired) else {
                 continue
             }
-            stack.read(environment: text, file: stack.beside(file.path, at: file.cursor), isRaw: file.isRaw, into: &values) {
+            stack.read(
+                environment: text,
+                file: stack.beside(file.path, at: file.cursor),
+                isRaw: file.isRaw,
+                into: &values
+            ) {
                 [stack] name in stack.variable(name, at: file.cursor) ?? given[name] ?? nil
             }
         }
@@ -20,7 +25,9 @@ extension ServiceConversion {
     private func given(_ cursor: Cursor) -> [String: String?] {
         noteTraps(cursor)
         let pairs = cursor.pairs() ?? [:]
-        let values = pairs.reduce(into: [:]) { $0.updateValue($1.value ?? stack.variable($1.key, at: cursor), forKey: $1.key) }
+        let values = pairs.reduce(into: [:]) {
+            $0.updateValue($1.value ?? stack.variable($1.key, at: cursor), forKey: $1.key)
+        }
         for name in values.keys.sorted() where values[name] == .some(nil) {
             let colon = name.firstIndex(of: ":").map { name[..<$0] }
             cursor.note(

@@ -12,7 +12,9 @@ extension ServiceConversion {
     func settleJob() {
         deploy["update_config"] = nil
         deploy["rollback_config"] = nil
-        guard deploy["restart_policy"]?["condition"]?.text == "on-failure" else { return deploy["restart_policy"] = .texts(["condition": "none"]) }
+        guard deploy["restart_policy"]?["condition"]?.text == "on-failure" else {
+            return deploy["restart_policy"] = .texts(["condition": "none"])
+        }
         deploy["restart_policy"]?.setDefault("max_attempts", .number("3"))
     }
 

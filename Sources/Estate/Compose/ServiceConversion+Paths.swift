@@ -1,7 +1,8 @@
 /// Paths beside the Compose file are on the operator's machine: a file becomes a config, and a directory a volume.
 extension ServiceConversion {
     private static let fileEndings: Set<Substring> = [
-        "cfg", "cnf", "conf", "crt", "env", "html", "ini", "js", "json", "key", "pem", "php", "properties", "py", "sh", "sql", "toml", "txt", "xml", "yaml", "yml",
+        "cfg", "cnf", "conf", "crt", "css", "env", "html", "ini", "js", "json", "key", "pem", "php", "properties", "py",
+        "sh", "sql", "toml", "txt", "xml", "yaml", "yml",
     ]
 
     /// Nil for a file, and after a fault.
@@ -17,10 +18,14 @@ extension ServiceConversion {
         let name = stack.name(of: path)
         guard parts.directories[name] != path else { return name }
         guard parts.volumes.rendered[name] == nil else {
-            cursor.fault("`\(source)` would be the volume `\(name)`, and there is another of this name", "rename the directory")
+            cursor.fault(
+                "`\(source)` would be the volume `\(name)`, and there is another of this name",
+                "rename the directory"
+            )
             return nil
         }
-        for other in parts.directories.values.sorted() where path.hasPrefix("\(other)/") || other.hasPrefix("\(path)/") {
+        for other in parts.directories.values.sorted() where path.hasPrefix("\(other)/") || other.hasPrefix("\(path)/")
+        {
             cursor.note("`\(path)` and `\(other)` are two volumes here: neither shows what is written to the other")
         }
         declare(name, for: source, seed: isDirectory ? path : nil, cursor)
@@ -37,13 +42,22 @@ extension ServiceConversion {
     private func declare(_ name: String, for source: String, seed: String?, _ cursor: Cursor) {
         let spec = stack.spec.volumes.first { $0.name == name } ?? VolumeSpec(name: name)
         stack.noteLimits(spec)
-        var volume = DeployableVolume(name: "\(stack.spec.name)_\(name)", quota: spec.quota, exclusive: spec.exclusive, snapshots: spec.snapshots)
+        var volume = DeployableVolume(
+            name: "\(stack.spec.name)_\(name)",
+            quota: spec.quota,
+            exclusive: spec.exclusive,
+            snapshots: spec.snapshots
+        )
         volume.seed = seed.map { $0.isEmpty ? "." : $0 }
-        volume.owner = output["user"]?.text.flatMap { !$0.isEmpty && $0.utf8.allSatisfy { Names.isDigit($0) || $0 == UInt8(ascii: ":") } ? $0 : nil }
+        volume.owner = output["user"]?.text.flatMap {
+            !$0.isEmpty && $0.utf8.allSatisfy { Names.isDigit($0) || $0 == UInt8(ascii: ":") } ? $0 : nil
+        }
         parts.volumes.own[name] = volume
         parts.volumes.rendered[name] = .texts(["driver": StackConversion.driver])
         parts.remarks.insert("\(source) is the volume \(volume.name)")
-        let filling = volume.seed.map { "filled from the directory when it is made; later by `trivet volume copy \(volume.name) --from \(ShellWord.quoted($0))`" }
+        let filling = volume.seed.map {
+            "filled from the directory when it is made; later by `trivet volume copy \(volume.name) --from \(ShellWord.quoted($0))`"
+        }
         cursor.note("made the volume `\(volume.name)`, \(filling ?? "which begins empty")")
         if stack.estate.storage.engine == .directory, stack.estate.hosts.count > 1 {
             cursor.note("each host has its own files: they do not follow the service")
@@ -51,6 +65,8 @@ extension ServiceConversion {
     }
 
     func addConfig(_ content: String, named source: String, at target: String, isReadOnly: Bool, _ cursor: Cursor) {
+        // Swarm takes no empty config.
+        let content = content.isEmpty && Self.looksLikeFile(source) ? "\n" : content
         let bytes = FileText.bytes(of: content)
         guard (1..<StackConversion.AttachmentKind.config.limit).contains(bytes.count) else {
             return cursor.fault(
@@ -71,14 +87,19 @@ extension ServiceConversion {
         output["configs"] = .list((output["configs"]?.items ?? []) + [config])
         usedConfigs.insert(key)
         parts.remarks.insert("\(source) is a config")
-        cursor.note("made a config: a change of the file is deployed" + (isReadOnly ? "" : ", and the service cannot write to it"))
+        cursor.note(
+            "made a config: a change of the file is deployed"
+                + (isReadOnly ? "" : ", and the service cannot write to it")
+        )
     }
 }
 
 extension StackConversion {
     /// `data-db` for `./data/db`, wherever the Compose file lies.
     fileprivate func name(of path: String) -> String {
-        let slug = Paths.slug(String(Paths.rest(of: path, behind: Paths.join(Paths.directory(of: spec.compose), "")).suffix(60)))
+        let slug = Paths.slug(
+            String(Paths.rest(of: path, behind: Paths.join(Paths.directory(of: spec.compose), "")).suffix(60))
+        )
         return slug.isEmpty ? "files" : slug
     }
 

@@ -72,7 +72,8 @@ extension ServiceConversion {
     }
 
     private func longVolume(_ cursor: Cursor) -> YAMLValue? {
-        let known = ["type", "source", "target", "read_only", "bind", "volume", "tmpfs", "consistency"] + Self.keysOfCoolify
+        let known =
+            ["type", "source", "target", "read_only", "bind", "volume", "tmpfs", "consistency"] + Self.keysOfCoolify
         guard let mapping = cursor.mapping("`{ type: volume, source: data, target: /data }`", known: known),
             let type = mapping.require("type", "write `type: volume`")?.choice(["volume", "bind", "tmpfs"]),
             let target = mapping.require("target", "write `target: /data`")?
@@ -114,7 +115,9 @@ extension ServiceConversion {
                 return nil
             }
             if let source, !source.hasPrefix("/"), !source.hasPrefix("~") {
-                return volume(for: source, at: target, isReadOnly, cursor).flatMap { self.mount("volume", $0, target, isReadOnly, cursor) }
+                return volume(for: source, at: target, isReadOnly, cursor).flatMap {
+                    self.mount("volume", $0, target, isReadOnly, cursor)
+                }
             }
             guard checkBind(source, isReadOnly, cursor) else { return nil }
         } else if let source {

@@ -167,7 +167,9 @@ final class ServiceConversion {
         }
         for (index, line) in lines.enumerated() where line.hasSuffix(":host-gateway") {
             lines[index] = line.dropLast("host-gateway".count) + stack.estate.network.service
-            cursor.note("made `\(lines[index])`: containers reach the database and the edge of their host there, and no other port")
+            cursor.note(
+                "made `\(lines[index])`: containers reach the database and the edge of their host there, and no other port"
+            )
         }
         output["extra_hosts"] = .list(lines.map(YAMLValue.text).unique)
     }

@@ -24,7 +24,7 @@ enum ServiceKeys {
         "exclude_from_hc": "it is Coolify's",
         "expose": "services of a network reach each other on every port",
         "isolation": notInSwarm,
-        "links": "services of a network reach each other by name",
+        "links": "services of a network reach each other by name, and by the aliases that are written here",
         "mac_address": notInSwarm, "mem_swappiness": notInSwarm, "memswap_limit": notInSwarm,
         "oom_kill_disable": notInSwarm, "oom_score_adj": notInSwarm,
         "platform": "the image for the host's own platform is used",
@@ -35,7 +35,8 @@ enum ServiceKeys {
 
     /// Done elsewhere in the conversion.
     static let translated: Set<String> = [
-        "build", "configs", "cpus", "depends_on", "deploy", "env_file", "environment", "extends", "extra_hosts", "healthcheck", "mem_limit",
+        "build", "configs", "cpus", "depends_on", "deploy", "env_file", "environment", "extends", "extra_hosts",
+        "healthcheck", "mem_limit",
         "mem_reservation", "network_mode", "networks", "pids_limit", "ports", "profiles", "restart", "scale", "secrets",
         "shm_size", "tmpfs", "volumes",
     ]

@@ -13,7 +13,12 @@ extension StackConversion {
     func document() -> YAMLNode? {
         let project = Project(directory: Paths.directory(of: spec.compose), variables: environment)
         let found = spec.overrides == nil ? Self.override(of: spec.compose, in: files) : nil
-        if let found { note(inEstate: "compose", "`\(found)` is merged into it, as by `docker compose up`; `compose: [\(spec.compose)]` leaves it out") }
+        if let found {
+            note(
+                inEstate: "compose",
+                "`\(found)` is merged into it, as by `docker compose up`; `compose: [\(spec.compose)]` leaves it out"
+            )
+        }
         return merged([spec.compose] + (spec.overrides ?? found.map { [$0] } ?? []), project, within: []) {
             self.fault(inEstate: "compose", $0, $1)
         }
@@ -21,12 +26,17 @@ extension StackConversion {
 
     static func override(of path: String, in files: FileSource) -> String? {
         guard usualNames.contains(Paths.name(of: path)) else { return nil }
-        return ["compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml"]
-            .map { Paths.join(Paths.directory(of: path), $0) }.first { (try? files.read($0)) != nil }
+        return [
+            "compose.override.yml", "compose.override.yaml", "docker-compose.override.yml",
+            "docker-compose.override.yaml",
+        ]
+        .map { Paths.join(Paths.directory(of: path), $0) }.first { (try? files.read($0)) != nil }
     }
 
     /// - Parameter within: the files that include these.
-    private func merged(_ paths: [String], _ project: Project, within: [String], fault: (String, String) -> Void) -> YAMLNode? {
+    private func merged(_ paths: [String], _ project: Project, within: [String], fault: (String, String) -> Void)
+        -> YAMLNode?
+    {
         var anchors: [String: YAMLText.Anchored] = [:]
         var whole: YAMLNode?
         var isWhole = true
@@ -46,18 +56,31 @@ extension StackConversion {
     }
 
     private func hasCommentsOnly(_ path: String) -> Bool {
-        (try? files.text(path))?.split(whereSeparator: \.isNewline).allSatisfy { $0.first { !$0.isWhitespace } ?? "#" == "#" } ?? false
+        (try? files.text(path))?.split(whereSeparator: \.isNewline).allSatisfy {
+            $0.first { !$0.isWhitespace } ?? "#" == "#"
+        } ?? false
     }
 
-    private func load(_ path: String, _ project: Project, anchors: inout [String: YAMLText.Anchored], isOfEstate: Bool = false, fault: (String, String) -> Void) -> YAMLNode? {
+    private func load(
+        _ path: String,
+        _ project: Project,
+        anchors: inout [String: YAMLText.Anchored],
+        isOfEstate: Bool = false,
+        fault: (String, String) -> Void
+    ) -> YAMLNode? {
         filesRead += 1
         guard filesRead <= 500 else {
-            if filesRead == 501 { fault("the stack is made of more than 500 files", "use fewer `include` and `extends`") }
+            if filesRead == 501 {
+                fault("the stack is made of more than 500 files", "use fewer `include` and `extends`")
+            }
             return nil
         }
         do {
             guard let text = try files.text(path) else {
-                fault("there is no file `\(path)`", "make it, or correct the path: it counts from the \(isOfEstate ? "estate" : "Compose") file")
+                fault(
+                    "there is no file `\(path)`",
+                    "make it, or correct the path: it counts from the \(isOfEstate ? "estate" : "Compose") file"
+                )
                 return nil
             }
             let own = FaultList(file: path)
@@ -72,11 +95,14 @@ extension StackConversion {
 
     /// A service on top of the one that it extends. After a fault it keeps the key.
     private func extended(_ name: String, of file: YAMLNode, _ project: Project, through: [Position]) -> YAMLNode? {
-        guard var service = file["services"]?[name], let node = service["extends"] else { return file["services"]?[name] }
+        guard var service = file["services"]?[name], let node = service["extends"] else {
+            return file["services"]?[name]
+        }
         let cursor = Cursor(node: node, path: "services.\(name).extends", faults: faults)
         let example = "`extends: { file: common.yaml, service: web }`"
         let mapping = cursor.isMapping ? cursor.mapping(example, known: ["file", "service"]) : nil
-        guard let other = (cursor.isMapping ? mapping?.require("service", "write \(example)") : cursor)?.text(example) else { return service }
+        guard let other = (cursor.isMapping ? mapping?.require("service", "write \(example)") : cursor)?.text(example)
+        else { return service }
         guard !through.contains(node.position), through.count < 30 else {
             cursor.fault("`\(name)` extends itself", "remove one `extends` of the circle")
             return service
@@ -89,7 +115,10 @@ extension StackConversion {
             source = loaded
         }
         guard let base = extended(other, of: source, project, through: through + [node.position]) else {
-            cursor.fault("there is no service `\(other)` to extend", Spelling.remedy(for: other, among: source["services"]?.entries.map(\.key) ?? []))
+            cursor.fault(
+                "there is no service `\(other)` to extend",
+                Spelling.remedy(for: other, among: source["services"]?.entries.map(\.key) ?? [])
+            )
             return service
         }
         service.set("extends", to: nil)
@@ -101,7 +130,9 @@ extension StackConversion {
         guard let node = file["include"], !node.isNull else { return file }
         var whole: YAMLNode?
         for item in Cursor(node: node, path: "include", faults: faults).list("a list of files") ?? [] {
-            let mapping = item.isMapping ? item.mapping("`{ path: other.yaml }`", known: ["path", "project_directory", "env_file"]) : nil
+            let mapping =
+                item.isMapping
+                ? item.mapping("`{ path: other.yaml }`", known: ["path", "project_directory", "env_file"]) : nil
             func paths(_ cursor: Cursor?) -> [String] {
                 (cursor?.value(.textsAsList)?.items ?? []).compactMap(\.text).map { Paths.join(project.directory, $0) }
             }
@@ -113,13 +144,22 @@ extension StackConversion {
             }
             let directory = paths(mapping?["project_directory"]).first ?? Paths.directory(of: first)
             let given = paths(mapping?["env_file"])
-            for path in given where (try? files.read(path)) == nil { item.fault("there is no file `\(path)`", "make it, or correct the path") }
-            let own = Project(directory: directory, variables: variables(in: given.isEmpty ? [Paths.join(directory, ".env")] : given, under: project.variables))
+            for path in given where (try? files.read(path)) == nil {
+                item.fault("there is no file `\(path)`", "make it, or correct the path")
+            }
+            let own = Project(
+                directory: directory,
+                variables: variables(
+                    in: given.isEmpty ? [Paths.join(directory, ".env")] : given,
+                    under: project.variables
+                )
+            )
             guard let included = merged(named, own, within: within, fault: item.fault) else { continue }
             // Two may include the same file.
             var fresh = included
             var services = included["services"]
-            for service in services?.entries ?? [] where whole?["services"]?[service.key]?.position == service.value.position {
+            for service in services?.entries ?? []
+            where whole?["services"]?[service.key]?.position == service.value.position {
                 services?.set(service.key, to: nil)
             }
             fresh.set("services", to: services)

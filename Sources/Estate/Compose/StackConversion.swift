@@ -63,7 +63,9 @@ final class StackConversion {
     }
 
     /// - Parameter cursor: where it is asked for: an included file has variables of its own.
-    func variable(_ name: String, at cursor: Cursor) -> String? { (projects[cursor.position.file ?? ""]?.variables ?? environment)[name] }
+    func variable(_ name: String, at cursor: Cursor) -> String? {
+        (projects[cursor.position.file ?? ""]?.variables ?? environment)[name]
+    }
 
     /// Adds what a file of variables sets. Several services may have the same: what is wrong with it is said once.
     func read(
@@ -98,7 +100,9 @@ final class StackConversion {
     /// What a file holds that the Compose file names; a fault at its name when there is none.
     func content(of path: String, namedBy cursor: Cursor, isText: Bool = true, isRequired: Bool = true) -> String? {
         do {
-            if let text = try isText ? files.text(beside(path, at: cursor)) : files.read(beside(path, at: cursor)) { return text }
+            if let text = try isText ? files.text(beside(path, at: cursor)) : files.read(beside(path, at: cursor)) {
+                return text
+            }
             guard isRequired else { return nil }
             let isAbsolute = path.hasPrefix("/")
             cursor.fault(
@@ -124,7 +128,8 @@ extension StackConversion {
         switch node.content {
         case .scalar(let text, _):
             let cursor = Cursor(node: node, path: path, faults: faults)
-            let expanded = Interpolation(lookup: { self.variable($0, at: cursor) }) { self.report($0, at: cursor) }.expand(text)
+            let expanded = Interpolation(lookup: { self.variable($0, at: cursor) }) { self.report($0, at: cursor) }
+                .expand(text)
             // What a variable brought is a text, even when it is empty.
             if expanded != text { node.content = .scalar(expanded, plain: false) }
         case .list(let items):

@@ -34,8 +34,10 @@ package struct StackDocument: Sendable {
 
     /// The volumes of a service, as Docker knows them.
     package func volumes(of service: String, in stack: String) -> [String] {
-        (root["services"]?[service]?["volumes"]?.items ?? []).filter { $0["type"]?.text == "volume" }.compactMap { $0["source"]?.text }
-            .map { root["volumes"]?[$0]?["name"]?.text ?? "\(stack)_\($0)" }
+        (root["services"]?[service]?["volumes"]?.items ?? []).filter { $0["type"]?.text == "volume" }.compactMap {
+            $0["source"]?.text
+        }
+        .map { root["volumes"]?[$0]?["name"]?.text ?? "\(stack)_\($0)" }
     }
 
     /// Makes a job a plain service whose tasks end: `docker stack deploy` of Debian 12 knows no jobs.

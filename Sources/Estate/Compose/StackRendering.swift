@@ -25,8 +25,10 @@ struct StackRendering {
             + externals(.config, parts.configs, services.map(\.usedConfigs))
             + externals(.secret, parts.secrets, services.map(\.usedSecrets))
             + externals(.volume, parts.volumes.rendered, services.map(\.usedVolumes))
-        deployable.proxyNetworks = parts.networks.filter { key, network in network["external"] != nil && services.contains { $0.isOfProxy(key) } }
-            .compactMap { $1["name"]?.text }.sorted()
+        deployable.proxyNetworks = parts.networks.filter { key, network in
+            network["external"] != nil && services.contains { $0.isOfProxy(key) }
+        }
+        .compactMap { $1["name"]?.text }.sorted()
         let own = parts.networks.filter { $0.value["external"] == nil }
         deployable.networks = own.mapValues { $0["name"]?.text }.merging(["default": nil]) { first, _ in first }
             .map { $1 ?? "\(stack.spec.name)_\($0)" }.sorted()
@@ -90,7 +92,8 @@ struct StackRendering {
         )
         described.isJob = service.isJob
         described.needs = service.needs.map(\.service)
-        described.constraints = service.deploy["placement"]?["constraints"]?.items.compactMap(\.text).map(stack.secrets.shown) ?? []
+        described.constraints =
+            service.deploy["placement"]?["constraints"]?.items.compactMap(\.text).map(stack.secrets.shown) ?? []
         return (sorted(service.output), described)
     }
 

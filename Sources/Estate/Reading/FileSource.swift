@@ -5,7 +5,10 @@ package struct FileSource: Sendable {
 
     package var isDirectory: @Sendable (String) -> Bool
 
-    package init(_ read: @escaping @Sendable (String) throws -> String?, isDirectory: @escaping @Sendable (String) -> Bool = { _ in false }) {
+    package init(
+        _ read: @escaping @Sendable (String) throws -> String?,
+        isDirectory: @escaping @Sendable (String) -> Bool = { _ in false }
+    ) {
         self.read = read
         self.isDirectory = isDirectory
     }
@@ -18,7 +21,11 @@ package struct FileSource: Sendable {
     /// The same files, with others in front of them.
     package func below(_ files: [String: String]) -> FileSource {
         let own = FileSource(files)
-        return FileSource { try files[$0] ?? read($0) } isDirectory: { isDirectory($0) || own.isDirectory($0) }
+        return FileSource {
+            try files[$0] ?? read($0)
+        } isDirectory: {
+            isDirectory($0) || own.isDirectory($0)
+        }
     }
 
     /// A file that must be text. Windows also saves it in UTF-16.

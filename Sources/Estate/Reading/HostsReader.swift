@@ -30,7 +30,11 @@ enum HostsReader {
             let host = Host(name: entry.key, ssh: ssh, address: alone)
             return WrittenHost(host: host, cursor: entry.value, ssh: entry.value, address: nil)
         }
-        guard let mapping = entry.value.mapping("`\(entry.key): \(example)`", known: ["ssh", "address", "disks", "labels"]),
+        guard
+            let mapping = entry.value.mapping(
+                "`\(entry.key): \(example)`",
+                known: ["ssh", "address", "disks", "labels"]
+            ),
             let login = mapping.require("ssh", "write `ssh: root@203.0.113.11`, or `ssh: local` for this machine")
         else { return nil }
         let disks = disks(mapping["disks"])
@@ -59,7 +63,10 @@ enum HostsReader {
     private static func labels(_ cursor: Cursor?) -> [String: String] {
         (cursor?.mapping("`labels: { disk: ssd }`")?.entries ?? []).reduce(into: [:]) { labels, entry in
             if !Names.isCompose(entry.key) || entry.key.hasPrefix("trivet.") {
-                entry.name.fault("`\(entry.key)` cannot name a label", "use letters, digits, `-`, `_` and `.`, and do not begin with `trivet.`")
+                entry.name.fault(
+                    "`\(entry.key)` cannot name a label",
+                    "use letters, digits, `-`, `_` and `.`, and do not begin with `trivet.`"
+                )
             }
             labels[entry.key] = entry.value.text("a value, such as `\(entry.key): true`")
         }

@@ -30,7 +30,9 @@ package struct Schedule: Sendable, Equatable, Codable {
             period = (time.weekday == nil ? 1 : 7) * Periods.day
             // 1970 began with a Thursday.
             offset = (time.weekday.map { ($0 + 3) % 7 } ?? 0) * Periods.day + time.minute * 60
-        } else if let seconds = text == "hourly" ? 3600 : text.hasPrefix("every ") ? Periods.seconds(String(text.dropFirst(6))) : nil, seconds >= 60 {
+        } else if let seconds = text == "hourly"
+            ? 3600 : text.hasPrefix("every ") ? Periods.seconds(String(text.dropFirst(6))) : nil, seconds >= 60
+        {
             period = seconds
         } else {
             return nil

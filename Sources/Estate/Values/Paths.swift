@@ -20,7 +20,9 @@ package enum Paths {
     /// What follows in a path behind the part that it shares with a directory.
     package static func rest(of path: String, behind directory: String) -> String {
         let parts = path.split(separator: "/")
-        return parts.dropFirst(zip(parts, directory.split(separator: "/")).prefix { $0 == $1 }.count).joined(separator: "/")
+        return parts.dropFirst(zip(parts, directory.split(separator: "/")).prefix { $0 == $1 }.count).joined(
+            separator: "/"
+        )
     }
 
     /// Its letters and digits, with a dash for all that stands between them.

@@ -23,7 +23,10 @@ extension FaultList {
         }
         if problem.contains("unexpected end of stream") { return "close the quotes that begin here" }
         if problem.contains("another document") { return "keep one document in the file: remove the `---`" }
-        if problem.contains("undefined alias") { return "define it with `&name` in this file, before it is used" }
+        if problem.contains("undefined alias") {
+            return
+                "define it with `&name` before it is used, here or in an earlier file: `compose: [common.yaml, compose.yaml]`"
+        }
         return "correct the YAML here"
     }
 }

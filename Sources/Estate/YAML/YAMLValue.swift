@@ -47,7 +47,8 @@ indirect enum YAMLValue: Sendable, Equatable {
     /// In one line.
     var flow: String {
         switch self {
-        case .mapping(let entries): "{ \(entries.map { "\(YAMLWriter.scalar($0.key)): \($0.value.flow)" }.joined(separator: ", ")) }"
+        case .mapping(let entries):
+            "{ \(entries.map { "\(YAMLWriter.scalar($0.key)): \($0.value.flow)" }.joined(separator: ", ")) }"
         case .list(let items): "[\(items.map(\.flow).joined(separator: ", "))]"
         default: String(YAMLWriter.write(self, doublingDollars: false).dropLast())
         }

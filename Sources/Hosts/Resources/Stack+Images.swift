@@ -46,9 +46,18 @@ extension Stack {
         for (service, image) in images { document.setImage(image, of: service) }
         for there in running {
             // Defaults of a newer Trivet would replace the tasks of a service that the plan leaves as it is.
-            let stays = images[there.name] ?? there.image == there.image && services.contains { $0.name == there.name && $0.configuration == there.configuration }
-            if stays, let timeout = there.healthTimeout { document.setHealthTimeout(nanoseconds: timeout, of: there.name) }
-            document.keepEnding(of: there.name, label: there.ended, condition: stays ? there.restart : nil, isIdle: there.runningTasks == 0)
+            let stays =
+                images[there.name] ?? there.image == there.image
+                && services.contains { $0.name == there.name && $0.configuration == there.configuration }
+            if stays, let timeout = there.healthTimeout {
+                document.setHealthTimeout(nanoseconds: timeout, of: there.name)
+            }
+            document.keepEnding(
+                of: there.name,
+                label: there.ended,
+                condition: stays ? there.restart : nil,
+                isIdle: there.runningTasks == 0
+            )
         }
         for service in services where running.contains(where: { $0.name == service.name && $0.isPaused }) {
             if let replicas = service.replicas { document.pause(service.name, replicas: replicas) }

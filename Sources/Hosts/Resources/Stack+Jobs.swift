@@ -4,18 +4,27 @@ import Planning
 
 /// A stack with jobs is deployed in parts, each service once: a second deployment would take away what it is rolled back to.
 extension Stack {
-    func deployInRounds(_ document: StackDocument, over running: [Observed.Service], images: [String: String], report: Reporter) async throws {
+    func deployInRounds(
+        _ document: StackDocument,
+        over running: [Observed.Service],
+        images: [String: String],
+        report: Reporter
+    ) async throws {
         let docker = Docker.Client()
         for round in rounds {
             if let job = round.first, job.isJob, !running.contains(where: { $0.name == job.name && $0.isPaused }) {
                 try await awaitNeeds(of: job, docker, report)
-                let run = try await unfinishedRun(of: job, image: images[job.name], docker) ?? String(UInt64.random(in: 0 ... .max), radix: 36)
+                let run =
+                    try await unfinishedRun(of: job, image: images[job.name], docker)
+                    ?? String(UInt64.random(in: 0 ... .max), radix: 36)
                 try await perform(job, run: run, document.keeping([job.name]), docker, report)
             } else if round.first?.isJob == false {
                 try await deploy(document.keeping(round.map(\.name)), report: report)
             }
         }
-        for gone in running where !services.contains(where: { $0.name == gone.name }) { try await docker.remove(service: "\(name)_\(gone.name)") }
+        for gone in running where !services.contains(where: { $0.name == gone.name }) {
+            try await docker.remove(service: "\(name)_\(gone.name)")
+        }
     }
 
     /// A run that an earlier deployment began and did not see to its end is waited for, not begun again.
@@ -28,17 +37,32 @@ extension Stack {
         return !tasks.isEmpty && tasks.allSatisfy { $0.defeat == nil && $0.node != nil } ? run : nil
     }
 
-    private func perform(_ job: Service, run: String, _ document: StackDocument, _ docker: Docker.Client, _ report: Reporter) async throws {
+    private func perform(
+        _ job: Service,
+        run: String,
+        _ document: StackDocument,
+        _ docker: Docker.Client,
+        _ report: Reporter
+    ) async throws {
         let whole = "\(name)_\(job.name)"
         if try await !docker.services().contains(where: { $0.spec.labels?[Labels.run] == run }) {
-            let exclusive = volumes.filter(\.exclusive).map(\.name).filter(document.volumes(of: job.name, in: name).contains)
+            let exclusive = volumes.filter(\.exclusive).map(\.name).filter(
+                document.volumes(of: job.name, in: name).contains
+            )
             var document = document
-            document.prepare(job: job.name, run: run, configuration: job.unfinished, on: try await docker.node(using: exclusive))
+            document.prepare(
+                job: job.name,
+                run: run,
+                configuration: job.unfinished,
+                on: try await docker.node(using: exclusive)
+            )
             try await deploy(document, report: report)
         }
         var defeated: String?
         try await wait(report) {
-            guard let tasks = try? await docker.tasks(of: whole, labelled: Labels.run, run).newest else { return "Swarm to answer" }
+            guard let tasks = try? await docker.tasks(of: whole, labelled: Labels.run, run).newest else {
+                return "Swarm to answer"
+            }
             if tasks.count >= job.replicas ?? 1, tasks.allSatisfy(\.isComplete) { return nil }
             // Seen twice: Swarm may be about to try it again.
             let task = tasks.first { $0.defeat != nil }
@@ -72,16 +96,24 @@ extension Stack {
                 let tasks = try? await docker.tasks(filters: ["service": needs]).newest
             else { return "Swarm to answer" }
             let late = all.filter { service in
-                let up = tasks.count { $0.service == service.id && ($0.status?.state == "running" || $0.isComplete && service.mayEnd) }
-                return up < service.tasks?.desired ?? 1 || ["updating", "rollback_started"].contains(service.updateStatus?.state)
+                let up = tasks.count {
+                    $0.service == service.id && ($0.status?.state == "running" || $0.isComplete && service.mayEnd)
+                }
+                return up < service.tasks?.desired ?? 1
+                    || ["updating", "rollback_started"].contains(service.updateStatus?.state)
             }
-            return late.isEmpty ? nil : "\(late.map(\.spec.name).sorted().joined(separator: ", ")), which \(job.name) needs"
+            return late.isEmpty
+                ? nil : "\(late.map(\.spec.name).sorted().joined(separator: ", ")), which \(job.name) needs"
         }
     }
 
     /// - Parameter missing: what is still waited for; nil at the end.
     private func wait(_ report: Reporter, missing: () async throws -> String?) async throws {
-        try await Stopwatch().poll(within: .seconds(timeout), every: .milliseconds(700), telling: { await report("waiting for \($0)") }) { () -> PollResult<Void> in
+        try await Stopwatch().poll(
+            within: .seconds(timeout),
+            every: .milliseconds(700),
+            telling: { await report("waiting for \($0)") }
+        ) { () -> PollResult<Void> in
             try await missing().map { .waiting($0) } ?? .done(())
         } late: {
             throw Failure(

@@ -17,7 +17,9 @@ extension HostSession {
         report: @escaping Reporter
     ) async throws {
         var seconds = 3600.0
-        if case .stack(let stack) = resource { seconds += 2 * min(Double(stack.timeout), 1e6) * Double(stack.services.count(where: \.isJob)) }
+        if case .stack(let stack) = resource {
+            seconds += 2 * min(Double(stack.timeout), 1e6) * Double(stack.services.count(where: \.isJob))
+        }
         _ = try await ask(.apply(resource, change, system), within: seconds, report: report)
     }
 

@@ -136,7 +136,9 @@ extension Stack: ResourceValue {
             }
         }
         if details.isEmpty, there.configuration != service.configuration {
-            details.append("\(service.name): \(there.configuration == service.unfinished ? "has not succeeded yet" : "settings change")")
+            details.append(
+                "\(service.name): \(there.configuration == service.unfinished ? "has not succeeded yet" : "settings change")"
+            )
         }
         if !details.isEmpty, there.isPaused { details.append("\(service.name): stays paused") }
         if !details.isEmpty, there.update?.hasPrefix("rollback") ?? false {

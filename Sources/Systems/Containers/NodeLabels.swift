@@ -51,29 +51,51 @@ package struct NodeLabels: ClusterStep {
 
     package func observe(_ access: any HostAccess) async -> State {
         let seen = await SwarmState.read(access)
-        guard let manager = SwarmState.manager(among: access, seen: seen), let nodes = try? await access.docker(on: manager).nodes() else { return State() }
+        guard let manager = SwarmState.manager(among: access, seen: seen),
+            let nodes = try? await access.docker(on: manager).nodes()
+        else { return State() }
         return hosts.reduce(into: State(manager: manager)) { state, host in
             state.nodes[host.name] = nodes.first { node in
-                seen[host.name].map { $0.member?.node == node.id } ?? (node.name == host.name || node.status?.address == host.address)
+                seen[host.name].map { $0.member?.node == node.id }
+                    ?? (node.name == host.name || node.status?.address == host.address)
             }
         }
     }
 
     package func decide(_ state: State) -> Decision<Action> {
-        Decision(hosts.compactMap { host in
-            let (present, wanted) = (state.nodes[host.name]?.spec?.labels ?? [:], Self.labels(of: state.nodes[host.name], as: host))
-            return present == wanted ? nil : Action(target: host, removed: present.keys.filter { wanted[$0] == nil && $0 != Labels.given }.sorted())
-        })
+        Decision(
+            hosts.compactMap { host in
+                let (present, wanted) = (
+                    state.nodes[host.name]?.spec?.labels ?? [:], Self.labels(of: state.nodes[host.name], as: host)
+                )
+                return present == wanted
+                    ? nil
+                    : Action(
+                        target: host,
+                        removed: present.keys.filter { wanted[$0] == nil && $0 != Labels.given }.sorted()
+                    )
+            }
+        )
     }
 
     package func perform(_ action: Action, _ state: State, _ work: StepWork) async throws {
         let what = "\(action.target.name) did not get its labels"
         guard let manager = state.manager, let node = state.nodes[action.target.name] else {
-            throw Failure(.refused, what, words: "it is not part of the Swarm", next: "bring it back, then run `trivet apply` again")
+            throw Failure(
+                .refused,
+                what,
+                words: "it is not part of the Swarm",
+                next: "bring it back, then run `trivet apply` again"
+            )
         }
         let (present, wanted) = (node.spec?.labels ?? [:], Self.labels(of: node, as: action.target))
-        let options = wanted.filter { present[$0] != $1 }.map { "--label-add=\($0)=\($1)" } + present.keys.filter { wanted[$0] == nil }.map { "--label-rm=\($0)" }
-        let result = try await work.hosts.changeSwarm(Command("docker", ["node", "update"] + options + [node.id]), on: manager)
+        let options =
+            wanted.filter { present[$0] != $1 }.map { "--label-add=\($0)=\($1)" }
+            + present.keys.filter { wanted[$0] == nil }.map { "--label-rm=\($0)" }
+        let result = try await work.hosts.changeSwarm(
+            Command("docker", ["node", "update"] + options + [node.id]),
+            on: manager
+        )
         guard result.succeeded else { throw Failure(.refused, what, words: Failure.tail(result.errors), next: hint) }
     }
 }

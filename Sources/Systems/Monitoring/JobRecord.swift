@@ -22,7 +22,9 @@ package struct HeartbeatWatch: Sendable, Equatable, Codable {
 
     /// The file for agents, in which the secrets alone are secret.
     static func text(in design: Design) -> SealedText {
-        let jobs = design.estate.jobs.map { Watch(name: Job.watch($0.name), check: .heartbeat(within: $0.patience, runs: nil)) }
+        let jobs = design.estate.jobs.map {
+            Watch(name: Job.watch($0.name), check: .heartbeat(within: $0.patience, runs: nil))
+        }
         let watches = ((design.estate.monitoring?.watches ?? []) + jobs).compactMap { watch -> [SealedText.Part]? in
             guard case .heartbeat(let within, let runs) = watch.check else { return nil }
             let secret = Digest.sha256("\(design.certificates.console.reveal())/heartbeat/\(watch.name)").prefix(24)

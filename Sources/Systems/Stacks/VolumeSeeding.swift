@@ -12,7 +12,9 @@ package struct VolumeSeeding: ClusterStep {
 
         package var changesCluster: Bool { false }
         package var id: String { "fill \(volume.name)" + (host.map { " on \($0)" } ?? "") }
-        package var change: Change { Change(.create, "make the volume \(volume.name) with the files of \(volume.seed ?? "")") }
+        package var change: Change {
+            Change(.create, "make the volume \(volume.name) with the files of \(volume.seed ?? "")")
+        }
     }
 
     private static let file = ShellFile(PackageResources.seed_sh)
@@ -30,12 +32,19 @@ package struct VolumeSeeding: ClusterStep {
     }
 
     package static func sending(_ directory: String, to receiver: Command) -> Command {
-        file.call("send", [directory, receiver.executable] + receiver.arguments, shell: ["bash", "-o", "pipefail"], timeout: 86_400)
+        file.call(
+            "send",
+            [directory, receiver.executable] + receiver.arguments,
+            shell: ["bash", "-o", "pipefail"],
+            timeout: 86_400
+        )
     }
 
     /// The volumes that each host has.
     package func observe(_ hosts: any HostAccess) async -> [String: [String]] {
-        await hosts.each { try await hosts.run(Command("ls", ["\(VolumeConfig.root)/volumes"], timeout: 20), on: $0).lines }.0
+        await hosts.each {
+            try await hosts.run(Command("ls", ["\(VolumeConfig.root)/volumes"], timeout: 20), on: $0).lines
+        }.0
     }
 
     package func decide(_ present: [String: [String]]) -> Decision<Action> {
@@ -45,18 +54,31 @@ package struct VolumeSeeding: ClusterStep {
         }
         let actions = volumes.flatMap { volume -> [Action] in
             let lacking = hosts.filter { present[$0]?.contains(volume.name) == false }
-            guard design.estate.storage.engine == .ceph else { return lacking.map { Action(volume: volume, receiver: $0, host: $0) } }
+            guard design.estate.storage.engine == .ceph else {
+                return lacking.map { Action(volume: volume, receiver: $0, host: $0) }
+            }
             return lacking == hosts ? [Action(volume: volume, receiver: first)] : []
         }
         return Decision(actions)
     }
 
     package func perform(_ action: Action, _ state: [String: [String]], _ work: StepWork) async throws {
-        guard let host = design.estate.host(named: action.receiver), let seed = action.volume.seed, let send = design.send else { return }
+        guard let host = design.estate.host(named: action.receiver), let seed = action.volume.seed,
+            let send = design.send
+        else { return }
         let place = [VolumeConfig.root, design.estate.storage.engine.rawValue, action.volume.name]
-        let (what, next) = ("filling \(action.volume.name) from \(seed) failed", "fix that, then run the same command again")
+        let (what, next) = (
+            "filling \(action.volume.name) from \(seed) failed", "fix that, then run the same command again"
+        )
         let sent = try await send(seed, Self.file.script("unpack", place), host)
-        guard sent.succeeded else { throw Failure(.refused, what, host: host.name, words: Failure.tail(sent.errors), next: next) }
-        try await work.hosts.run(Self.file.call("publish", place + [action.volume.owner ?? ""], timeout: 3600), on: host.name, what, next: next)
+        guard sent.succeeded else {
+            throw Failure(.refused, what, host: host.name, words: Failure.tail(sent.errors), next: next)
+        }
+        try await work.hosts.run(
+            Self.file.call("publish", place + [action.volume.owner ?? ""], timeout: 3600),
+            on: host.name,
+            what,
+            next: next
+        )
     }
 }

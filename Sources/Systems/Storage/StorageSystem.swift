@@ -86,7 +86,9 @@ package enum StorageSystem: System {
                     disks: host.disks
                 )
             },
-            settings: CephSettings.stored + [CephGoal.Setting("global", "ms_bind_port_max", "\(estate.cephPorts.upperBound)")],
+            settings: CephSettings.stored + [
+                CephGoal.Setting("global", "ms_bind_port_max", "\(estate.cephPorts.upperBound)")
+            ],
             ratios: CephSettings.ratios,
             muted: CephSettings.muted,
             pools: CephSettings.pools(disks: estate.hosts.map(\.disks.count).reduce(0, +)),

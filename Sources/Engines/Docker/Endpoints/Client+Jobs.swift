@@ -11,9 +11,12 @@ extension Docker.Client {
 
     /// The node on which a service runs with one of these volumes.
     package func node(using volumes: [String]) async throws -> String? {
-        let users = try await services().filter { $0.spec.taskTemplate?.containerSpec?.mounts?.contains { volumes.contains($0.source ?? "") } ?? false }
+        let users = try await services().filter {
+            $0.spec.taskTemplate?.containerSpec?.mounts?.contains { volumes.contains($0.source ?? "") } ?? false
+        }
         guard !users.isEmpty else { return nil }
-        return try await tasks(filters: ["service": users.map(\.id), "desired-state": ["running"]]).compactMap(\.node).min()
+        return try await tasks(filters: ["service": users.map(\.id), "desired-state": ["running"]]).compactMap(\.node)
+            .min()
     }
 
     /// `GET /tasks/{id}/logs`: as many of the last lines as come within five seconds.
@@ -24,7 +27,9 @@ extension Docker.Client {
                 var lines: [String] = []
                 guard let body = try? await stream("/tasks/\(task)/logs", query: options.query) else { return [] }
                 var log = Docker.Logs(body: body, options: options, hasDetails: false).makeAsyncIterator()
-                while lines.count < count, let line = try? await log.next() { lines.append(String(line.text.unicodeScalars.prefix(300))) }
+                while lines.count < count, let line = try? await log.next() {
+                    lines.append(String(line.text.unicodeScalars.prefix(300)))
+                }
                 return lines
             }
             group.addTask {
@@ -65,14 +70,17 @@ extension Docker.Client {
     package func configs(labelled label: String) async throws -> [String: [UInt8]] {
         let all: [JSONValue] = try await get("/configs", query: filters(["label": [label]]))
         return all.reduce(into: [:]) { configs, config in
-            guard case .string(let name) = config["Spec"]["Name"], case .string(let data) = config["Spec"]["Data"] else { return }
+            guard case .string(let name) = config["Spec"]["Name"], case .string(let data) = config["Spec"]["Data"]
+            else { return }
             configs[name] = Data(base64Encoded: data).map(Array.init)
         }
     }
 
     /// `POST /configs/create`
     package func create(config name: String, _ content: [UInt8], labels: JSONValue) async throws {
-        let spec: JSONValue = ["Name": .string(name), "Labels": labels, "Data": .string(Data(content).base64EncodedString())]
+        let spec: JSONValue = [
+            "Name": .string(name), "Labels": labels, "Data": .string(Data(content).base64EncodedString()),
+        ]
         _ = try await call(.post, "/configs/create", body: Array(JSONEncoder().encode(spec)))
     }
 

@@ -44,9 +44,9 @@ extension Docker {
         package struct TaskTemplate: Decodable, Sendable, Equatable {
             package struct RestartPolicy: Decodable, Sendable, Equatable {
                 enum CodingKeys: String, CodingKey {
-case delay = "Delay"
-case condition = "Condition"
-}
+                    case delay = "Delay"
+                    case condition = "Condition"
+                }
                 /// `none`, `on-failure` or `any`.
                 package var condition: String?
                 /// In nanoseconds.

@@ -67,7 +67,9 @@ extension Docker {
         /// Why it will not end well; nil while it may.
         package var defeat: String? {
             guard !isComplete else { return nil }
-            if let code = status?.container?.exitCode, code > 0, status?.state == "failed" { return "exit code \(code)" }
+            if let code = status?.container?.exitCode, code > 0, status?.state == "failed" {
+                return "exit code \(code)"
+            }
             if status?.state == "failed" || status?.state == "rejected" { return status?.error ?? "it failed" }
             return ["shutdown", "remove"].contains(desiredState) ? "it was stopped, or its host was lost" : nil
         }
