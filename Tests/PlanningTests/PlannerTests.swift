@@ -42,6 +42,11 @@ import Testing
         #expect(change?.diff.filter { $0.mark != .same } == [DiffLine(.gone, "2"), DiffLine(.new, "two")])
     }
 
+    @Test func `a file that loses its last secret does not show it`() {
+        let there = File.Observed(exists: true, mode: "0600", owner: "root", group: "root", text: "hunter2")
+        #expect(Self.change(File("/etc/x", "none", mode: "0600"), from: there)?.diff == [])
+    }
+
     @Test func `a secret file never shows its content`() {
         let content = SealedText(parts: [.text("password="), .secret(name: "db", Secret("hunter2"))])
         let file = File("/etc/x", content)

@@ -70,7 +70,8 @@ package struct File: ResourceValue {
         guard observed.digest != digest else {
             return details.isEmpty ? nil : Change(.change, "change", details: details, isOfContent: false)
         }
-        if let text = observed.text, !content.hasSecrets {
+        // What not everybody may read can have had a secret until now.
+        if let text = observed.text, !content.hasSecrets, !observed.mode.hasSuffix("0") {
             return Change(.change, "change", details: details, diff: Diff.lines(from: text, to: content.shown))
         }
         return Change(.change, "change", details: details + ["its content changes"])

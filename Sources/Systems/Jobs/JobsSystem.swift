@@ -13,6 +13,6 @@ package enum JobsSystem: System {
         encoder.outputFormatting.insert(.prettyPrinted)
         // Texts and numbers always encode.
         let text = String(decoding: (try? encoder.encode(design.estate.jobs)) ?? Data(), as: UTF8.self)
-        return [.file(File(path, SealedText(text + "\n"), mode: "0600"))]
+        return [.file(File(path, SealedText(text + "\n")))]
     }
 }
