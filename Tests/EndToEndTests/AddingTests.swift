@@ -12,7 +12,7 @@ extension EndToEnd.Deploying {
                 services:
                   app:
                     image: &image registry.internal:5000/weather/almanac:1
-                    volumes: ["./data:/data"]
+                    volumes: ["./data:/data", "/etc/timezone:/etc/timezone:ro"]
                     networks: [traefik]
                     labels: ["traefik.http.routers.a.rule=Host(`wiki.weather.example`)", "traefik.http.services.a.loadbalancer.server.port=80"]
                     depends_on: { migrate: { condition: service_completed_successfully } }

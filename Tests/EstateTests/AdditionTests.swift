@@ -28,7 +28,7 @@ import Testing
     @Test func `makes passwords, asks for other values, and puts a route in the place of a port`() throws {
         let compose = """
             services:
-              db: { image: b, ports: ["3306:3306"], environment: [MYSQL_PASSWORD=], volumes: ["db:/db"] }
+              db: { image: b, ports: ["3306:3306"], environment: [MYSQL_PASSWORD=], volumes: ["db:/db", "/etc/timezone:/etc/timezone:ro"] }
               web: { image: a, ports: ["8080:80", "2222:22"], environment: [MYSQL_PASSWORD=, A=$JWT_SECRET, B=$SMTP_PASSWORD, TZ=$TZ] }
             volumes: { db: { driver: local } }
             """
@@ -43,6 +43,7 @@ import Testing
         #expect(result["db"]?["environment"]?["MYSQL_PASSWORD"]?.text == "secret-app-mysql-password")
         #expect(result["web"]?["ports"]?.items.map { $0["published"]?.text } == ["2222", nil])
         #expect(result.stacks.first?.volumes.map(\.name) == ["app_db"])
+        #expect(result["db"]?["volumes"]?.items.map { $0["source"]?.text } == ["db", "/dev/null"])
     }
 
     @Test func `writes the routes of labels, but none that another proxy protects`() throws {

@@ -84,6 +84,10 @@ extension StackAddition {
     func adjust(_ services: [ServiceConversion]) {
         for service in services {
             dropPorts(of: service)
+            // Debian 13 has no such file.
+            if let target = service.mounts.first(where: { $0["source"]?.text == "/etc/timezone" })?["target"]?.text {
+                changes.set(["services", service.name, "volumes"], to: .texts(["/dev/null:\(target):ro"]))
+            }
             fillPasswords(of: service, among: services)
         }
         shareVolumes(services)

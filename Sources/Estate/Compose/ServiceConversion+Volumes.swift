@@ -152,9 +152,13 @@ extension ServiceConversion {
             return false
         }
         let ofTheSystem = [
-            "/etc/localtime", "/etc/timezone", "/var/run/docker.sock", "/run/docker.sock", "/proc", "/sys", "/dev", "/",
+            "/etc/localtime", "/etc/timezone", "/var/run/docker.sock", "/run/docker.sock", "/proc", "/sys", "/dev",
+            "/dev/null", "/",
         ]
         let isOfTheSystem = ofTheSystem.contains(source) || source.hasPrefix("/sys/") || source.hasPrefix("/proc/")
+        if source == "/etc/timezone" {
+            cursor.note("a new Debian 13 has no such file, and the service would not start: remove the line")
+        }
         if !isOfTheSystem {
             if !isReadOnly { sharesData = true }
             if stack.estate.hosts.count > 1 {
