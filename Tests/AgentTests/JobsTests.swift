@@ -58,11 +58,11 @@ struct JobsTests {
     }
 
     @Test(arguments: [
-        (0, "ready", 1010, Ending.Verdict.unknown), (500, "ready", 1200, .finished), (995, "ready", 1001, .stopped),
+        (0, "ready", 1010, Ending.Verdict.unknown), (50, "ready", 1200, .finished), (995, "ready", 1001, .stopped),
         (9000, "ready", 9001, .stopped), (0, "down", 1010, .stopped),
     ])
     func `a service that ends well runs again when its Docker ended it`(
-        change: Double,
+        docker: Double,
         state: String,
         now: Double,
         verdict: Ending.Verdict
@@ -73,10 +73,15 @@ struct JobsTests {
                 tasks: try decoded(
                     #"[{"ID":"t","ServiceID":"s","NodeID":"n","CreatedAt":"\#(time(100))","Status":{"State":"complete","Timestamp":"\#(time(1000))"}}]"#
                 ),
-                nodes: try decoded(#"[{"ID":"n","UpdatedAt":"\#(time(change))","Status":{"State":"\#(state)"}}]"#)
+                nodes: try decoded(#"[{"ID":"n","UpdatedAt":"\#(time(999))","Status":{"State":"\#(state)"}}]"#)
             )
         }
-        #expect(try ending(known: "")?.verdict(now: Date(timeIntervalSince1970: now)) == verdict)
+        #expect(
+            try ending(known: "")?.verdict(
+                docker: Date(timeIntervalSince1970: docker),
+                now: Date(timeIntervalSince1970: now)
+            ) == verdict
+        )
         #expect(try ending(known: "t") == nil)
     }
 }

@@ -45,6 +45,7 @@ struct AgentAPI: Sendable {
 
     private func addStatus(to router: Router<BasicRequestContext>) {
         router.get("v1/status") { _, _ in try Answers.json(await status.host()) }
+        router.get("v1/docker/start") { _, _ in try Answers.json(DockerProcess.running?.noted) }
         router.get("v1/estate") { request, _ in
             let isFollowed = request.uri.queryParameters["followed"] == "true"
             return try Answers.json(await status.estate(isFollowed: isFollowed))

@@ -1,3 +1,4 @@
+internal import Dispatch
 internal import Synchronization
 
 /// All that looks every second or two does so at the same instants and by one timer: the process is woken once for all of it, and
@@ -22,8 +23,7 @@ enum Beat {
                 return alarms[due] == nil
             }
             guard isFirst else { return }
-            Task.detached {
-                try? await Task.sleep(until: due)
+            DispatchQueue.global().asyncAfter(deadline: .now() + (due - .now) / .seconds(1) + 0.001) {
                 for alarm in alarms.withLock({ $0.removeValue(forKey: due) }) ?? [] { alarm() }
             }
         }

@@ -24,12 +24,15 @@ struct Ending: Sendable {
         (self.service, self.task, node) = (service, task, nodes.first { $0.id == task.node })
     }
 
-    /// The task's end is reported before its Docker goes, or when that is back. Either way its node changes at about that time.
-    func verdict(now: Date) -> Verdict {
+    /// The task's end is reported before its Docker goes, or when that is back.
+    ///
+    /// - Parameter docker: when the one that runs on its host was started; nil when nobody says.
+    func verdict(docker: Date?, now: Date) -> Verdict {
         guard let start = task.created.flatMap(DockerTime.parse),
             let end = task.status?.timestamp.flatMap(DockerTime.parse),
-            let node, node.isReady, let change = node.updated.flatMap(DockerTime.parse), change <= max(start, end - 120)
+            node?.isReady == true
         else { return .stopped }
-        return now > end + 120 ? .finished : .unknown
+        guard let docker else { return .unknown }
+        return docker > start ? .stopped : now > end + 120 ? .finished : .unknown
     }
 }

@@ -85,7 +85,8 @@ struct LeaderRescuer: Service {
         settled.formIntersection(reading.endings.map(\.task.id))
         for ending in reading.endings where !settled.contains(ending.task.id) {
             let (id, name) = (ending.service.id, ending.service.spec.name)
-            switch ending.verdict(now: Date()) {
+            let host = reading.nodes.first { $0.id == ending.task.node }?.address
+            switch ending.verdict(docker: await dockerStart(at: host), now: Date()) {
             case .unknown: continue
             case .finished:
                 guard (try? await docker.setLabel(Labels.ended, to: ending.task.id, service: id)) != nil else {
@@ -102,6 +103,12 @@ struct LeaderRescuer: Service {
             }
             settled.insert(ending.task.id)
         }
+    }
+
+    private func dockerStart(at host: String?) async -> Date? {
+        guard host != address else { return DockerProcess.running?.noted }
+        let peer = peers.all.filter { $0.address == host && !suspects.current.contains($0.address) }
+        return await Peers(all: peer, http: peers.http, deadline: .milliseconds(500)).first("/v1/docker/start")
     }
 
     private func free(_ service: SwarmView.Service) async {

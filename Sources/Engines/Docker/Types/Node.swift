@@ -43,7 +43,6 @@ extension Docker {
 
         enum CodingKeys: String, CodingKey {
             case id = "ID"
-            case updated = "UpdatedAt"
             case spec = "Spec"
             case description = "Description"
             case status = "Status"
@@ -51,7 +50,6 @@ extension Docker {
         }
         package var id: String
         /// Changes whenever its Docker joins the Swarm again.
-        package var updated: String?
         package var spec: Spec?
         package var description: Description?
         package var status: Status?

@@ -70,6 +70,7 @@ extension Docker {
             if let code = status?.container?.exitCode, code > 0, status?.state == "failed" {
                 return "exit code \(code)"
             }
+            if status?.error?.hasPrefix("No such container") == true { return "its host or Docker was restarted" }
             if status?.state == "failed" || status?.state == "rejected" { return status?.error ?? "it failed" }
             return ["shutdown", "remove"].contains(desiredState) ? "it was stopped, or its host was lost" : nil
         }

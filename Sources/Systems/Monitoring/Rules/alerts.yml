@@ -206,7 +206,7 @@ groups:
     labels: { severity: warning }
     annotations:
       summary: "{{ $labels.watch }} {{ $labels.problem }}"
-      next: "trivet alerts"
+      next: "trivet {{ if match `^job ` $labels.watch }}jobs {{ slice $labels.watch 4 }}{{ else }}alerts{{ end }}"
   - alert: OwnCertificateExpires
     expr: min by (renewed_by) (trivet_certificate_end_timestamp_seconds) - time() < 30 * 86400
     for: 10m
