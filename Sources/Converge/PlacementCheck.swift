@@ -8,7 +8,7 @@ enum PlacementCheck {
     /// By the names of the stacks that cannot be deployed.
     static func refusals(in design: Design, _ hosts: any HostAccess) async -> [String: Failure] {
         guard design.stacks.flatMap(\.services).contains(where: { !$0.constraints.isEmpty }) else { return [:] }
-        return refusals(in: design, nodes: await NodeLabels(design.estate.hosts).observe(hosts).nodes)
+        return refusals(in: design, nodes: await NodeLabels(design.estate.hosts).read(hosts).nodes)
     }
 
     static func refusals(in design: Design, nodes: [String: Docker.Node]) -> [String: Failure] {

@@ -11,8 +11,8 @@ struct LeaderCare: Service {
     let journal: Journal
     let host: String
     var isLeader: @Sendable () async -> Bool
-    var pause: @Sendable () async throws -> Void = { try await Beat.wait(.seconds(20)) }
     var run: @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }
+    var pause: @Sendable () async throws -> Void = { try await Beat.wait(.seconds(20)) }
 
     func run() async throws {
         await cancelWhenGracefulShutdown {

@@ -49,7 +49,20 @@ package struct NodeLabels: ClusterStep {
         return labels.merging(host.labels) { $1 }
     }
 
+    /// Most estates have no labels: one question shows it.
     package func observe(_ access: any HostAccess) async -> State {
+        if hosts.allSatisfy(\.labels.isEmpty), let first = access.reachable.first,
+            let nodes = try? await Docker.Client(remote: {
+                try await access.agent(AgentRequest("GET", $0, to: .docker), on: first, within: 2)
+            }).nodes(),
+            nodes.allSatisfy({ $0.spec?.labels?[Labels.given] == nil })
+        {
+            return State()
+        }
+        return await read(access)
+    }
+
+    package func read(_ access: any HostAccess) async -> State {
         let seen = await SwarmState.read(access)
         guard let manager = SwarmState.manager(among: access, seen: seen),
             let nodes = try? await access.docker(on: manager).nodes()
