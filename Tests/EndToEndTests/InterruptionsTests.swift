@@ -117,7 +117,7 @@ extension EndToEnd.Interruptions {
             try lab.edit(
                 "stacks/almanac.yaml",
                 "restart: unless-stopped",
-                "restart: unless-stopped\n    deploy: { placement: { constraints: [node.labels.nowhere == yes] } }"
+                "restart: unless-stopped\n    deploy: { resources: { reservations: { memory: 4000G } } }"
             )
             try await lab.trivet("deploy", "almanac", "--yes", "--timeout", "5").expect(1).says("no suitable node")
             let first = try await lab.during("service", "restart", "almanac_app") { running in
