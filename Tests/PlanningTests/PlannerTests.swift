@@ -31,14 +31,14 @@ import Testing
         let file = File("/etc/x", "one\ntwo\nthree\n")
         let there = File.Observed(
             exists: true,
-            mode: "0600",
+            mode: "0664",
             owner: "root",
             group: "root",
             digest: "other",
             text: "one\n2\nthree\n"
         )
         let change = Self.change(file, from: there)
-        #expect(change?.details == ["mode 0600 → 0644"])
+        #expect(change?.details == ["mode 0664 → 0644"])
         #expect(change?.diff.filter { $0.mark != .same } == [DiffLine(.gone, "2"), DiffLine(.new, "two")])
     }
 
