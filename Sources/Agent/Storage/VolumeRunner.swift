@@ -3,7 +3,7 @@ internal import Planning
 internal import ServiceLifecycle
 internal import Synchronization
 
-/// All that changes the file system of the volumes, as child processes with a deadline. Whoever asks waits no longer than
+/// All that changes the file system of the volumes, as child processes with a deadline. The caller waits no longer than
 /// that: a child that not even a signal ends, because the file system hangs, is waited for by nobody but this service.
 final class VolumeRunner: Service {
     /// One child and what came of it.
