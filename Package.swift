@@ -130,7 +130,7 @@ let package = Package(
                 "Backups/backups.sh", "Database/load.sh", "Database/member.sh",
                 "Monitoring/Rules/alerts.yml",
                 "Monitoring/Rules/galera-alerts.yml", "Monitoring/Rules/mariadb-alerts.yml", "Registry/image.sh",
-                "Stacks/seed.sh", "Storage/ceph.sh", "Storage/speaker.py", "Volumes/transfer.sh",
+                "Stacks/seed.sh", "Updates/copies.sh", "Storage/ceph.sh", "Storage/speaker.py", "Volumes/transfer.sh",
             ]
         ),
         module("SystemsCommon", ["Engines", "Planning", "Estate"]),

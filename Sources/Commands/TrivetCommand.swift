@@ -31,7 +31,7 @@ package struct TrivetCommand: AsyncParsableCommand {
                 name: "What runs",
                 subcommands: [
                     StatusCommand.self, ConsoleCommand.self, RoutesCommand.self, PsCommand.self, LogsCommand.self,
-                    ExecCommand.self, ServiceCommand.self, JobsCommand.self,
+                    ExecCommand.self, ServiceCommand.self, UpdateCommand.self, RebalanceCommand.self, JobsCommand.self,
                     EventsCommand.self, AlertsCommand.self,
                     VolumeCommand.self, DbCommand.self, StorageCommand.self, HostCommand.self,
                 ]

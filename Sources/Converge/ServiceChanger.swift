@@ -1,4 +1,5 @@
 import Engines
+import Estate
 package import Planning
 package import Systems
 
@@ -90,5 +91,57 @@ package struct ServiceChanger: Sendable {
         try await manager.services().map(\.spec)
             .filter { $0.taskTemplate?.containerSpec?.mounts?.contains { $0.source == volume } ?? false }
             .map(\.name).sorted()
+    }
+}
+
+/// Services that stop while their data is exchanged. A label tells them from those that somebody paused, so any later run can release them.
+extension ServiceChanger {
+    package func users(of volumes: [String], stacks: [String]) async throws -> [String] {
+        try await manager.services().filter { service in
+            !service.isJob
+                && (stacks.contains(service.spec.labels?[Labels.stack] ?? "")
+                    || service.mounts.contains { volumes.contains($0.source ?? "") })
+        }.map(\.spec.name).sorted()
+    }
+
+    package func hold(_ names: [String]) async throws {
+        let running = try await manager.services().map(ServiceChange.Service.init).filter {
+            names.contains($0.name) && $0.paused == nil
+        }
+        // A global service is refused before any has stopped.
+        for service in running { _ = try ServiceChange.pause.command(for: service) }
+        for service in running {
+            try await label(service.name, "--label-add")
+            try await perform(.pause, on: service.name)
+        }
+    }
+
+    /// All at once, since one may need another to become healthy.
+    package func release(_ names: [String]) async throws {
+        let held = try await manager.services().map(\.spec).filter {
+            names.contains($0.name) && $0.labels?[Labels.undoing] != nil
+        }
+        try await withThrowingDiscardingTaskGroup { group in
+            for name in held.map(\.name) {
+                group.addTask {
+                    try await perform(.resume, on: name)
+                    try await label(name, "--label-rm")
+                }
+            }
+        }
+    }
+
+    private func label(_ name: String, _ option: String) async throws {
+        let result = try await manager.change(
+            Command("docker", ["service", "update", "--quiet", "--detach", option, Labels.undoing, name])
+        )
+        guard result.succeeded else {
+            throw Failure(
+                .refused,
+                "\(name) was not changed",
+                words: Failure.tail(result.errors),
+                next: "run the same command again"
+            )
+        }
     }
 }

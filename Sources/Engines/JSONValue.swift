@@ -22,6 +22,14 @@ package indirect enum JSONValue: Sendable, Equatable {
         }
     }
 
+    package var text: String? { if case .string(let value) = self { value } else { nil } }
+
+    /// Empty where it is no array.
+    package var items: [JSONValue] { if case .array(let items) = self { items } else { [] } }
+
+    /// Empty where it is no object.
+    package var members: [String: JSONValue] { if case .object(let members) = self { members } else { [:] } }
+
     package var integer: Int64? {
         if case .integer(let value) = self { return value }
         return nil

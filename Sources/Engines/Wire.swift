@@ -15,6 +15,7 @@ package struct Wire: Sendable {
         case put = "PUT"
         case delete = "DELETE"
         case patch = "PATCH"
+        case head = "HEAD"
     }
 
     /// What comes after an answer's head, as it comes.
@@ -23,8 +24,12 @@ package struct Wire: Sendable {
     package struct Answer: Sendable {
         package var status: Int
         package var body: [UInt8]
+        var headers = HTTPHeaders()
+
         /// Seconds after which to ask again, of one that has had enough.
-        package var retryAfter: Int?
+        package var retryAfter: Int? { header("Retry-After").flatMap { Int($0) } }
+
+        package func header(_ name: String) -> String? { headers.first(name: name) }
 
         package var text: String { String(decoding: body, as: UTF8.self) }
     }
@@ -32,6 +37,8 @@ package struct Wire: Sendable {
     private let http: HTTPClient
     private let base: String
     private let deadline: Duration
+    /// Bytes. Estates are small; what is larger than this is not an answer of an engine.
+    var limit = 64 << 20
 
     /// - Parameter base: scheme, host and port.
     package init(http: HTTPClient, base: String, deadline: Duration) {
@@ -56,12 +63,11 @@ package struct Wire: Sendable {
         return try await withThrowingTaskGroup(of: Answer.self) { group in
             group.addTask {
                 let response = try await self.execute(request)
-                // Estates are small; what is larger than this is not an answer of an engine.
-                let content = try await response.body.collect(upTo: 64 << 20)
+                let content = try await response.body.collect(upTo: limit)
                 return Answer(
                     status: Int(response.status.code),
                     body: Array(buffer: content),
-                    retryAfter: response.headers.first(name: "Retry-After").flatMap { Int($0) }
+                    headers: response.headers
                 )
             }
             group.addTask {

@@ -2,6 +2,20 @@ package import FoundationEssentials
 
 /// One Swarm service: how many of its tasks run, and what the last update did.
 package struct ServiceStatus: Sendable, Equatable, Codable {
+    /// What updates know of it.
+    package struct Images: Sendable, Equatable, Codable {
+        /// Such as `3.2.1 → 3.2.4`.
+        package var new: String?
+        package var link: String?
+        /// Why the new one is not taken.
+        package var refusal: String?
+        package var canGoBack = false
+
+        package init() {}
+
+        package var words: String? { new.map { "\(refusal == nil ? "new" : "refused"): \($0)" } }
+    }
+
     package var id: String
     /// Empty for a service that belongs to no stack.
     package var stack: String
@@ -20,6 +34,8 @@ package struct ServiceStatus: Sendable, Equatable, Codable {
     package var paused: Int?
     /// `done` or `failed`, of a job that has ended.
     package var outcome: String?
+    /// Nil where updates have nothing to say of it.
+    package var images: Images?
 
     package init(
         id: String,

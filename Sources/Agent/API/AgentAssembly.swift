@@ -58,12 +58,13 @@ struct AgentAssembly {
         let writer = database.writer
         let updates = UpdatesPart(context, leaveDatabase: { _ = try? await writer.leave() })
         let monitoring = MonitoringPart(context, storage: storage)
+        let images = ImagesPart(context, volumes: volumes.files)
         // A new system's part is one more line here.
         let parts: [any AgentPart] = [
             EdgePart(context), volumes, FencePart(fence, volumes: volumes.keeper, routing: writer.news), space,
             database,
             updates, TunnelPart(context), monitoring, JobsPart(context, heartbeats: monitoring.heartbeats),
-            ConsolePart(context),
+            ConsolePart(context), images, BalancePart(context: context, store: images.store, volumes: volumes.files),
             BackupsPart(context, volumes: volumes.files, isWriter: { await writer.writer == settings.host }),
         ]
         let status = StatusReader(
@@ -79,6 +80,7 @@ struct AgentAssembly {
             database: database.keeper,
             writer: writer,
             updates: updates.news,
+            images: images.store,
             version: version
         )
         let metrics = Metrics(keeper: keeper, peers: peers, parts: parts, version: version) {

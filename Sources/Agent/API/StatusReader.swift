@@ -19,6 +19,7 @@ struct StatusReader: Sendable {
     let database: DatabaseKeeper
     let writer: WriterKeeper
     let updates: NewsBoard<PackageUpdates?>
+    var images: UpdateStore?
     var units = UnitHealth()
     var endings: @Sendable () -> [String] = { AgentTLS.endings() }
     let version: String
@@ -49,6 +50,7 @@ struct StatusReader: Sendable {
         )
         await DockerReader(docker: docker, settings: settings).write(to: &status, by: keeper)
         status.health = await health
+        status.images = await images?.images
         let problems = (status.problem.map { [$0] } ?? []) + (await stopped ?? []) + endings()
         status.problem = problems.isEmpty ? nil : problems.joined(separator: ", ")
         return status

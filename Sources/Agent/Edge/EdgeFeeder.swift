@@ -15,6 +15,7 @@ struct EdgeFeeder: Service {
     var certificates = CertificateBoard()
     /// Where the edge takes what is asked of Trivet itself.
     var console: String?
+    var updateToken: String?
     let health: EdgeHealth
     let logger: Logger
 
@@ -67,7 +68,8 @@ struct EdgeFeeder: Service {
                 adminSocket: adminSocket,
                 wayIn: wayIn,
                 certificates: known ?? EdgeCertificates(),
-                console: console
+                console: console,
+                updateToken: updateToken
             )
         if memory.loaded == text, let echo = memory.echo, try await caddy.configuration() == echo { return }
         memory.loaded = nil

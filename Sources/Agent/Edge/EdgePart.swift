@@ -1,6 +1,7 @@
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
+internal import Hosts
 internal import Hummingbird
 internal import Planning
 internal import ServiceLifecycle
@@ -36,6 +37,7 @@ struct EdgePart: AgentPart {
                 wayIn: wayIn,
                 certificates: board,
                 console: settings.console,
+                updateToken: settings.hasUpdates == true ? HostFile.text(UpdatesSystem.token) : nil,
                 health: state,
                 logger: context.logger
             ),

@@ -1,4 +1,5 @@
 internal import Engines
+internal import Estate
 internal import FoundationEssentials
 internal import Platform
 internal import Systems
@@ -22,9 +23,13 @@ struct ImageShelf: Sendable {
     }
 
     func localWanted() async throws -> [String] {
-        try await docker.services().flatMap { service in
-            [service.spec, service.previousSpec].compactMap { $0?.taskTemplate?.containerSpec?.image }
-        }
+        let stored = try await docker.numbered(labelled: Labels.updates).last
+        let kept =
+            try stored.map { try StatusCoding.decoder().decode(UpdateMemory.self, from: Data($0.content)).kept } ?? []
+        return try await kept
+            + docker.services().flatMap { service in
+                [service.spec, service.previousSpec].compactMap { $0?.taskTemplate?.containerSpec?.image }
+            }
     }
 
     /// Looks at all of it again; the images that may go, the longest unused first.

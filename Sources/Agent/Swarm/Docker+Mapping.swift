@@ -39,8 +39,6 @@ extension Docker.Node {
 extension Docker.Service {
     var stack: String { spec.labels?[Labels.stack] ?? "" }
 
-    var isJob: Bool { spec.labels?[Labels.run] != nil }
-
     var view: SwarmView.Service {
         SwarmView.Service(
             id: id,
@@ -58,10 +56,7 @@ extension Docker.Service {
     }
 
     private var writesToFencedVolumesOnly: Bool {
-        let written = (spec.taskTemplate?.containerSpec?.mounts ?? []).filter {
-            $0.isReadOnly != true && $0.kind != "tmpfs"
-        }
-        return !written.isEmpty
+        !written.isEmpty
             && written.allSatisfy { $0.kind == "volume" && $0.volume?.driver?.name == VolumeDriver.name }
     }
 
@@ -94,7 +89,7 @@ extension Docker.Service {
 
     /// Without the digest that Docker pins.
     private var shortImage: String {
-        String((spec.taskTemplate?.containerSpec?.image ?? "").prefix { $0 != "@" })
+        String(ImageReference.origin(of: image).prefix { $0 != "@" })
     }
 }
 
@@ -163,7 +158,7 @@ extension Docker.Container {
             service: short,
             id: id,
             name: String((names?.first ?? id).drop { $0 == "/" }),
-            image: String((image ?? "").prefix { $0 != "@" }),
+            image: String(ImageReference.origin(of: image ?? "").prefix { $0 != "@" }),
             state: state ?? "",
             health: health,
             since: created.map { .init(timeIntervalSince1970: Double($0)) },

@@ -19,6 +19,8 @@ struct SwarmReader: Sendable {
         var held: [HeldTasks.Task] = []
         /// Of services that are not restarted when they end well.
         var endings: [Ending] = []
+        /// Services of which a task moves for balance.
+        var moving: [String] = []
         var isUpdating: Bool { services.contains(where: \.isUpdating) }
         var isSettled: Bool {
             waiting.isEmpty && held.isEmpty && endings.isEmpty && nodes.allSatisfy { $0.state == "ready" }
@@ -115,7 +117,8 @@ struct SwarmReader: Sendable {
             crashes: Set(tasks.filter { $0.status?.state == "failed" }.map(\.id)),
             waiting: tasks.compactMap(\.waiting),
             held: tasks.compactMap { $0.held(delay: delays[$0.service ?? ""] ?? .zero) },
-            endings: services.compactMap { Ending(of: $0, tasks: tasks, nodes: nodes) }
+            endings: services.compactMap { Ending(of: $0, tasks: tasks, nodes: nodes) },
+            moving: services.filter { $0.spec.labels?[Labels.moving] != nil }.map(\.id)
         )
     }
 }

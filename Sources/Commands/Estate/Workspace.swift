@@ -182,9 +182,9 @@ struct Workspace: Sendable {
             var stack = stack
             for index in stack.services.indices {
                 let service = stack.services[index]
-                guard let last = running["\(stack.name)_\(service.name)"] else { continue }
+                guard let last = running["\(stack.name)_\(service.name)"].map(ImageReference.origin) else { continue }
                 let (old, new) = (ImageReference(last), ImageReference(service.image))
-                if old.tag == new.tag, old.digest != nil, new.digest == nil { stack.services[index].lastImage = last }
+                if service.accepts(old), old.digest != nil, new.digest == nil { stack.services[index].lastImage = last }
             }
             return stack
         }

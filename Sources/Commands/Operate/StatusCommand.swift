@@ -114,6 +114,7 @@ extension ServiceStatus {
         if paused != nil { return "`trivet service resume \(name)` starts it" }
         let isPaused = ["paused", "rollback_paused"].contains(update)
         if running < desired || isPaused, let problem { return problem }
+        if !isUpdating, let words = images?.words { return words }
         // It says so for as long as the service lives.
         return update == "completed" ? "" : update ?? ""
     }

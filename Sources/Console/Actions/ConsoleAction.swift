@@ -5,6 +5,7 @@ import Systems
 /// What a button does: a command of Trivet's, with the same locks, steps and notes in the journal as when somebody types it.
 enum ConsoleAction: String, CaseIterable, Sendable {
     case restart, pause, resume, scale, move
+    case update, skip, back
     case save, restore
     case drain, reboot
     case takeBack = "take-back"
@@ -16,6 +17,8 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         switch self {
         case .restart, .pause, .resume: ["service", rawValue, "--", subject]
         case .scale, .move: ["service", rawValue, "--", subject, answer]
+        case .update: ["update", "--now", "--", subject]
+        case .skip, .back: ["update", rawValue, "--", subject]
         case .save: ["backup", "run", "--", subject]
         case .drain, .reboot: ["host", rawValue, "--", subject]
         case .takeBack: ["host", "resume", "--", subject]
@@ -40,6 +43,9 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         case .resume: "Resume"
         case .scale: "Scale"
         case .move: "Move"
+        case .update: "Update now"
+        case .skip: "Skip update"
+        case .back: "Go back"
         case .save: "Save now"
         case .restore: "Bring back"
         case .drain: "Drain"
@@ -56,6 +62,9 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         case .resume: "It runs again as before."
         case .scale: "It runs that many tasks until the next apply. To stop it, pause it."
         case .move: "Its tasks run on that host from now on. When the host fails, they leave it again."
+        case .update: "It gets the new image without waiting. If that fails, the image before comes back."
+        case .skip: "This image is never taken. A newer one is."
+        case .back: "It gets the image before its last update, and the newer one is skipped. Its data stays as it is."
         case .save: "A host saves it now, out of its turn."
         case .drain: "What it runs moves to the other hosts, and nothing starts there any more, until it is used again."
         case .reboot:
@@ -76,7 +85,7 @@ enum ConsoleAction: String, CaseIterable, Sendable {
     }
 
     /// What may be done from outside too.
-    private var isOfService: Bool { [.restart, .pause, .resume, .scale, .move].contains(self) }
+    private var isOfService: Bool { [.restart, .pause, .resume, .scale, .move, .update, .skip, .back].contains(self) }
 
     /// Tells what will happen before it is asked to do it.
     var hasPlan: Bool { self == .restore }
@@ -97,6 +106,11 @@ enum ConsoleAction: String, CaseIterable, Sendable {
             case .move: hasOthers && (answer.isEmpty || snapshot.status.hosts.contains { $0.name == answer })
             default: service.paused == nil
             }
+        case .update, .skip, .back:
+            guard let images = snapshot.status.services.first(where: { $0.name == subject })?.images else {
+                return false
+            }
+            return self == .back ? images.canGoBack : images.new != nil && images.refusal == nil
         case .drain, .reboot, .takeBack:
             let host = snapshot.status.hosts.first { $0.name == subject }
             let isDrained = snapshot.nodes.contains { $0.name == subject && $0.availability == "drain" }

@@ -80,7 +80,7 @@ struct ServicesPage: Page {
         }
         return """
             <tr><td><a href="/services/\(service.name)">\(service.service)</a></td><td>\(Words.runs(service))</td>\(dots)\(day)\
-            <td class="wide soft">\(service.image)</td></tr>
+            <td class="wide soft">\(service.image)\(service.images?.words.map { " \(Words.warning($0))" as HTML })</td></tr>
             """
     }
 }
@@ -126,7 +126,7 @@ struct ServicePage: Page {
                 """
         }
         return """
-            <div class="title"><div><h1>\(title)</h1><p>\(service.map { sentence($0, containers) })</p></div>\(buttons(snapshot, isRunning: containers.contains { $0.state == "running" }))</div>
+            <div class="title"><div><h1>\(title)</h1><p>\(service.map { sentence($0, containers) })</p>\(news(service?.images))</div>\(buttons(snapshot, isRunning: containers.contains { $0.state == "running" }))</div>
             <div class="two"><section>
             <h2>Containers</h2>
             <table><thead><tr><th scope="col">Container</th><th scope="col">Host</th><th scope="col">State</th><th scope="col" class="num wide">Processor</th><th scope="col" class="num">Memory</th></tr></thead><tbody>\(rows)</tbody></table>
@@ -138,6 +138,15 @@ struct ServicePage: Page {
             \(events.isEmpty ? "" : "<section><h2>Events</h2><ol class=\"news\">\(events)</ol></section>" as HTML)
             </aside></div>
             """
+    }
+
+    private func news(_ images: ServiceStatus.Images?) -> HTML {
+        guard let images, let new = images.new else { return "" }
+        let link = images.link.flatMap {
+            $0.hasPrefix("https://") ? " <a href=\"\($0)\" rel=\"noreferrer\">What changed</a>" as HTML : nil
+        }
+        return
+            "<p>\(Words.warning(images.refusal.map { "The image \(new) was refused: \($0)." } ?? "New image: \(new)."))\(link)</p>"
     }
 
     private func plots(_ day: EstateDay?, _ service: String, _ now: Date) -> HTML {

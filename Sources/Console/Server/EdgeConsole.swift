@@ -72,6 +72,9 @@ struct Relay: Sendable {
             guard let answer = try? await agent.send(.get, question, headers: login) else { return Self.silence }
             return Self.text(answer.text, answer.status, type: "application/json")
         }
+        router.post("hooks/update/:token") { _, context in
+            await pass([context.parameters.get("token") ?? ""], to: "hooks/update")
+        }
         for method in [HTTPRequest.Method.get, .head, .post] {
             for path in ["heartbeat/:secret", "heartbeat/:secret/:word"] {
                 router.on(RouterPath(path), method: method) { _, context in
@@ -81,9 +84,9 @@ struct Relay: Sendable {
         }
     }
 
-    private func pass(_ words: [String]) async -> Response {
+    private func pass(_ words: [String], to place: String = "heartbeats") async -> Response {
         guard words.allSatisfy(Self.isPlain) else { return Self.text("no job has this address\n", 404) }
-        guard let answer = try? await agent.send(.post, "/v1/heartbeats/\(words.joined(separator: "/"))") else {
+        guard let answer = try? await agent.send(.post, "/v1/\(place)/\(words.joined(separator: "/"))") else {
             return Self.silence
         }
         return Self.text(answer.text, answer.status)

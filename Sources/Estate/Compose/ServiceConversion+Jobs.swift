@@ -53,7 +53,7 @@ extension StackConversion {
 
 extension Stack {
     /// All that a service waits for, through others too.
-    static func needs(of name: String, in needs: [String: [String]]) -> Set<String> {
+    package static func needs(of name: String, in needs: [String: [String]]) -> Set<String> {
         var (all, open) = (Set<String>(), needs[name] ?? [])
         while let next = open.popLast() { if all.insert(next).inserted { open += needs[next] ?? [] } }
         return all

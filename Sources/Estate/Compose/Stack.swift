@@ -75,6 +75,8 @@ extension Stack {
         package var isJob = false
         /// The services in its `depends_on`.
         package var needs: [String] = []
+        /// The tags that updates may have moved it to.
+        package var tags: TagRange?
         /// Whether each plan asks the registry what the tag leads to. Of other images it is asked when the stack is deployed anyway.
         package var isFollowed: Bool
         /// The image with the digest that ran last, in an estate that is recovered: it runs again, whatever the tag leads to now.
@@ -103,6 +105,16 @@ extension Stack {
             self.fixedPorts = fixedPorts
             self.hasHostNetwork = hasHostNetwork
         }
+    }
+}
+
+extension Stack.Service {
+    /// Whether the image has its tag, or one that an update may have moved it to.
+    package func accepts(_ other: ImageReference) -> Bool {
+        let own = ImageReference(image)
+        return other.tag == own.tag
+            || own.digest == nil && other.repository == own.repository
+                && tags?.allows(other.version, from: own.version) == true
     }
 }
 

@@ -34,6 +34,7 @@ extension StackConversion {
         addAliases(to: converted)
         checkNamed(services: converted.map(\.name), written: services.entries.map(\.key))
         checkPorts(of: converted)
+        checkTags(of: converted)
         checkExclusive(converted)
         inspect(converted)
         var stack = StackRendering(stack: self, parts: parts, services: converted).render()
@@ -56,6 +57,9 @@ extension StackConversion {
         let named =
             spec.routes.map { (path: "routes.\($0.hostName)", service: $0.service, what: "the route") }
             + spec.metrics.map { (path: "metrics.\($0.service)", service: $0.service, what: "its metrics") }
+            + spec.updateRule.tags.keys.filter { !$0.isEmpty }.map {
+                (path: "update.tags.\($0)", service: $0, what: "its tags")
+            }
         for (path, service, what) in named where !services.contains(service) {
             if written.contains(service) {
                 let remedy = "remove `profiles` from the service in \(spec.compose), or remove \(what)"
@@ -64,6 +68,18 @@ extension StackConversion {
                 let remedy = Spelling.remedy(for: service, among: services)
                 fault(inEstate: path, "`\(spec.compose)` has no service `\(service)`", remedy)
             }
+        }
+    }
+
+    private func checkTags(of services: [ServiceConversion]) {
+        for (name, range) in spec.updateRule.tags {
+            let tags = services.filter { name.isEmpty || $0.name == name }.map { ImageReference($0.image).version }
+            guard !tags.isEmpty, !tags.contains(where: { range.allows($0, from: $0) }) else { continue }
+            fault(
+                inEstate: name.isEmpty ? "update.tags" : "update.tags.\(name)",
+                "no tag in \(spec.compose) is within this range",
+                "write the lowest version that you want there, such as `image: app:1.2` for `1.x`"
+            )
         }
     }
 

@@ -90,6 +90,7 @@ struct StackRendering {
             fixedPorts: service.published.map(\.onHost),
             hasHostNetwork: service.usedNetworks.contains("host")
         )
+        described.tags = stack.spec.updateRule.range(of: service.name)
         described.isJob = service.isJob
         described.needs = service.needs.map(\.service)
         described.constraints =

@@ -44,7 +44,7 @@ package enum EstateReader {
 
     private static let keys = [
         "estate", "hosts", "network", "storage", "database", "registries", "registry", "stacks", "edge",
-        "upgrade_hosts", "monitoring", "watch", "notify", "backup", "console", "jobs",
+        "upgrade_hosts", "monitoring", "watch", "notify", "backup", "console", "jobs", "rebalance",
     ]
     private static let smallest = "`estate: my-estate`, `hosts:` and below it `  box: local`"
 
@@ -77,6 +77,7 @@ package enum EstateReader {
             consoleName: mapping["console"].flatMap(EdgeReader.console)
         )
         estate.jobs = mapping["jobs"].map(JobsReader.read) ?? []
+        if let cursor = mapping["rebalance"] { estate.rebalance = UpdateReader.rebalance(cursor) }
         Semantics(estate: estate, hosts: hosts, root: mapping).check()
         return estate
     }

@@ -82,17 +82,11 @@ enum NotifyReader {
     }
 
     /// `22:00-07:00`
-    private static func quiet(_ cursor: Cursor) -> NotifySpec.Quiet? {
+    private static func quiet(_ cursor: Cursor) -> DaySpan? {
         cursor.text(
             "from when to when, such as `quiet: 22:00-07:00`",
-            where: { times($0) != nil },
+            where: { DaySpan($0) != nil },
             { "`\($0)` is no span of a day" }
-        ).flatMap(times)
-    }
-
-    private static func times(_ text: String) -> NotifySpec.Quiet? {
-        let minutes = text.split(separator: "-").compactMap { UpgradeWindow("daily \($0)")?.minute }
-        guard text.split(separator: "-").count == 2, minutes.count == 2, minutes[0] != minutes[1] else { return nil }
-        return NotifySpec.Quiet(from: minutes[0], to: minutes[1])
+        ).flatMap(DaySpan.init)
     }
 }

@@ -24,16 +24,19 @@ enum StacksReader {
         let paths = (listed ?? named.map { [$0] } ?? []).compactMap {
             $0.text("the Compose file's path, such as \(file)", where: { !$0.isEmpty }, { _ in "the path is empty" })
         }
-        return StackSpec(
+        let update = mapping["update"].map(UpdateReader.read)
+        var stack = StackSpec(
             name: entry.key,
             compose: paths.first ?? "",
             overrides: listed == nil ? nil : Array(paths.dropFirst()),
             routes: (mapping["routes"].map(routes) ?? []).sorted { $0.hostName < $1.hostName },
-            update: mapping["update"]?.oneOf(UpdatePolicy.self) ?? .off,
+            update: update?.policy ?? .off,
             environment: (mapping["env"].map(environment) ?? []).sorted { $0.name < $1.name },
             volumes: mapping["volumes"].map(VolumesReader.read) ?? [],
             metrics: (mapping["metrics"].map(metrics) ?? []).sorted { $0.service < $1.service }
         )
+        stack.updateRule = update?.rule ?? UpdateRule()
+        return stack
     }
 
     /// `app: 80/metrics`

@@ -26,6 +26,8 @@ package struct Estate: Sendable, Equatable {
     package var consoleName: String?
     /// Sorted by name.
     package var jobs: [Job] = []
+    /// Seconds after a host's return at which tasks move back to it; nil for `off`.
+    package var rebalance: Int? = 600
 
     package init(
         name: String,
@@ -58,6 +60,8 @@ package struct Estate: Sendable, Equatable {
     }
 
     package func host(named name: String) -> Host? { hosts.first { $0.name == name } }
+    package var hasUpdates: Bool { stacks.contains { $0.update != .off } }
+
     package func stack(named name: String) -> StackSpec? { stacks.first { $0.name == name } }
 }
 
@@ -190,6 +194,7 @@ package struct StackSpec: Sendable, Equatable {
     /// Sorted by host name.
     package var routes: [Route]
     package var update: UpdatePolicy
+    package var updateRule = UpdateRule()
     /// Values for `${…}` in the Compose file, over its `.env`; sorted by name.
     package var environment: [EnvironmentValue]
     /// Sorted by name; a volume that only the Compose file names is not here.

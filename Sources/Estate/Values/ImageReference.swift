@@ -19,10 +19,27 @@ package struct ImageReference: Sendable, Equatable {
     /// The image that the tag leads to at some time. Docker adds no tag to a name with a digest.
     package func pinned(to digest: String) -> String { "\(tag ?? "")@\(digest)" }
 
+    /// The name without its tag.
+    package var repository: String { String(tag?.dropLast(version.count + 1) ?? "") }
+
+    /// The tag alone, such as `1.2`.
+    package var version: String { String(tag?.split(separator: ":").last ?? "") }
+
+    package var server: String { Self.server(of: repository) }
+
+    /// The repository as its registry names it.
+    package var path: String {
+        guard server == Self.hub else { return String(repository.dropFirst(server.count + 1)) }
+        return repository.contains("/") ? repository : "library/\(repository)"
+    }
+
+    /// Docker's own registry.
+    package static let hub = "index.docker.io"
+
     /// The registry, as logins name it.
     package static func server(of image: String) -> String {
         let parts = image.split(separator: "/", omittingEmptySubsequences: false)
-        guard parts.count > 1, parts[0].contains(".") || parts[0].contains(":") else { return "index.docker.io" }
+        guard parts.count > 1, parts[0].contains(".") || parts[0].contains(":") else { return hub }
         return String(parts[0])
     }
 
@@ -44,5 +61,23 @@ package struct ImageReference: Sendable, Equatable {
             rest = rest.dropFirst(prefix.count)
         }
         return String(rest)
+    }
+}
+
+/// Updates copy images to the estate's registry. A copy has another digest, so its name says what it is a copy of.
+extension ImageReference {
+    package static let copies = "trivet-copy"
+
+    /// Such as `registry.internal:5000/trivet-copy/DIGEST/nginx:1`.
+    package func copy(in server: String) -> String {
+        "\(server)/\(Self.copies)/\(digest?.trimmingPrefix("sha256:") ?? "")/\(repository.replacing(":", with: "__")):\(version)"
+    }
+
+    /// What the image is a copy of; else the image itself.
+    package static func origin(of image: String) -> String {
+        let parts = image.prefix { $0 != "@" }.split(separator: "/")
+        guard parts.count > 3, parts[1] == copies else { return image }
+        let first = parts.count > 4 ? parts[3].replacing("__", with: ":") : parts[3]
+        return ([first] + parts[4...]).joined(separator: "/") + "@sha256:\(parts[2])"
     }
 }

@@ -24,6 +24,12 @@ package enum Labels {
     package static let ended = "trivet.ended"
     /// On a node: the names of the labels that the estate file gave it, with commas between them.
     package static let given = "trivet.labels"
+    /// On the config in which the Swarm keeps what is known of updates.
+    package static let updates = "trivet.updates"
+    /// On a service of which a task moves for balance: the constraint that was added, or its own number of replicas.
+    package static let moving = "trivet.moving"
+    /// On a service that is paused while its data is put back.
+    package static let undoing = "trivet.undoing"
     /// `auto`, `notify` or `off`.
     package static let update = "trivet.update"
 }

@@ -158,17 +158,6 @@ package struct NotifySpec: Sendable, Equatable {
         }
     }
 
-    /// Minutes of the day, by the hosts' clocks.
-    package struct Quiet: Sendable, Equatable {
-        package var from: Int
-        package var to: Int
-
-        package init(from: Int, to: Int) {
-            self.from = from
-            self.to = to
-        }
-    }
-
     package var telegram: Telegram?
     package var email: Email?
     package var ntfy: Ntfy?
@@ -177,7 +166,7 @@ package struct NotifySpec: Sendable, Equatable {
     package var discord: SecretReference?
     package var webhook: SecretReference?
     /// Warnings wait until it is over; critical alerts never do.
-    package var quiet: Quiet?
+    package var quiet: DaySpan?
     /// An outside address that raises the alarm when it hears nothing.
     package var deadMan: SecretReference?
 
@@ -188,7 +177,7 @@ package struct NotifySpec: Sendable, Equatable {
         slack: SecretReference? = nil,
         discord: SecretReference? = nil,
         webhook: SecretReference? = nil,
-        quiet: Quiet? = nil,
+        quiet: DaySpan? = nil,
         deadMan: SecretReference? = nil
     ) {
         self.telegram = telegram

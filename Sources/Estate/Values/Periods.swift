@@ -1,7 +1,7 @@
 /// Lengths of time in the estate file.
 package enum Periods {
     private static let units: [Unicode.Scalar: Int] = ["s": 1, "m": 60, "h": 3600, "d": day, "w": 7 * day]
-    static let day = 86_400
+    package static let day = 86_400
     private static let longest = 36_500 * day
 
     /// The seconds of `90s`, `1h30m`, `7d`, `2w`; nil for anything else, and beyond a hundred years.

@@ -7,6 +7,7 @@ extension Stack: HostResource {
     package func observe() async throws -> Observed {
         async let followed = published(services.filter(\.isFollowed))
         var observed = Observed(services: try await deployed(), published: await followed)
+        observed.refused = observed.services.isEmpty ? nil : try await refused()
         // Who deploys it needs to know of all.
         if change(from: observed, in: PlanContext()) != nil {
             observed.published.merge(await published(services.filter { !$0.isFollowed })) { first, _ in first }
@@ -39,6 +40,7 @@ extension Stack: HostResource {
         }
         let version = try await Shell.check(Command("docker", ["version", "--format", "{{.Client.Version}}"])).output
         let there = try await deployed()
+        try await check(change.images ?? [:], over: there)
         var document = try document(images: change.images ?? [:], over: there, forDocker: version)
         if !proxyNetworks.isEmpty {
             let networks = try await Shell.check(Command("docker", ["network", "ls", "--format", "{{.Name}}"])).lines

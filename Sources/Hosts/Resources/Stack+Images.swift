@@ -1,4 +1,4 @@
-import Engines
+package import Engines
 import Estate
 import FoundationEssentials
 import Planning
@@ -22,8 +22,38 @@ extension Stack {
         }
     }
 
+    /// The digests that updates of this stack have refused.
+    func refused() async throws -> [String] {
+        struct Memory: Decodable {
+            struct Refusal: Decodable { var stack, digest: String }
+            var refusals: [Refusal]
+        }
+        guard let stored = try await Docker.Client().numbered(labelled: Labels.updates).last else { return [] }
+        return try JSONDecoder().decode(Memory.self, from: Data(stored.content)).refusals.filter { $0.stack == name }
+            .map(\.digest)
+    }
+
+    /// An update may have failed between the plan and now.
+    func check(_ images: [String: String], over running: [Observed.Service]) async throws {
+        let refused = try await refused()
+        for there in running {
+            let (old, new) = (
+                ImageReference(ImageReference.origin(of: there.image)),
+                ImageReference(ImageReference.origin(of: images[there.name] ?? ""))
+            )
+            guard old != new, old.repository == new.repository, refused.contains(where: { $0 == new.digest }) else {
+                continue
+            }
+            throw Failure(
+                .refused,
+                "the image of \(name)_\(there.name) was refused just now",
+                next: "run the same command again: it keeps the image before"
+            )
+        }
+    }
+
     /// From Docker's `config.json`, by server.
-    static func logins(_ text: String) -> [String: Docker.Login] {
+    package static func logins(_ text: String) -> [String: Docker.Login] {
         struct Configuration: Decodable {
             struct Entry: Decodable { var auth: String }
             var auths: [String: Entry]?

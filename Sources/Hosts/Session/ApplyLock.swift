@@ -3,11 +3,22 @@ import Glibc
 import Planning
 
 /// One change of the estate at a time. The kernel lets go when the process ends, however it ends.
-actor ApplyLock {
+package actor ApplyLock {
     private let path: String
     private var descriptor: Int32?
 
-    init(path: String = "/run/trivet/apply.lock") { self.path = path }
+    private static let usual = "/run/trivet/apply.lock"
+
+    init(path: String = usual) { self.path = path }
+
+    /// Who has it now. The lock is not tried, since that would refuse somebody who takes it at the same moment.
+    package static var holder: LockHolder? {
+        let holder = HostFile.read(usual).flatMap { try? JSONDecoder().decode(LockHolder.self, from: Data($0)) }
+        let place = "/proc/\(holder?.process ?? 0)/fd"
+        let open = (try? FileManager.default.contentsOfDirectory(atPath: place)) ?? []
+        return open.contains { (try? FileManager.default.destinationOfSymbolicLink(atPath: "\(place)/\($0)")) == usual }
+            ? holder : nil
+    }
 
     func take(_ holder: LockHolder) throws {
         guard descriptor == nil else { return }

@@ -51,6 +51,8 @@ extension Stack: ResourceValue {
         package var services: [Service]
         /// The digests that registries have for the tags of images now; those that were not asked or gave none are absent.
         package var published: [String: String]
+        /// The digests that updates of this stack have refused.
+        package var refused: [String]?
 
         package init(services: [Service], published: [String: String] = [:]) {
             self.services = services
@@ -68,15 +70,31 @@ extension Stack: ResourceValue {
     /// What a tag leads to now; where its registry does not say, what runs stays.
     private func images(from observed: Observed) -> [String: String] {
         services.reduce(into: [:]) { images, service in
-            let there = observed.services.first { $0.name == service.name }.map { ImageReference($0.image) }
+            let there = observed.services.first { $0.name == service.name }
             let wanted = ImageReference(service.image)
             guard wanted.digest == nil else { return }
-            let running = there?.tag == wanted.tag ? there?.digest : nil
+            let running = there.flatMap { $0.origin.tag == wanted.tag ? $0.origin.digest : nil }
             images[service.name] =
                 there == nil && Self.runsAgain(service, observed)
                 ? service.lastImage
-                : (observed.published[service.image] ?? running).map(wanted.pinned(to:))
+                : kept(of: service, observed) ?? (observed.published[service.image] ?? running).map(wanted.pinned(to:))
         }
+    }
+
+    /// The image that updates have left to a service, where that stays whatever its tag leads to.
+    private func kept(of service: Service, _ observed: Observed) -> String? {
+        let (wanted, published) = (ImageReference(service.image), observed.published[service.image])
+        guard wanted.digest == nil else { return nil }
+        let good = observed.services.filter {
+            $0.origin.repository == wanted.repository && !observed.refuses($0.origin.digest)
+        }
+        // A new service, and a job that ran with an image which was refused then, follow the others.
+        let sibling = good.first { other in services.contains { $0.name == other.name && $0.image == service.image } }
+        guard let there = good.first(where: { $0.name == service.name }) ?? sibling else { return nil }
+        let isCurrent =
+            there.origin.tag != wanted.tag
+            || there.origin.digest != nil && published ?? there.origin.digest == there.origin.digest
+        return observed.refuses(published) || service.accepts(there.origin) && isCurrent ? there.image : nil
     }
 
     /// Registries do not keep every image for ever. One that is silent may have it.
@@ -99,7 +117,7 @@ extension Stack: ResourceValue {
                 details.append("\(service.name): new, \(Self.words(service, observed))")
                 continue
             }
-            details += differences(service, there, published: observed.published[service.image])
+            details += differences(service, there, observed)
         }
         let gone = observed.services.filter { there in !services.contains { $0.name == there.name } }
         details += gone.map { "\($0.name): removed, with its \($0.replicas ?? 1) task(s)" }
@@ -116,12 +134,15 @@ extension Stack: ResourceValue {
         }
     }
 
-    private func differences(_ service: Service, _ there: Observed.Service, published: String?) -> [String] {
+    private func differences(_ service: Service, _ there: Observed.Service, _ observed: Observed) -> [String] {
         var details: [String] = []
-        let (old, new) = (ImageReference(there.image), ImageReference(service.image))
-        if old.tag != new.tag {
+        let (old, new) = (there.origin, ImageReference(service.image))
+        let published = observed.published[service.image]
+        let kept = kept(of: service, observed)
+        let stays = kept == there.image || kept != nil && service.isJob
+        if !stays, old.tag != new.tag {
             details.append("\(service.name): image \(old.tag ?? there.image) → \(service.image)")
-        } else if let digest = new.digest ?? published, digest != old.digest {
+        } else if !stays, let digest = new.digest ?? published, digest != old.digest {
             let change = "\(Self.short(old.digest)) → \(Self.short(digest))"
             details.append("\(service.name): image \(new.tag ?? service.image): \(change)")
         }
@@ -139,6 +160,13 @@ extension Stack: ResourceValue {
             details.append(
                 "\(service.name): \(there.configuration == service.unfinished ? "has not succeeded yet" : "settings change")"
             )
+        }
+        if !details.isEmpty, stays, let published, observed.refuses(published) {
+            details.append(
+                "\(service.name): keeps its image, since the new one was refused; `image: \(new.pinned(to: published))` runs it"
+            )
+        } else if !details.isEmpty, stays, old.tag != new.tag {
+            details.append("\(service.name): stays at \(old.version), which `update.tags` allows")
         }
         if !details.isEmpty, there.isPaused { details.append("\(service.name): stays paused") }
         if !details.isEmpty, there.update?.hasPrefix("rollback") ?? false {
@@ -160,6 +188,14 @@ extension Stack: ResourceValue {
                 ? ", as it ran last" : "; the one that ran last cannot be had from its registry"
         return "\(service.image), \(count)\(history)"
     }
+}
+
+extension Stack.Observed {
+    fileprivate func refuses(_ digest: String?) -> Bool { refused?.contains { $0 == digest } ?? false }
+}
+
+extension Stack.Observed.Service {
+    fileprivate var origin: ImageReference { ImageReference(ImageReference.origin(of: image)) }
 }
 
 extension Stack.Service {

@@ -10,7 +10,8 @@ package enum AllSystems {
         // Routers have their certificates before the databases ask for them.
         [VolumesSystem.self, ContainersSystem.self, LabelsSystem.self, DatabaseSystem.self, RouterSystem.self],
         [
-            RegistrySystem.self, EdgeSystem.self, ConsoleSystem.self, AgentsSystem.self, TunnelSystem.self,
+            RegistrySystem.self, EdgeSystem.self, ConsoleSystem.self, UpdatesSystem.self, AgentsSystem.self,
+            TunnelSystem.self,
             MonitoringSystem.self, BackupsSystem.self, JobsSystem.self,
         ],
     ]

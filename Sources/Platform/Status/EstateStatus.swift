@@ -31,6 +31,9 @@ package struct EstateStatus: Sendable, Equatable, Codable {
         self.at = at
         self.hosts = hosts
         self.services = services
+        if let images = hosts.lazy.compactMap(\.images).first {
+            for index in services.indices { self.services[index].images = images[services[index].name] }
+        }
         self.routes = routes
         self.storage = storage
         self.database = database

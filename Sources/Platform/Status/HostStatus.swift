@@ -105,6 +105,8 @@ package struct HostStatus: Sendable, Equatable, Codable {
     package var router: RouterReport?
     /// What Debian has newer; nil from an agent that has not asked yet.
     package var updates: PackageUpdates?
+    /// By service; only the leader's agent tells of them.
+    package var images: [String: ServiceStatus.Images]?
     package var agent: String?
     /// The host's clock when it answered.
     package var clock: Date?

@@ -37,6 +37,12 @@ package struct AgentSettings: Sendable, Equatable, Codable {
     package var space: SpaceRules?
     /// When this host upgrades itself.
     package var upgradeWindow: UpgradeWindow?
+    /// Whether any stack looks for new images.
+    package var hasUpdates: Bool?
+    /// The estate's own registry, as images name it.
+    package var registry: String?
+    /// Seconds after a host's return at which tasks move back to it.
+    package var rebalance: Int?
 
     package init(
         estate: String,

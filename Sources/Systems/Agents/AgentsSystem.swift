@@ -45,7 +45,7 @@ package enum AgentsSystem: System {
     static func settings(for host: Host, of estate: Estate) -> String {
         let peers = estate.hosts.filter { $0.name != host.name }
         let wayIn = WayIn(estate)
-        let settings = AgentSettings(
+        var settings = AgentSettings(
             estate: estate.name,
             host: host.name,
             address: host.address,
@@ -57,6 +57,9 @@ package enum AgentsSystem: System {
             console: ConsoleSystem.address(in: estate),
             upgradeWindow: estate.upgradeHosts
         )
+        settings.hasUpdates = estate.hasUpdates ? true : nil
+        settings.registry = estate.registry?.server
+        settings.rebalance = estate.rebalance
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         // A value of strings and numbers always encodes.

@@ -84,8 +84,11 @@ package struct ConsoleOrder: Sendable, Codable {
         self.words = words
     }
 
-    /// `service VERB -- NAME [VALUE]`: what concerns hosts, data or other estates is not for a browser from outside.
+    /// `service VERB -- NAME [VALUE]`, and the same with `update`: what concerns hosts, data or other estates is not for a browser from outside.
     package var isAllowed: Bool {
+        if words.count == 4, words[0] == "update", words[2] == "--" {
+            return ["--now", "skip", "back"].contains(words[1]) && ConsolePeople.isPlain(words[3])
+        }
         guard (4...5).contains(words.count), words[0] == "service", words[2] == "--" else { return false }
         return ["restart", "pause", "resume", "scale", "move"].contains(words[1])
             && words.dropFirst(3).allSatisfy(ConsolePeople.isPlain)

@@ -16,7 +16,7 @@ package enum ConsoleSystem: System {
     /// The edge's address for it, which containers on every host reach; nil where nothing is asked of it.
     package static func address(in estate: Estate) -> String? {
         let isAsked = estate.monitoring.map { $0.hasHeartbeats || $0.grafana != nil } ?? false
-        return isAsked || estate.consoleName != nil ? estate.network.service : nil
+        return isAsked || estate.hasUpdates || estate.consoleName != nil ? estate.network.service : nil
     }
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {

@@ -1,3 +1,4 @@
+internal import Engines
 internal import FoundationEssentials
 
 /// The whole configuration of a host's Caddy, made of the routing table and the certificates.
@@ -16,11 +17,12 @@ package enum CaddyConfiguration {
         adminSocket: String = "/run/caddy/admin.sock",
         wayIn: WayIn = WayIn(),
         certificates: EdgeCertificates = EdgeCertificates(),
-        console: String? = nil
+        console: String? = nil,
+        updateToken: String? = nil
     ) throws -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .prettyPrinted, .withoutEscapingSlashes]
-        let guards = Self.guards(wayIn, table)
+        let guards = hooks(updateToken) + Self.guards(wayIn, table)
         let served = Self.served(table, resolverPort, wayIn)
         var servers = [
             "edge": server(
@@ -43,19 +45,49 @@ package enum CaddyConfiguration {
             }
             servers["secure"] = secure
         }
+        // Each attempt for a route without a task would be a line of the log.
+        var logs = ["default": Logging.Log(exclude: ["http.handlers.reverse_proxy", "http.log.error"], level: "WARN")]
+        if updateToken != nil {
+            for name in servers.keys { servers[name]?.logs = [:] }
+            logs["default"]?.exclude?.append("http.log.access")
+            logs["errors"] = errorLog
+        }
         let document = Document(
             admin: Admin(listen: "unix/\(adminSocket)"),
             apps: Apps(
                 http: HTTP(gracePeriod: "30s", servers: servers),
                 tls: wayIn.isSecure ? TLS(wayIn, certificates) : nil
             ),
-            // Each attempt for a route without a task would be a line of the log.
-            logging: Logging(logs: [
-                "default": .init(exclude: ["http.handlers.reverse_proxy", "http.log.error"], level: "WARN")
-            ]),
+            logging: Logging(logs: logs),
             storage: wayIn.acme == nil ? nil : Storage(root: EdgeSystem.certificateStore)
         )
         return String(decoding: try encoder.encode(document), as: UTF8.self) + "\n"
+    }
+
+    /// Updates are judged by it, since Caddy's metrics do not tell routes apart. It lies in memory, and says nothing of visitors.
+    private static var errorLog: Logging.Log {
+        let dropped =
+            ["headers", "remote_ip", "client_ip", "remote_port", "uri", "tls", "proto"].map { "request>\($0)" } + [
+                "resp_headers", "user_id",
+            ]
+        return Logging.Log(
+            include: ["http.log.access"],
+            level: "ERROR",
+            writer: [
+                "output": "file", "filename": .string(UpdatesSystem.errorLog), "roll_size_mb": 4, "roll_keep": 1,
+                "roll_gzip": false,
+            ],
+            encoder: [
+                "format": "filter", "wrap": ["format": "json"],
+                "fields": .object(dropped.reduce(into: [:]) { $0[$1] = ["filter": "delete"] }),
+            ]
+        )
+    }
+
+    /// At every name: no application has a path with this token.
+    private static func hooks(_ token: String?) -> [Route] {
+        guard let paths = token.map(UpdatesSystem.hooks) else { return [] }
+        return [Route(handle: [console], match: [.init(path: [paths.outside, paths.registry])], terminal: true)]
     }
 
     /// What is asked for behind the guards, by HTTP and HTTPS alike.

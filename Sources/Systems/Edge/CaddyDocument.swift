@@ -1,3 +1,5 @@
+internal import Engines
+
 /// The parts of Caddy's configuration that Trivet writes, in Caddy's own words.
 extension CaddyConfiguration {
     struct Document: Encodable {
@@ -30,8 +32,11 @@ extension CaddyConfiguration {
 
     struct Logging: Encodable {
         struct Log: Encodable {
-            var exclude: [String]
+            var exclude: [String]?
+            var include: [String]?
             var level: String
+            var writer: JSONValue?
+            var encoder: JSONValue?
         }
         var logs: [String: Log]
     }
@@ -60,7 +65,7 @@ extension CaddyConfiguration {
             case maxHeaderBytes = "max_header_bytes"
             case readHeaderTimeout = "read_header_timeout"
             case connectionPolicies = "tls_connection_policies"
-            case errors, listen, routes
+            case errors, listen, routes, logs
         }
         struct Errors: Encodable { var routes: [Route] }
         var automaticHTTPS: AutomaticHTTPS
@@ -71,6 +76,7 @@ extension CaddyConfiguration {
         var readHeaderTimeout: String
         var routes: [Route]
         var connectionPolicies: [ConnectionPolicy]?
+        var logs: JSONValue?
     }
 
     struct Route: Encodable {

@@ -8,6 +8,7 @@ enum AlertmanagerFile {
         let notify = spec.notify ?? NotifySpec()
         var parts: [SealedText.Part] = [.text(head(notify, template: template))]
         for isQuiet in [false, true] { parts += receiver(notify, secrets, isQuiet: isQuiet) }
+        parts += receiver(notify, secrets, isQuiet: true, isNews: true)
         if let deadMan = notify.deadMan {
             parts += [.text("- name: outside\n  webhook_configs:\n  - { send_resolved: false, url: ")]
             parts += [secret(deadMan, secrets), .text(" }\n")]
@@ -31,6 +32,7 @@ enum AlertmanagerFile {
               routes:
               - { matchers: [alertname = Watchdog], receiver: \(watchdog), group_wait: 0s, repeat_interval: 45s }
               - { matchers: [alertname = Test], receiver: loud, group_by: [instance], group_wait: 0s }
+              - { matchers: [severity = news], receiver: news, group_by: [batch], group_wait: 2s }
               - { matchers: [severity = warning], receiver: silent, repeat_interval: 24h\(pause) }
             inhibit_rules:
             - { source_matchers: [alertname = HostDown], target_matchers: [alertname != HostDown], equal: [instance] }
@@ -46,11 +48,8 @@ enum AlertmanagerFile {
     }
 
     /// A span over midnight is two.
-    private static func night(_ quiet: NotifySpec.Quiet) -> String {
-        func time(_ minute: Int) -> String {
-            let (hour, rest) = (minute / 60, minute % 60)
-            return "'\(hour < 10 ? "0" : "")\(hour):\(rest < 10 ? "0" : "")\(rest)'"
-        }
+    private static func night(_ quiet: DaySpan) -> String {
+        func time(_ minute: Int) -> String { "'\(DaySpan.time(minute))'" }
         let spans =
             quiet.from < quiet.to
             ? [(quiet.from, quiet.to)] : [(quiet.from, 1440), (0, quiet.to)].filter { $0.0 < $0.1 }
@@ -59,9 +58,13 @@ enum AlertmanagerFile {
     }
 
     /// Critical alerts with a sound, warnings without, where the receiver knows the difference.
-    private static func receiver(_ notify: NotifySpec, _ secrets: [String: Secret], isQuiet: Bool) -> [SealedText.Part]
+    ///
+    /// - Parameter isNews: for what is told once, and has no end to tell.
+    private static func receiver(_ notify: NotifySpec, _ secrets: [String: Secret], isQuiet: Bool, isNews: Bool = false)
+        -> [SealedText.Part]
     {
-        var parts: [SealedText.Part] = [.text("- name: \(isQuiet ? "silent" : "loud")\n")]
+        let ends = "send_resolved: \(!isNews)"
+        var parts: [SealedText.Part] = [.text("- name: \(isNews ? "news" : isQuiet ? "silent" : "loud")\n")]
         if let telegram = notify.telegram {
             parts += [.text("  telegram_configs:\n  - bot_token: "), secret(telegram.token, secrets)]
             parts.append(
@@ -70,6 +73,7 @@ enum AlertmanagerFile {
 
                         chat_id: \(telegram.chat)
                         parse_mode: HTML
+                        \(ends)
                         disable_notifications: \(isQuiet)
                         message: '{{ template "trivet.telegram" . }}'
                     \(telegram.api.map { "    api_url: \(PrometheusFiles.quoted($0))\n" } ?? "")
@@ -78,7 +82,7 @@ enum AlertmanagerFile {
             )
         }
         if let email = notify.email {
-            let head = "to: \(email.to), from: \(email.from), smarthost: '\(email.server)', send_resolved: true"
+            let head = "to: \(email.to), from: \(email.from), smarthost: '\(email.server)', \(ends)"
             let text =
                 #"headers: { subject: '{{ template "trivet.subject" . }}' }, text: '{{ template "trivet.text" . }}', html: ''"#
             parts.append(.text("  email_configs:\n  - { \(head), \(text)"))
@@ -88,7 +92,9 @@ enum AlertmanagerFile {
         }
         if notify.ntfy != nil || notify.webhook != nil { parts.append(.text("  webhook_configs:\n")) }
         if let ntfy = notify.ntfy {
-            parts.append(.text("  - { url: \(PrometheusFiles.quoted(address(ntfy, isQuiet: isQuiet))), max_alerts: 5"))
+            parts.append(
+                .text("  - { url: \(PrometheusFiles.quoted(address(ntfy, isQuiet: isQuiet))), max_alerts: 5, \(ends)")
+            )
             if let token = ntfy.token {
                 parts += [
                     .text(", http_config: { authorization: { credentials: "), secret(token, secrets), .text(" } }"),
@@ -96,14 +102,16 @@ enum AlertmanagerFile {
             }
             parts.append(.text(" }\n"))
         }
-        if let webhook = notify.webhook { parts += [.text("  - { url: "), secret(webhook, secrets), .text(" }\n")] }
+        if let webhook = notify.webhook {
+            parts += [.text("  - { url: "), secret(webhook, secrets), .text(", \(ends) }\n")]
+        }
         let words = #"title: '{{ template "trivet.subject" . }}'"#
         if let slack = notify.slack {
-            let text = #"\#(words), text: '{{ template "trivet.text" . }}', send_resolved: true }"#
+            let text = #"\#(words), text: '{{ template "trivet.text" . }}', \#(ends) }"#
             parts += [.text("  slack_configs:\n  - { api_url: "), secret(slack, secrets), .text(", \(text)\n")]
         }
         if let discord = notify.discord {
-            let text = #"\#(words), message: '{{ template "trivet.text" . }}' }"#
+            let text = #"\#(words), message: '{{ template "trivet.text" . }}', \#(ends) }"#
             parts += [.text("  discord_configs:\n  - { webhook_url: "), secret(discord, secrets), .text(", \(text)\n")]
         }
         return parts
@@ -124,7 +132,7 @@ enum AlertmanagerFile {
     static let ntfyMessage = #"""
         {{ range .alerts }}{{ if eq .status "resolved" }}over: {{ end }}{{ printf "%.110s" .annotations.summary }}
         {{ if ne .status "resolved" }}{{ printf "%.80s" .annotations.next }}
-        {{ end }}{{ end }}{{ with .truncatedAlerts }}and {{ . }} more: trivet alerts{{ end }}
+        {{ end }}{{ end }}{{ with .truncatedAlerts }}and {{ . }} more: trivet {{ if eq $.commonLabels.alertname "Updates" }}update{{ else }}alerts{{ end }}{{ end }}
         """#
 
     private static func secret(_ reference: SecretReference, _ secrets: [String: Secret]) -> SealedText.Part {
@@ -135,9 +143,9 @@ enum AlertmanagerFile {
     /// Telegram refuses a message that ends within a tag, for ever: each text is cut on its own.
     static let messages = #"""
         {{ define "trivet.telegram" -}}
-        {{ range $i, $a := .Alerts.Firing }}{{ if lt $i 8 }}{{ if eq .Labels.severity "critical" }}🔴{{ else }}🟠{{ end }} <b>{{ printf "%.150s" .Annotations.summary }}</b>
+        {{ range $i, $a := .Alerts.Firing }}{{ if lt $i 8 }}{{ if eq .Labels.severity "critical" }}🔴{{ else if eq .Labels.severity "news" }}🔵{{ else }}🟠{{ end }} <b>{{ printf "%.150s" .Annotations.summary }}</b>
         <code>{{ printf "%.120s" .Annotations.next }}</code>
-        {{ end }}{{ end }}{{ if gt (len .Alerts.Firing) 8 }}and {{ len (slice .Alerts.Firing 8) }} more: <code>trivet alerts</code>
+        {{ end }}{{ end }}{{ if gt (len .Alerts.Firing) 8 }}and {{ len (slice .Alerts.Firing 8) }} more: <code>trivet {{ if eq .CommonLabels.severity "news" }}update{{ else }}alerts{{ end }}</code>
         {{ end }}{{ range $i, $a := .Alerts.Resolved }}{{ if lt $i 8 }}🟢 over after {{ (.EndsAt.Sub .StartsAt).Round 1000000000 }}: {{ printf "%.100s" .Annotations.summary }}
         {{ end }}{{ end }}{{- end }}
         {{ define "trivet.subject" }}{{ range $i, $a := .Alerts }}{{ if eq $i 0 }}{{ if eq .Status "resolved" }}over: {{ end }}{{ .Annotations.summary }}{{ end }}{{ end }}{{ if gt (len .Alerts) 1 }} and {{ len (slice .Alerts 1) }} more{{ end }}{{ end }}

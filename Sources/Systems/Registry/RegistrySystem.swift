@@ -36,7 +36,12 @@ package enum RegistrySystem: System {
         let isShared = isShared(by: design.estate)
         var resources: [Resource] = [
             .directory(Directory(directory)),
-            .file(File(settings, SealedText(configuration(registry, on: host, isShared: isShared)))),
+            .file(
+                File(
+                    settings,
+                    SealedText(configuration(registry, on: host, isShared: isShared) + notifications(design))
+                )
+            ),
             .file(File(dropIn, SealedText(unit(settings) + (isShared ? SharedRegistry.unit : "")))),
         ]
         if isShared { resources += SharedRegistry.files(in: design) }
@@ -80,6 +85,22 @@ package enum RegistrySystem: System {
                 certificate: \(directory)/cert.pem
                 key: \(directory)/key.pem
                 minimumtls: tls1.2
+
+            """
+    }
+
+    /// Through the edge of its own host.
+    private static func notifications(_ design: Design) -> String {
+        guard design.estate.hasUpdates else { return "" }
+        return """
+            notifications:
+              endpoints:
+                - name: updates
+                  url: http://\(design.estate.network.service):\(design.estate.edge.port)\(UpdatesSystem.hooks(UpdatesSystem.token(in: design)).registry)
+                  timeout: 3s
+                  threshold: 3
+                  backoff: 5s
+                  ignore: { mediatypes: [application/octet-stream], actions: [pull, mount, delete] }
 
             """
     }

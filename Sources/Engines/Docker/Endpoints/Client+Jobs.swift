@@ -76,6 +76,13 @@ extension Docker.Client {
         }
     }
 
+    /// The same of configs whose names end in `_NUMBER`, the highest last.
+    package func numbered(labelled label: String) async throws -> [(number: Int, content: [UInt8])] {
+        try await configs(labelled: label).compactMap { name, content in
+            name.split(separator: "_").last.flatMap { UInt32($0) }.map { (number: Int($0), content: content) }
+        }.sorted { $0.number < $1.number }
+    }
+
     /// `POST /configs/create`
     package func create(config name: String, _ content: [UInt8], labels: JSONValue) async throws {
         let spec: JSONValue = [

@@ -12,6 +12,11 @@ extension Docker.Client {
         try await get("/tasks", query: self.filters(filters))
     }
 
+    /// `POST /services/{id}/update`. What the service was before is what Swarm rolls it back to from then on.
+    package func change(service id: String, _ edit: (inout JSONValue) -> Void) async throws {
+        try await change("/services/\(id)", edit)
+    }
+
     /// `POST /services/{id}/update`: restarts its tasks though nothing of them changed.
     package func forceUpdate(service id: String) async throws {
         try await change("/services/\(id)") { $0.countUp() }

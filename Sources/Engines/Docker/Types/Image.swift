@@ -17,6 +17,17 @@ extension Docker {
         package var size: Int?
     }
 
+    /// What an image says of itself.
+    package struct ImageConfig: Codable, Sendable, Equatable {
+        enum CodingKeys: String, CodingKey {
+            case environment = "Env"
+            case labels = "Labels"
+        }
+
+        package var environment: [String]?
+        package var labels: [String: String]?
+    }
+
     /// A login for a registry of images.
     package struct Login: Codable, Sendable, Equatable {
         enum CodingKeys: String, CodingKey {

@@ -6,17 +6,25 @@ extension Docker {
                 case hasTerminal = "TTY"
                 case mounts = "Mounts"
                 case health = "Healthcheck"
+                case environment = "Env"
+                case hostname = "Hostname"
             }
             package var image: String?
             package var hasTerminal: Bool?
             package var mounts: [Mount]?
             package var health: HealthCheck?
+            package var environment: [String]?
+            package var hostname: String?
         }
 
         package struct HealthCheck: Decodable, Sendable, Equatable {
-            enum CodingKeys: String, CodingKey { case timeout = "Timeout" }
+            enum CodingKeys: String, CodingKey {
+                case timeout = "Timeout"
+                case startPeriod = "StartPeriod"
+            }
             /// In nanoseconds.
             package var timeout: Int?
+            package var startPeriod: Int?
         }
 
         package struct Mount: Decodable, Sendable, Equatable {
@@ -55,9 +63,25 @@ extension Docker {
             enum CodingKeys: String, CodingKey {
                 case containerSpec = "ContainerSpec"
                 case restart = "RestartPolicy"
+                case placement = "Placement"
+                case resources = "Resources"
             }
             package var containerSpec: ContainerSpec?
             package var restart: RestartPolicy?
+            package var placement: Placement?
+            package var resources: JSONValue?
+        }
+
+        package struct Placement: Decodable, Sendable, Equatable {
+            enum CodingKeys: String, CodingKey {
+                case constraints = "Constraints"
+                case preferences = "Preferences"
+                case mostPerHost = "MaxReplicas"
+            }
+
+            package var constraints: [String]?
+            package var preferences: [JSONValue]?
+            package var mostPerHost: Int?
         }
 
         package struct Spec: Decodable, Sendable, Equatable {
@@ -76,9 +100,14 @@ extension Docker {
         }
 
         package struct UpdateConfig: Decodable, Sendable, Equatable {
-            enum CodingKeys: String, CodingKey { case order = "Order" }
+            enum CodingKeys: String, CodingKey {
+                case order = "Order"
+                case delay = "Delay"
+            }
             /// `start-first` or `stop-first`.
             package var order: String?
+            /// In nanoseconds.
+            package var delay: Int?
         }
 
         package struct Mode: Decodable, Sendable, Equatable {
@@ -135,6 +164,10 @@ extension Docker {
         package var previousSpec: Spec?
         package var updateStatus: UpdateStatus?
         package var tasks: Tasks?
+
+        package var image: String { spec.taskTemplate?.containerSpec?.image ?? "" }
+
+        package var mounts: [Mount] { spec.taskTemplate?.containerSpec?.mounts ?? [] }
 
         /// Whether Swarm leaves it at a task that ends well.
         package var mayEnd: Bool { ["none", "on-failure"].contains(spec.taskTemplate?.restart?.condition) }

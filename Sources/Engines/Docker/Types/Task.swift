@@ -14,6 +14,16 @@ extension Docker {
             package var transport: String?
         }
 
+        struct Spec: Decodable, Sendable, Equatable {
+            struct Container: Decodable, Sendable, Equatable {
+                enum CodingKeys: String, CodingKey { case image = "Image" }
+                var image: String?
+            }
+
+            enum CodingKeys: String, CodingKey { case container = "ContainerSpec" }
+            var container: Container?
+        }
+
         package struct PortStatus: Decodable, Sendable, Equatable {
             enum CodingKeys: String, CodingKey { case ports = "Ports" }
             package var ports: [Port]?
@@ -51,6 +61,7 @@ extension Docker {
             case node = "NodeID"
             case created = "CreatedAt"
             case slot = "Slot"
+            case spec = "Spec"
             case desiredState = "DesiredState"
             case status = "Status"
         }
@@ -59,8 +70,13 @@ extension Docker {
         package var node: String?
         package var created: String?
         package var slot: Int?
+        var spec: Spec?
         package var desiredState: String?
         package var status: Status?
+
+        package var image: String? { spec?.container?.image }
+
+        package var isServing: Bool { status?.state == "running" && desiredState == "running" }
 
         package var isComplete: Bool { status?.state == "complete" }
 

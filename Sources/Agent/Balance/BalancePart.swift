@@ -1,0 +1,177 @@
+internal import Engines
+internal import Estate
+internal import FoundationEssentials
+internal import Hosts
+internal import Hummingbird
+internal import Logging
+internal import NIOCore
+internal import Planning
+internal import Platform
+internal import ServiceLifecycle
+internal import Systems
+
+/// Moves tasks back after a host has returned, and warns of memory that a failure would lack; on the Swarm's leader.
+struct BalancePart: AgentPart, Service {
+    let system = SystemName("balance")
+    let context: AgentContext
+    let store: UpdateStore
+    let volumes: VolumeFiles
+    let warnings = NewsBoard<[String]>([])
+
+    var services: [any Service] { context.peers.all.isEmpty ? [] : [self] }
+
+    private var agent: AgentClient { AgentClient(socket: context.paths.socket, http: context.http) }
+
+    func addRoutes(to router: Router<BasicRequestContext>) {
+        router.get("v1/balance") { _, _ in
+            try await Answers.guarded { try Answers.json(await look().balance.plan(isAsked: true)) }
+        }
+        router.post("v1/balance/moves") { request, _ in
+            let move = try JSONDecoder().decode(
+                Balance.Move.self,
+                from: Data(await request.body.collect(upTo: 1 << 12).readableBytesView)
+            )
+            let result = await Result.of { try await perform(move) }
+            if case .failure(let error) = result {
+                return try Answers.json([Planning.Failure.of(error, while: "moving \(move.service)")])
+            }
+            return try Answers.json([Planning.Failure]())
+        }
+    }
+
+    func health() async -> SystemHealth? { warnings.value.isEmpty ? nil : SystemHealth(notes: warnings.value) }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            // Every manager notes returns, since any may lead when the time has come.
+            var (usable, due, next) = (
+                Set<String>?.none, ContinuousClock.Instant?.none, ContinuousClock.now + .seconds(30)
+            )
+            while (try? await Beat.wait(.seconds(5))) != nil {
+                guard let reading = await context.table.lastReading() else { continue }
+                let now = Set(reading.nodes.filter { $0.state != "down" && $0.availability == "active" }.map(\.name))
+                if !now.isSubset(of: usable ?? now) { due = context.settings.rebalance.map { .now + .seconds($0) } }
+                usable = now
+                if let time = due, .now - time > .seconds(6 * 3600) { due = nil }
+                guard await context.table.isLeader(context.settings.address) else {
+                    warnings.put([])
+                    continue
+                }
+                // The leader before was lost in the middle of a move.
+                for id in await store.isMoving ? [] : reading.moving { try? await end(id) }
+                let isDue = due.map { $0 <= .now } ?? false
+                guard isDue || next <= .now, let (balance, status) = try? await look() else { continue }
+                next = .now + .seconds(600)
+                guard isDue else { continue }
+                if status.gate != nil || !status.unsettled.isEmpty || ApplyLock.holder != nil {
+                    try? await Task.sleep(for: .seconds(20))
+                } else if let move = balance.plan(isAsked: false).moves.first {
+                    do { try await perform(move) } catch {
+                        context.logger.warning("no balance", metadata: ["problem": "\(error)"])
+                    }
+                } else {
+                    due = nil
+                }
+            }
+        }
+    }
+
+    private func look() async throws -> (balance: Balance, status: EstateStatus) {
+        let status = try await agent.get("/v1/estate?followed=true", as: EstateStatus.self)
+        let running = try await agent.get("/v1/estate/containers", as: EstateContainers.self).containers.filter {
+            $0.state == "running" && !$0.service.isEmpty
+        }
+        let containers = Dictionary(grouping: running) { $0.stack.isEmpty ? $0.service : "\($0.stack)_\($0.service)" }
+        let nodes = try await context.docker.nodes().filter { $0.isReady && $0.spec?.availability == "active" }
+        let (all, moved, peaks) = try await (context.docker.services(), store.read().moved, peaks())
+        let memory = status.hosts.filter { nodes.map(\.name).contains($0.name) }.reduce(into: [String: Int]()) {
+            memory,
+            host in
+            let tasks = running.filter { $0.host == host.name }.reduce(0.0) { $0 + Double($1.memory ?? 0) }
+            memory[host.name] = host.memory.map { Int(clamping: max(0, Double($0.total) - Double($0.used) + tasks)) }
+        }
+        let services = all.compactMap { one in
+            containers[one.spec.name].map {
+                var service = Balance.Service(
+                    one,
+                    among: all,
+                    nodes: nodes,
+                    containers: $0,
+                    peak: peaks[one.spec.name] ?? 0,
+                    volumes: try? volumes.config()
+                )
+                service.hasMovedToday = moved[service.name].map { abs($0.timeIntervalSinceNow) < 86_400 } ?? false
+                return service
+            }
+        }
+        let balance = Balance(memory: memory, services: services)
+        warnings.put(balance.warnings)
+        return (balance, status)
+    }
+
+    private func peaks() async -> [String: Int] {
+        let servers = (context.settings.prometheuses ?? []).map {
+            Prometheus.Client(http: context.http, address: $0, port: MonitoringSystem.prometheusPort)
+        }
+        let samples = await firstAnswer(of: servers) {
+            try await $0.query("max_over_time(sum by (service) (trivet_service_memory_bytes)[1d:10m])")
+        }.answer
+        return (samples ?? []).reduce(into: [:]) { $0[$1.labels["service"] ?? ""] = Int(clamping: $1.value) }
+    }
+
+    private func perform(_ move: Balance.Move) async throws {
+        guard await store.beginMove() else {
+            throw Planning.Failure(.locked, "an update or another move is under way", next: "trivet update")
+        }
+        let result = await Result.of {
+            try await store.change { $0.moved[move.service] = Date() }
+            let (nodes, known) = try await (
+                context.docker.nodes(), context.docker.tasks(filters: ["service": [move.service]])
+            )
+            try await context.docker.change(service: move.service) { move.begin(&$0, nodes: nodes) }
+            try await follow(move, from: nodes.filter { $0.name == move.from }.map(\.id), known: known)
+        }
+        try? await end(move.service)
+        await store.endMove()
+        try result.get()
+        await context.journal.note(
+            what: "moved for balance",
+            subject: move.service,
+            detail: "from \(move.from): \(move.why)"
+        )
+    }
+
+    private func follow(_ move: Balance.Move, from: [String], known: [Docker.Task]) async throws {
+        func failure(_ words: String) -> Planning.Failure {
+            Planning.Failure(
+                .failed,
+                "\(move.service) did not move from \(move.from)",
+                words: words,
+                next: "trivet logs \(move.service)"
+            )
+        }
+        let wanted = known.count(where: \.isServing) + (move.way == .oneMore ? 1 : 0)
+        try await Stopwatch().poll(within: .seconds(300), every: .milliseconds(500)) { () -> PollResult<Void> in
+            guard context.suspects.current.isEmpty else { throw failure("a host does not answer") }
+            let tasks = try await context.docker.tasks(filters: ["service": [move.service]])
+            let new = tasks.filter { task in !known.contains { $0.id == task.id } }
+            if let task = new.first(where: { $0.hasFailed || $0.waiting?.words != nil }) {
+                throw failure(task.problem ?? "its new task failed")
+            }
+            let serving = tasks.filter(\.isServing)
+            return serving.count >= wanted
+                && (move.way == .oneMore || !serving.contains { from.contains($0.node ?? "") })
+                ? .done(()) : .waiting(nil)
+        } late: { _ in
+            throw failure("its new task did not start within 5 min")
+        }
+    }
+
+    /// Swarm's rollback or a deployment may have done it already.
+    private func end(_ service: String) async throws {
+        guard try await context.docker.service(service).spec.labels?[Labels.moving] != nil else { return }
+        try await context.docker.change(service: service, Balance.Move.end)
+        // Once more, so that no rollback leads to the move's constraint.
+        try await context.docker.change(service: service) { _ in }
+    }
+}

@@ -1,0 +1,129 @@
+internal import Engines
+internal import Estate
+internal import FoundationEssentials
+internal import Hosts
+internal import Hummingbird
+internal import NIOCore
+internal import Planning
+internal import ServiceLifecycle
+internal import Systems
+
+/// New images of the estate's services.
+struct ImagesPart: AgentPart {
+    let system = UpdatesSystem.name
+    let peerOrders: Set<String> = [ImageFetcher.path, "/v1/updates/pushed", "/v1/updates/called"]
+    let store: UpdateStore
+    private let keeper: UpdateKeeper
+
+    init(_ context: AgentContext, volumes: VolumeFiles) {
+        let registry = context.settings.registry
+        store = UpdateStore(docker: context.docker, registry: registry)
+        let fetcher = ImageFetcher(
+            docker: Docker.Client(http: context.http, socket: context.paths.docker, deadline: ImageFetcher.patience),
+            peers: context.peers,
+            store: store,
+            shelf: ImageShelf(docker: context.docker, peers: context.peers, journal: context.journal),
+            registry: registry
+        )
+        let edge = Wire(
+            http: context.http,
+            base: "http://127.0.0.1:\(context.settings.edgePort)",
+            deadline: .seconds(16)
+        )
+        keeper = UpdateKeeper(
+            starter: UpdateStarter(
+                context: context,
+                store: store,
+                watch: RegistryWatch(store: store, own: registry) { await fetcher.facts(of: $0) },
+                fetcher: fetcher,
+                errors: RouteErrors(peers: context.peers, edge: edge),
+                volumes: volumes,
+                agent: AgentClient(socket: context.paths.socket, http: context.http)
+            )
+        )
+    }
+
+    var services: [any Service] { [keeper] }
+
+    func addRoutes(to router: Router<BasicRequestContext>) {
+        keeper.starter.fetcher.add(to: router)
+        keeper.starter.errors.add(to: router)
+        router.get("v1/updates") { _, _ in try await Answers.guarded { try await statuses() } }
+        router.post("v1/updates/check") { _, _ in
+            try await Answers.guarded {
+                try await store.change { $0.refusedLogins = [:] }
+                await keeper.starter.watch.look(at: try await store.units())
+                keeper.offered.raise()
+                return try await statuses()
+            }
+        }
+        router.post("v1/updates/orders") { request, _ in
+            let order = try JSONDecoder().decode(
+                UpdateOrder.self,
+                from: Data(await request.body.collect(upTo: 1 << 16).readableBytesView)
+            )
+            return try await Answers.guarded {
+                try await perform(order)
+                return try await statuses()
+            }
+        }
+        for (word, signal) in [("pushed", keeper.pushed), ("called", keeper.called)] {
+            router.post("v1/updates/\(word)") { _, _ in
+                signal.raise()
+                return Response(status: .noContent)
+            }
+        }
+    }
+
+    func addConsoleRoutes(to router: Router<BasicRequestContext>) {
+        router.post("v1/hooks/update/:token") { request, _ in
+            let hooks = HostFile.text(UpdatesSystem.token).map(UpdatesSystem.hooks)
+            let isAsked = { (path: String?) in Digest.sha256("/v1\(path ?? "")") == Digest.sha256(request.uri.path) }
+            guard isAsked(hooks?.registry) || isAsked(hooks?.outside) else {
+                return Answers.text("there is no such hook\n", status: .notFound)
+            }
+            let (word, signal) = isAsked(hooks?.registry) ? ("pushed", keeper.pushed) : ("called", keeper.called)
+            signal.raise()
+            await keeper.starter.context.peers.tell("/v1/updates/\(word)", body: [])
+            return Answers.text("ok\n")
+        }
+    }
+
+    private func statuses() async throws -> Response {
+        let (problems, progress) = await (keeper.starter.watch.problems, store.progress)
+        let choice = try await keeper.starter.choice()
+        return try Answers.json(
+            await store.units().map {
+                UpdateStatus($0, choice, problem: problems[$0.name], progress: progress[$0.name])
+            }
+        )
+    }
+
+    private func perform(_ order: UpdateOrder) async throws {
+        let context = keeper.starter.context
+        let changed = Answers.NotFound(message: "\(order.unit) has changed meanwhile; `trivet update` shows it")
+        guard let unit = try await store.units().first(where: { $0.name == order.unit }) else { throw changed }
+        let tasks = try await context.docker.tasks(filters: ["service": unit.services.map(\.id)]).map(\.id)
+        try await store.change { memory in
+            let offer = order.verb == .back ? memory.runs[unit.name]?.offer : memory.offer(for: unit)
+            guard offer?.image == order.image else { throw changed }
+            switch order.verb {
+            case .now:
+                let refusal = memory.refusal(of: order.image, in: unit.settings.stack)
+                memory.refusals.removeAll { $0 == refusal }
+                memory.offers[unit.name]?.isAsked = true
+                memory.offers[unit.name]?.problem = nil
+            case .skip: memory.refuse(order.image, in: unit.settings.stack, because: "\(order.who) skipped it")
+            case .back: memory.fail(unit.name, because: "\(order.who) went back", isSure: true, known: tasks, at: nil)
+            }
+        }
+        await context.journal.note(
+            who: order.who,
+            what: "trivet update \(order.verb == .now ? "--" : "")\(order.verb)",
+            subject: unit.name,
+            detail: order.image
+        )
+        keeper.offered.raise()
+        keeper.begun.raise()
+    }
+}

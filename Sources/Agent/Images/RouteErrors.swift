@@ -1,0 +1,62 @@
+internal import Engines
+internal import FoundationEssentials
+internal import Hosts
+internal import Hummingbird
+internal import Planning
+internal import Systems
+
+/// The server errors that visitors of routes got, at the edges of all hosts.
+struct RouteErrors: Sendable {
+    let peers: Peers
+    /// This host's edge.
+    let edge: Wire
+
+    func add(to router: Router<BasicRequestContext>) {
+        router.get("v1/edge/errors") { request, _ in
+            let query = request.uri.queryParameters
+            let routes = query["routes"]?.split(separator: ",").map(String.init) ?? []
+            return try Answers.json(await own(routes, within: query["seconds"].flatMap { Double($0) } ?? 0))
+        }
+    }
+
+    /// Each host counts back by its own clock.
+    func count(_ routes: [String], within seconds: Double) async -> Int {
+        guard !routes.isEmpty else { return 0 }
+        let path =
+            "/v1/edge/errors" + Wire.query([("routes", routes.joined(separator: ",")), ("seconds", "\(seconds)")])
+        async let others: [(peer: Peers.Peer, answer: Result<UInt32, Peers.Failure>)] = peers.ask(path)
+        return await own(routes, within: seconds) + others.reduce(0) { $0 + Int((try? $1.answer.get()) ?? 0) }
+    }
+
+    /// Asks for front pages as a visitor does: at night nobody else may.
+    ///
+    /// - Returns: the routes that answered without a server error.
+    @discardableResult
+    func visit(_ routes: [String]) async -> [String] {
+        var well: [String] = []
+        for route in routes.prefix(3) {
+            let answer = try? await edge.send(.get, "/", headers: [("Host", route), ("User-Agent", "trivet-update")])
+            if let answer, answer.status < 500 { well.append(route) }
+        }
+        return well
+    }
+
+    private func own(_ routes: [String], within seconds: Double) async -> Int {
+        let since = Date().timeIntervalSince1970 - seconds
+        guard let changed = FileStatus(UpdatesSystem.errorLog)?.modified, changed >= since - 1 else { return 0 }
+        let result = try? await Shell.run(Self.counting(routes, since: since))
+        return result?.lines.first.flatMap { Int($0) } ?? 0
+    }
+
+    /// The log and the one before it have up to 8 MB, which the agent need not hold.
+    static func counting(_ routes: [String], since: Double, in log: String = UpdatesSystem.errorLog) -> Command {
+        let program = #"""
+            /"status":5/ && match($0, /"ts":[0-9.]+/) && substr($0, RSTART + 5, RLENGTH - 5) + 0 >= since + 0 && match($0, /"host":"[^":]+/) {
+                if (index(routes, "," tolower(substr($0, RSTART + 8, RLENGTH - 8)) ",")) count++
+            }
+            END { print count + 0 }
+            """#
+        let script = #"cat "${0%.log}"*.log | awk -v since="$1" -v routes=",$2," "$3""#
+        return Command("sh", ["-c", script, log, "\(since)", routes.joined(separator: ","), program], timeout: 5)
+    }
+}

@@ -1,0 +1,155 @@
+internal import Engines
+internal import Estate
+internal import FoundationEssentials
+internal import Hosts
+internal import Planning
+internal import Platform
+internal import Systems
+
+/// Chooses the next update, and prepares all that it and the way back need.
+struct UpdateStarter: Sendable {
+    let context: AgentContext
+    let store: UpdateStore
+    let watch: RegistryWatch
+    let fetcher: ImageFetcher
+    let errors: RouteErrors
+    let volumes: VolumeFiles
+    let agent: AgentClient
+
+    private var hasCeph: Bool { (try? volumes.config())?.engine == .ceph }
+
+    /// - Returns: whether an update has begun, or waits for something that may pass any moment.
+    func pass() async throws -> Bool {
+        let units = try await store.units()
+        guard !units.isEmpty else { return false }
+        let plain = UpdateChoice(memory: try await store.read(), now: Date(), zone: LocalZone.offset(at: Date()))
+        let offers = units.compactMap { unit in plain.memory.offer(for: unit).map { (unit, $0) } }
+        guard offers.contains(where: { !$1.isTold || plain.delay($0, $1) == nil }) else { return false }
+        let choice = try await choice()
+        try await store.change { memory in
+            for (unit, offer) in offers where !offer.isTold && memory.offers[unit.name]?.image == offer.image {
+                memory.offers[unit.name]?.isTold = true
+                let caution = choice.caution(unit, offer)
+                guard caution != nil || unit.settings.policy == .notify,
+                    memory.refusal(of: offer.image, in: unit.settings.stack) == nil
+                else { continue }
+                memory.notices.removeAll { $0.text.hasPrefix("\(unit.name) has a new") }
+                memory.tell(
+                    "\(unit.name) has a new image: \(caution ?? offer.change)",
+                    next: "trivet update \(unit.name) --now",
+                    at: choice.now
+                )
+            }
+        }
+        guard let (unit, offer) = choice.next(among: units), await isFree else {
+            return offers.contains { $1.isAsked || $0.isOwn && choice.now.timeIntervalSince($1.since) < 300 }
+        }
+        do { try await begin(unit, offer) } catch {
+            let words = String(((error as? Planning.Failure)?.what ?? "\(error)").prefix(200))
+            try await store.change {
+                if $0.offers[unit.name]?.problem == nil {
+                    $0.tell("\(unit.name) cannot be updated: \(words)", next: "trivet update \(unit.name)", at: Date())
+                }
+                $0.offers[unit.name]?.isAsked = false
+                $0.offers[unit.name]?.problem = words
+                $0.offers[unit.name]?.problemAt = Date()
+            }
+        }
+        await store.note(nil, of: unit.name)
+        return true
+    }
+
+    /// People go first.
+    private var isFree: Bool { get async { await !store.isMoving && ApplyLock.holder == nil } }
+
+    /// With all that the estate says.
+    func choice() async throws -> UpdateChoice {
+        let now = Date()
+        var choice = UpdateChoice(memory: try await store.read(), now: now, zone: LocalZone.offset(at: now))
+        guard !choice.memory.offers.isEmpty else { return choice }
+        async let answer = try? agent.get("/v1/estate/backups", as: EstateBackups.self)
+        let status = try await agent.get("/v1/estate", as: EstateStatus.self)
+        let backups = await answer
+        choice.gate = ApplyLock.holder.map { "\($0.who) runs `\($0.what)`" } ?? status.gate
+        if backups?.records.contains(where: { $0.isRunning && $0.job.isRestore }) == true {
+            choice.gate = "a restore is under way"
+        }
+        choice.unsettled = status.unsettled
+        for item in backups?.items ?? [] {
+            // A night's backup may come a little later than that of the night before.
+            guard let saved = backups?.saved(item), now.timeIntervalSince(saved) < 26 * 3600,
+                item.kind != .database || backups?.hosts.contains(where: { $0.hasChanges(since: saved) }) == true
+            else { continue }
+            choice.restorable.insert("\(item.kind.rawValue)/\(item.volume)")
+        }
+        if hasCeph { choice.restorable.formUnion(try volumes.config().volumes.keys.map { "volume/\($0)" }) }
+        let view = await context.table.lastReading()?.view ?? SwarmView()
+        let young = view.tasks.filter {
+            $0.isWanted && (0..<600).contains(now.timeIntervalSince1970 - Double($0.since ?? 0))
+        }.map(\.service)
+        choice.young = Set(view.services.filter { young.contains($0.id) }.map(\.name))
+        return choice
+    }
+
+    private func begin(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer) async throws {
+        await store.note("the image is pulled", of: unit.name)
+        // It may have been withdrawn while it waited.
+        await watch.look(at: [unit])
+        if let problem = await watch.problems[unit.name] { throw Planning.Failure(.unreachable, problem) }
+        guard await store.known?.offer(for: unit)?.image == offer.image else { return }
+        let image = try await fetcher.fetch(
+            offer.image,
+            copies: hasCeph && ImageReference(offer.image).server != context.settings.registry
+        )
+        if unit.stopsFirst { await fetcher.spread(image) }
+        var run = UpdateRun(
+            unit,
+            offer,
+            image: image,
+            before: try await wayBack(of: unit, isAsked: offer.isAsked),
+            now: Date()
+        )
+        run.probed = await errors.visit(run.routes)
+        // What an image that was refused just now answered is no measure.
+        let last = await store.known?.runs[unit.name].flatMap {
+            $0.failure != nil && run.began.timeIntervalSince($0.began) < 1200 ? $0 : nil
+        }
+        run.errorsBefore = if let last { last.errorsBefore } else { await errors.count(run.routes, within: 600) }
+        run.mark = try await mark(of: unit.settings)
+        run.known = try await context.docker.tasks(filters: ["service": unit.services.map(\.id)]).map(\.id)
+        // A pull takes minutes.
+        guard try await store.units().contains(where: { $0.name == unit.name && $0.image == unit.image }), await isFree,
+            offer.isAsked || context.suspects.current.isEmpty
+        else { return }
+        try await store.change { [run] in
+            guard $0.active.isEmpty, $0.refusal(of: offer.image, in: run.stack) == nil else { return }
+            $0.runs[unit.name] = run
+            $0.offers[unit.name]?.isAsked = false
+        }
+    }
+
+    /// The image that runs, by a name that every host can get it by.
+    private func wayBack(of unit: UpdateUnit, isAsked: Bool) async throws -> String {
+        let running = unit.lead.image
+        guard !context.peers.all.isEmpty, await !watch.has(ImageReference(running)) else { return running }
+        if let copy = await fetcher.rescue(running) { return copy }
+        if isAsked { return running }
+        throw Planning.Failure(
+            .refused,
+            "the image that runs is in no registry, so there would be no way back; --now updates it all the same"
+        )
+    }
+
+    /// Of the whole stack: an application changes the files of its database's container too.
+    private func mark(of stack: StackUpdates) async throws -> UpdateRun.Mark? {
+        let services = try await context.docker.services(filters: ["label": ["\(Labels.stack)=\(stack.stack)"]])
+        let all = hasCeph ? Set(try await volumes.list(within: 20)) : Set(try volumes.config().volumes.keys)
+        let written = all.intersection(services.flatMap(\.written).compactMap(\.source)).sorted()
+        guard !written.isEmpty || !stack.databases.isEmpty else { return nil }
+        let time = Date(timeIntervalSince1970: Date().timeIntervalSince1970.rounded(.up))
+        let mark = UpdateRun.Mark(time: time, volumes: written, databases: stack.databases, hasSnapshots: hasCeph)
+        for volume in written where hasCeph { try await volumes.makeSnapshot(mark.snapshot, of: volume) }
+        if !stack.databases.isEmpty { try await Task.sleep(for: .seconds(max(0, min(1, time.timeIntervalSinceNow)))) }
+        return mark
+    }
+}

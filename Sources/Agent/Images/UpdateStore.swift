@@ -1,0 +1,102 @@
+internal import Engines
+internal import Estate
+internal import FoundationEssentials
+internal import Hosts
+internal import Systems
+
+/// Keeps ``UpdateMemory`` in a config of the Swarm. Each change makes the one with the next number, which the Swarm gives once: a leader that
+/// was replaced overwrites nothing.
+actor UpdateStore {
+    nonisolated let docker: Docker.Client
+    private let registry: String?
+    private let directory: String
+    /// As last read; nil since this host did not lead.
+    private(set) var known: UpdateMemory?
+    private var knownUnits: [UpdateUnit] = []
+    private var isChanging = false
+    /// By unit, what its update does now.
+    private(set) var progress: [String: String] = [:]
+    /// A task moves for balance.
+    private(set) var isMoving = false
+
+    init(docker: Docker.Client, registry: String?, directory: String = UpdatesSystem.directory) {
+        self.docker = docker
+        self.registry = registry
+        self.directory = directory
+    }
+
+    nonisolated var stacks: [StackUpdates] {
+        ((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).filter { $0.hasSuffix(".json") }
+            .sorted().compactMap {
+                HostFile.read("\(directory)/\($0)").flatMap {
+                    try? JSONDecoder().decode(StackUpdates.self, from: Data($0))
+                }
+            }
+    }
+
+    nonisolated var logins: [String: Docker.Login] {
+        Stack.logins(HostFile.text("\(directory)/logins") ?? "{}").reduce(into: [:]) {
+            $0[ImageReference("\($1.key)/any").server] = $1.value
+        }
+    }
+
+    func units() async throws -> [UpdateUnit] {
+        let stacks = stacks
+        knownUnits =
+            stacks.isEmpty
+            ? [] : UpdateUnit.all(stacks, among: try await docker.services(), registry: registry, logins: logins)
+        return knownUnits
+    }
+
+    func read() async throws -> UpdateMemory { try await change { _ in } }
+
+    @discardableResult
+    func change(_ edit: @Sendable (inout UpdateMemory) throws -> Void) async throws -> UpdateMemory {
+        while isChanging { try await Task.sleep(for: .milliseconds(20)) }
+        isChanging = true
+        defer { isChanging = false }
+        let stored = try await docker.numbered(labelled: Labels.updates)
+        let old =
+            try stored.last.map { try StatusCoding.decoder().decode(UpdateMemory.self, from: Data($0.content)) }
+            ?? UpdateMemory()
+        var new = old
+        try edit(&new)
+        if new != old {
+            let content = Array(try StatusCoding.encoder().encode(new))
+            try await docker.create(
+                config: "trivet_updates_\((stored.last?.number ?? 0) + 1)",
+                content,
+                labels: [Labels.updates: ""]
+            )
+            for old in stored { try? await docker.remove(config: "trivet_updates_\(old.number)") }
+        }
+        known = new
+        return new
+    }
+
+    func forget() { (known, knownUnits, progress) = (nil, [], [:]) }
+
+    func note(_ words: String?, of unit: String) { progress[unit] = words }
+
+    /// - Returns: false while an update or another move is under way.
+    func beginMove() -> Bool {
+        guard !isMoving, progress.isEmpty, known?.active.isEmpty ?? true else { return false }
+        isMoving = true
+        return true
+    }
+
+    func endMove() { isMoving = false }
+
+    /// For `status`, without a question to anybody.
+    var images: [String: ServiceStatus.Images]? {
+        guard let known else { return nil }
+        return knownUnits.reduce(into: [:]) { all, unit in
+            var images = ServiceStatus.Images()
+            let offer = known.offer(for: unit)
+            (images.new, images.link) = (offer?.change, offer?.link)
+            images.refusal = offer.flatMap { known.refusal(of: $0.image, in: unit.settings.stack)?.reason }
+            images.canGoBack = known.runs[unit.name]?.offer.image == unit.image
+            for service in unit.services where images != ServiceStatus.Images() { all[service.spec.name] = images }
+        }
+    }
+}

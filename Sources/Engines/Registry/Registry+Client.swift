@@ -1,0 +1,196 @@
+internal import AsyncHTTPClient
+internal import FoundationEssentials
+internal import NIOCore
+internal import NIOSSL
+
+/// A registry of images, by the OCI distribution API. Its answers are a stranger's.
+package enum Registry {
+    package enum Failure: Error, Sendable, Equatable {
+        case unreachable(String)
+        case loginRefused
+        /// - Parameter seconds: until it answers again; nil where it does not say.
+        case limited(seconds: Int?)
+        /// It has no such image, or shows it to others only.
+        case missing
+    }
+
+    /// Lives for one round of questions.
+    package struct Client: Sendable {
+        /// Indexes first: the digest depends on what is accepted.
+        private static let kinds = [
+            "oci.image.index.v1", "docker.distribution.manifest.list.v2", "oci.image.manifest.v1",
+            "docker.distribution.manifest.v2",
+        ].map { "application/vnd.\($0)+json" }.joined(separator: ", ")
+
+        private let http: HTTPClient
+        private let base: String
+        private let login: Docker.Login?
+        private let deadline: Duration
+        /// By repository.
+        private var authorizations: [String: String] = [:]
+
+        /// - Parameter isPrivate: only the authority that Docker has for it is trusted.
+        package static func with<Value>(
+            _ server: String,
+            login: Docker.Login?,
+            isPrivate: Bool = false,
+            deadline: Duration = .seconds(15),
+            _ body: (inout Client) async throws -> Value
+        ) async throws -> Value {
+            let directory = "/etc/docker/certs.d/\(server)"
+            let roots = ((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).filter {
+                $0.hasSuffix(".crt")
+            }
+            var tls = TLSConfiguration.makeClientConfiguration()
+            tls.additionalTrustRoots = roots.map { .file("\(directory)/\($0)") }
+            if isPrivate { tls.trustRoots = .certificates([]) }
+            var configuration = HTTPClient.Configuration(tlsConfiguration: tls, redirectConfiguration: .disallow)
+            configuration.connectionPool.retryConnectionEstablishment = false
+            configuration.httpVersion = .http1Only
+            let http = HTTPClient(configuration: configuration)
+            defer { http.shutdown { _ in } }
+            // As Docker does.
+            let scheme = server.hasPrefix("127.0.0.1:") ? "http" : "https"
+            var client = Client(http: http, base: "\(scheme)://\(server)", login: login, deadline: deadline)
+            return try await body(&client)
+        }
+
+        /// By `HEAD`, which no registry counts as a pull.
+        ///
+        /// - Parameter reference: a tag or a digest.
+        package mutating func digest(of repository: String, _ reference: String) async throws -> String {
+            let answer = try await ask(.head, repository, "manifests/\(reference)")
+            return try Self.checked(answer.header("Docker-Content-Digest"))
+        }
+
+        package mutating func tags(of repository: String) async throws -> [String] {
+            struct Page: Decodable { var tags: [String]? }
+            var (tags, query) = ([String](), "?n=1000")
+            for _ in 0..<100 where tags.count < 100_000 {
+                let answer = try await ask(.get, repository, "tags/list\(query)")
+                tags += try Self.read(Page.self, answer).tags?.filter { $0.utf8.count <= 128 } ?? []
+                guard let next = answer.header("Link")?.split(separator: ",").first(where: { $0.contains("\"next\"") })
+                else { break }
+                query = String(next.prefix { $0 != ">" }.drop { $0 != "?" })
+            }
+            return tags
+        }
+
+        /// What the image says of itself. This counts as a pull.
+        package mutating func config(of repository: String, _ digest: String) async throws -> Docker.ImageConfig {
+            struct Manifest: Decodable {
+                struct Part: Decodable {
+                    struct Platform: Decodable { var os: String? }
+                    var digest: String
+                    var platform: Platform?
+                }
+                var manifests: [Part]?
+                var config: Part?
+            }
+            struct Blob: Decodable { var config: Docker.ImageConfig? }
+            var manifest = try Self.read(Manifest.self, await ask(.get, repository, "manifests/\(digest)"))
+            if let part = manifest.manifests?.first(where: { $0.platform?.os == "linux" }) {
+                manifest = try Self.read(
+                    Manifest.self,
+                    await ask(.get, repository, "manifests/\(Self.checked(part.digest))")
+                )
+            }
+            let blob = try await ask(.get, repository, "blobs/\(Self.checked(manifest.config?.digest))")
+            return try Self.read(Blob.self, blob).config ?? Docker.ImageConfig()
+        }
+
+        private mutating func ask(_ method: Wire.Method, _ repository: String, _ path: String) async throws
+            -> Wire.Answer
+        {
+            let address = "\(base)/v2/\(repository)/\(path)"
+            var answer = try await send(method, address, authorizations[repository])
+            if answer.status == 401 {
+                authorizations[repository] = try await authorization(
+                    for: repository,
+                    answer.header("WWW-Authenticate") ?? ""
+                )
+                answer = try await send(method, address, authorizations[repository])
+                if answer.status == 401, authorizations[repository] == basic { throw Failure.loginRefused }
+            }
+            // Other servers do not get the login.
+            for _ in 0..<3 where (300..<400).contains(answer.status) {
+                let next = answer.header("Location") ?? ""
+                answer =
+                    try await next.hasPrefix("/")
+                    ? send(method, base + next, authorizations[repository]) : send(method, next, nil)
+            }
+            if [401, 403, 404].contains(answer.status) { throw Failure.missing }
+            guard answer.status == 200 else { throw Failure.unreachable("it answers \(answer.status)") }
+            return answer
+        }
+
+        private var basic: String? {
+            login.map { "Basic " + Data("\($0.user):\($0.password)".utf8).base64EncodedString() }
+        }
+
+        /// - Parameter challenge: such as `Bearer realm="…",service="…"`.
+        private func authorization(for repository: String, _ challenge: String) async throws -> String {
+            struct Grant: Decodable {
+                enum CodingKeys: String, CodingKey { case token, other = "access_token" }
+                var token, other: String?
+            }
+            func value(_ key: String) -> String? {
+                challenge.firstRange(of: "\(key)=\"").map { String(challenge[$0.upperBound...].prefix { $0 != "\"" }) }
+            }
+            guard challenge.lowercased().hasPrefix("bearer"), let realm = value("realm") else {
+                guard let basic else { throw Failure.missing }
+                return basic
+            }
+            let query = Wire.query([("service", value("service") ?? ""), ("scope", "repository:\(repository):pull")])
+            let answer = try await send(.get, realm + (realm.contains("?") ? "&" : "?") + query.dropFirst(), basic)
+            if answer.status == 401, login != nil { throw Failure.loginRefused }
+            if [401, 403].contains(answer.status) { throw Failure.missing }
+            guard answer.status == 200 else { throw Failure.unreachable("its login server answers \(answer.status)") }
+            let grant = try Self.read(Grant.self, answer)
+            return "Bearer \(grant.token ?? grant.other ?? "")"
+        }
+
+        private func send(_ method: Wire.Method, _ address: String, _ authorization: String?) async throws
+            -> Wire.Answer
+        {
+            guard address.hasPrefix("https://") || address.hasPrefix("\(base)/") else {
+                throw Failure.unreachable("it refers to a server without HTTPS")
+            }
+            var wire = Wire(http: http, base: address, deadline: deadline)
+            wire.limit = 4 << 20
+            let answer: Wire.Answer
+            do {
+                let headers = [("Accept", "\(Self.kinds), application/json"), ("User-Agent", "trivet")]
+                answer = try await wire.send(
+                    method,
+                    "",
+                    headers: headers + (authorization.map { [("Authorization", $0)] } ?? [])
+                )
+            } catch Wire.Failure.timedOut {
+                throw Failure.unreachable("no answer within \(deadline)")
+            } catch Wire.Failure.unreachable(let words) {
+                throw Failure.unreachable(words)
+            } catch {
+                throw Failure.unreachable(WireWords.of(error))
+            }
+            guard answer.status == 429 else { return answer }
+            // `100;w=21600`
+            let window = answer.header("RateLimit-Limit")?.split(separator: "w=").dropFirst().first.flatMap { Int($0) }
+            throw Failure.limited(seconds: (answer.retryAfter ?? window).map { max(1, min($0, 86_400)) })
+        }
+
+        private static func checked(_ digest: String?) throws -> String {
+            guard let digest, digest.utf8.count == 71, digest.hasPrefix("sha256:"),
+                digest.dropFirst(7).allSatisfy("0123456789abcdef".contains)
+            else { throw Failure.unreachable("its answer names no digest") }
+            return digest
+        }
+
+        private static func read<Value: Decodable>(_ type: Value.Type, _ answer: Wire.Answer) throws -> Value {
+            guard let value = try? JSONDecoder().decode(type, from: Data(answer.body)) else {
+                throw Failure.unreachable("its answer is no registry's")
+            }
+            return value
+        }
+    }
+}

@@ -1,0 +1,46 @@
+/// Reads `update:` of a stack, and `rebalance:`.
+enum UpdateReader {
+    static func read(_ cursor: Cursor) -> (policy: UpdatePolicy, rule: UpdateRule) {
+        var rule = UpdateRule()
+        guard cursor.isMapping,
+            let mapping = cursor.mapping(
+                "`update: { when: auto, tags: 1.x }`",
+                known: ["when", "tags", "wait", "window", "trial"]
+            )
+        else { return (cursor.oneOf(UpdatePolicy.self) ?? .off, rule) }
+        if let tags = mapping["tags"] {
+            let entries =
+                tags.isMapping ? tags.mapping("`tags: { web: 1.x }`")?.entries.map { ($0.key, $0.value) } : [("", tags)]
+            for (service, value) in entries ?? [] {
+                let text = value.text(
+                    "`1.x`, `1.2.x`, or `x` for any version",
+                    where: { TagRange($0) != nil },
+                    { "`\($0)` is no range of tags" }
+                )
+                rule.tags[service] = text.flatMap(TagRange.init)
+            }
+        }
+        rule.wait = mapping["wait"].flatMap { seconds($0, "`wait: 2d`") }
+        rule.trial = mapping["trial"].flatMap { seconds($0, "`trial: 5m`") } ?? rule.trial
+        rule.window = mapping["window"]?.text(
+            "from when to when, such as `window: 02:00-05:00`, or `any`",
+            where: { $0 == "any" || DaySpan($0) != nil },
+            { "`\($0)` is no span of a day" }
+        ).map { DaySpan($0) ?? .whole }
+        let policy = mapping.require("when", "write `when: auto` or `when: notify`")?.oneOf(UpdatePolicy.self)
+        return (policy ?? .off, rule)
+    }
+
+    static func rebalance(_ cursor: Cursor) -> Int? {
+        cursor.isOff ? nil : seconds(cursor, "`rebalance: 10m`, or `off`")
+    }
+
+    private static func seconds(_ cursor: Cursor, _ example: String) -> Int? {
+        cursor.text(
+            "a time, such as \(example)",
+            where: { $0 == "0" || Periods.seconds($0) != nil },
+            { "`\($0)` is no length of time" }
+        )
+        .map { Periods.seconds($0) ?? 0 }
+    }
+}

@@ -1,0 +1,39 @@
+/// The tags that a service may move to, such as `1.x`.
+package struct TagRange: Sendable, Equatable, Codable {
+    /// A tag such as `v1.2.3-alpine`.
+    package struct Version: Sendable {
+        package var numbers: [Int]
+        /// The tag without its numbers, such as `v..-alpine`: only tags of one form are compared.
+        var form: String
+
+        package init?(_ tag: String) {
+            let rest = tag.trimmingPrefix("v")
+            let digits = rest.prefix { $0.isNumber || $0 == "." }
+            let parts = digits.split(separator: ".", omittingEmptySubsequences: false)
+            let suffix = rest.dropFirst(digits.count)
+            numbers = parts.compactMap { Int($0) }
+            form = "\(tag.prefix(tag.count - rest.count))\(digits.filter { $0 == "." })\(suffix)"
+            // A commit's hash may begin with digits too.
+            guard numbers.count == parts.count, suffix.first?.isLetter != true else { return nil }
+        }
+    }
+
+    private var fixed: [Int]
+
+    package init?(_ text: String) {
+        let parts = text.trimmingPrefix("v").split(separator: ".", omittingEmptySubsequences: false)
+        fixed = parts.prefix { $0.allSatisfy(\.isNumber) }.compactMap { Int($0) }
+        guard fixed.count < parts.count, parts.dropFirst(fixed.count).allSatisfy({ $0 == "x" }) else { return nil }
+    }
+
+    /// Whether both are within it and of one form, and the tag is not the lower one.
+    package func allows(_ tag: String, from floor: String) -> Bool {
+        guard let new = Version(tag), let old = Version(floor) else { return false }
+        return new.form == old.form && new.numbers.starts(with: fixed) && old.numbers.starts(with: fixed)
+            && !new.numbers.lexicographicallyPrecedes(old.numbers)
+    }
+
+    package func highest(of tags: [String], from floor: String) -> String {
+        tags.reduce(floor) { allows($1, from: $0) && !allows($0, from: $1) ? $1 : $0 }
+    }
+}

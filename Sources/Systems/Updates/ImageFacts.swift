@@ -1,0 +1,59 @@
+package import Engines
+internal import Estate
+
+/// What an image says of its version and its source. Its maker wrote it, so it is short and plain.
+package struct ImageFacts: Sendable, Equatable, Codable {
+    package var version: String?
+    var source: String?
+    var revision: String?
+    var page: String?
+
+    /// They go before the label, which images inherit from their base.
+    private static let variables = [
+        "PG_MAJOR", "MARIADB_VERSION", "MYSQL_MAJOR", "MONGO_MAJOR", "REDIS_VERSION", "VALKEY_VERSION",
+        "RABBITMQ_VERSION",
+        "INFLUXDB_VERSION", "NEXTCLOUD_VERSION", "GHOST_VERSION",
+    ]
+
+    /// Where people read what changed.
+    package func link(from old: ImageFacts?) -> String? {
+        guard let source else { return page }
+        let place = source.contains("gitlab") ? "\(source)/-" : source
+        guard let revision, let before = old?.revision, before != revision, old?.source == source else {
+            return "\(place)/releases"
+        }
+        return "\(place)/compare/\(before)...\(revision)"
+    }
+
+    /// The first number of the version; else of the tag.
+    static func major(_ facts: ImageFacts?, _ image: String) -> Int? {
+        [facts?.version, ImageReference(image).version].lazy.compactMap {
+            $0.flatMap(TagRange.Version.init)?.numbers.first
+        }.first
+    }
+}
+
+extension ImageFacts {
+    package init(_ config: Docker.ImageConfig) {
+        func plain(_ text: String?, most: Int) -> String? {
+            guard let text, (1...most).contains(text.utf8.count),
+                text.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-._~:/+#%".contains($0)) })
+            else { return nil }
+            return text
+        }
+        func label(_ name: String) -> String? { config.labels?["org.opencontainers.image.\(name)"] }
+        func address(_ name: String) -> String? {
+            guard let text = plain(label(name), most: 150)?.prefix(while: { $0 != "#" }), text.hasPrefix("https://")
+            else { return nil }
+            return String(text.dropLast(text.hasSuffix(".git") ? 4 : 0))
+        }
+        // `MARIADB_VERSION=1:11.4.2+maria~ubu2404`
+        let variable = Self.variables.lazy.compactMap { name in config.environment?.first { $0.hasPrefix("\(name)=") } }
+            .first
+        let value = variable?.split { $0 == "=" || $0 == ":" }.last?.prefix { $0 != "+" }
+        version = plain(value.map(String.init) ?? (label("ref.name") == "ubuntu" ? nil : label("version")), most: 40)
+        source = address("source")
+        revision = plain(label("revision"), most: 64).map { $0.allSatisfy(\.isHexDigit) ? String($0.prefix(12)) : $0 }
+        page = address("url")
+    }
+}

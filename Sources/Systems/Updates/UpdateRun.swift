@@ -1,0 +1,198 @@
+package import Engines
+internal import Estate
+package import FoundationEssentials
+
+/// One update of one unit. Pure: what Swarm shows goes in, the next step comes out, so any leader can continue it.
+package struct UpdateRun: Sendable, Equatable, Codable {
+    package enum Phase: String, Sendable, Codable { case updating, goingBack, over }
+
+    /// What a stack's data can be put back to.
+    package struct Mark: Sendable, Equatable, Codable {
+        /// A whole second: the databases' changes before it are the old image's.
+        package var time: Date
+        package var volumes: [String]
+        package var databases: [String]
+        /// Without snapshots, volumes come from their backups.
+        package var hasSnapshots: Bool
+
+        package init(time: Date, volumes: [String], databases: [String], hasSnapshots: Bool) {
+            self.time = time
+            self.volumes = volumes
+            self.databases = databases
+            self.hasSnapshots = hasSnapshots
+        }
+
+        package var snapshot: String { Self.snapshot(at: time) }
+
+        /// Of a volume's snapshots those of updates that are older than a week, or than ten others.
+        package static func expired(among names: [String], now: Date) -> [String] {
+            let limit = snapshot(at: now - 7 * 86_400)
+            let own = names.filter { $0.hasPrefix("before-update-") && $0.count == limit.count && $0.hasSuffix("Z") }
+                .sorted(by: >)
+            return own.enumerated().filter { $0 >= 10 || $1 < limit }.map(\.element)
+        }
+
+        private static func snapshot(at time: Date) -> String { "before-update-\(SnapshotRota.stamp(time))" }
+    }
+
+    package enum Step: Sendable, Equatable {
+        case write(service: String)
+        case wait(String)
+        /// All tasks run the image that is wanted.
+        case serving
+        /// - Parameter isSure: whether the image itself ran and failed.
+        case failed(String, isSure: Bool)
+        /// Somebody has deployed another image, or removed a service.
+        case overtaken
+    }
+
+    package var stack: String
+    package var services: [String]
+    package var routes: [String]
+    package var offer: UpdateMemory.Offer
+    /// As Swarm gets them: either may be a copy.
+    package var image: String
+    package var before: String
+    package var began: Date
+    /// Seconds.
+    package var trial: Int
+    package var isOwn: Bool
+    package var mark: Mark?
+    /// The tasks that were there when this phase began.
+    package var known: [String] = []
+    /// Server errors of its routes in the ten minutes before.
+    package var errorsBefore = 0
+    /// The routes whose front page was no server error before.
+    package var probed: [String] = []
+    package var phase = Phase.updating
+    /// Why it went back.
+    package var failure: String?
+    package var outcome: String?
+    /// Not even the image before runs.
+    package var isStranded = false
+
+    package init(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer, image: String, before: String, now: Date) {
+        (stack, services, routes) = (unit.settings.stack, unit.services.map(\.spec.name), unit.routes)
+        (self.offer, self.image, self.before) = (offer, image, before)
+        (began, trial, isOwn) = (now, unit.settings.rule.trial, unit.isOwn)
+    }
+
+    /// What tells the run of a job in this update from others.
+    package var label: String { "update-\(Int(began.timeIntervalSince1970))" }
+
+    package func next(services all: [Docker.Service], tasks: [Docker.Task]) -> Step {
+        let own = services.compactMap { name in all.first { $0.spec.name == name } }
+        let expected = [offer.from, offer.image].map(ImageReference.init)
+        guard own.count == services.count, own.contains(where: { !$0.isJob && expected.contains($0.origin) }) else {
+            return .overtaken
+        }
+        return phase == .updating ? forward(own, tasks) : backward(own.filter { !$0.isJob }, tasks)
+    }
+
+    private func forward(_ services: [Docker.Service], _ tasks: [Docker.Task]) -> Step {
+        for service in services {
+            let name = service.spec.name
+            let new = tasks.filter { $0.service == service.id && $0.image == image && !known.contains($0.id) }
+            if let task = (service.isJob ? new.newest : new).first(where: {
+                ["failed", "rejected"].contains($0.status?.state)
+            }) {
+                let words = task.status?.error?.contains("unhealthy") == true ? "its health check failed" : task.defeat
+                return .failed("\(name): \(words ?? "it failed")", isSure: task.status?.state == "failed")
+            }
+            if !service.mayEnd, new.count(where: \.isComplete) >= 3 {
+                return .failed("\(name) ends again and again", isSure: true)
+            }
+            guard service.origin == ImageReference(offer.image),
+                !service.isJob || !new.isEmpty || service.spec.labels?[Labels.run] == label
+            else {
+                guard !new.isEmpty else { return .write(service: name) }
+                return service.isRolledBack ? .failed("\(name) was rolled back", isSure: true) : .overtaken
+            }
+            if !Self.isDone(service, service.isJob ? new : tasks) { return .wait("\(name) starts") }
+        }
+        return .serving
+    }
+
+    /// All at once. Jobs do not run again: nothing touches data by itself.
+    private func backward(_ services: [Docker.Service], _ tasks: [Docker.Task]) -> Step {
+        if let service = services.last(where: { $0.origin == ImageReference(offer.image) || $0.isRolledBack }) {
+            return .write(service: service.spec.name)
+        }
+        let failed = tasks.filter { $0.status?.state == "failed" && $0.image != image && !known.contains($0.id) }
+        if failed.count >= 3 { return .failed(failed[0].defeat ?? "it fails", isSure: true) }
+        return services.first { !Self.isDone($0, tasks) }.map { .wait("\($0.spec.name) goes back") } ?? .serving
+    }
+
+    private static func isDone(_ service: Docker.Service, _ tasks: [Docker.Task]) -> Bool {
+        let own = tasks.filter { $0.service == service.id }
+        let done = own.count {
+            $0.image == service.image && ($0.isComplete && service.mayEnd || $0.isServing && !service.isJob)
+        }
+        return done >= service.tasks?.desired ?? 1 && !own.contains { $0.isServing && $0.image != service.image }
+    }
+
+    /// Seconds after which tasks that still do not run count as failed.
+    package func deadline(_ all: [Docker.Service]) -> Double {
+        all.filter { services.contains($0.spec.name) }.reduce(300) { sum, service in
+            let pauses =
+                Double(service.spec.taskTemplate?.containerSpec?.health?.startPeriod ?? 0)
+                + Double(service.spec.update?.delay ?? 0)
+            return sum + (service.isJob ? 1800 : Double(service.tasks?.desired ?? 1) * (pauses / 1e9 + 15))
+        }
+    }
+
+    /// Whether so many server errors since the update are more than its routes had before.
+    package func isWorse(errors: Int) -> Bool {
+        errors >= 3 && Double(errors) > Double(errorsBefore) * max(1, Double(trial) / 120)
+    }
+}
+
+extension Docker.Service {
+    fileprivate var isRolledBack: Bool { updateStatus?.state?.hasPrefix("rollback") ?? false }
+}
+
+/// How runs end.
+extension UpdateMemory {
+    /// - Parameter isSure: without it the image is tried once more.
+    package mutating func fail(_ unit: String, because reason: String, isSure: Bool, known: [String], at now: Date?) {
+        guard var run = runs[unit] else { return }
+        if isSure || run.offer.wasTried { refuse(run.offer.image, in: run.stack, because: reason, failed: now) }
+        (run.phase, run.failure, run.known, run.outcome, run.isStranded) = (
+            .goingBack, String(reason.prefix(200)), known, nil, false
+        )
+        (run.offer.wasTried, run.offer.isAsked) = (true, false)
+        runs[unit] = run
+        if offers[unit]?.image ?? run.offer.image == run.offer.image { offers[unit] = run.offer }
+    }
+
+    /// - Parameter stranded: why the image before does not run either.
+    package mutating func end(
+        _ unit: String,
+        errors: Int = 0,
+        isChecked: Bool = true,
+        stranded: String? = nil,
+        now: Date
+    ) {
+        guard var run = runs[unit], run.phase != .over else { return }
+        let (change, refusal) = (run.offer.change, refusal(of: run.offer.image, in: run.stack))
+        if let stranded {
+            run.outcome = "\(change) failed, and the image before fails too: \(stranded.prefix(200))"
+            let next = run.mark == nil ? "trivet logs \(unit)" : "trivet update back \(unit) --with-data"
+            tell("\(unit) \(run.outcome ?? "")", next: next, at: now, isUrgent: true)
+        } else if let failure = run.failure {
+            run.outcome =
+                "\(change) was \(refusal == nil ? "interrupted" : "refused") (\(failure)); the image before runs"
+            if refusal?.failed != nil, refusal?.reason == failure {
+                tell("\(unit) \(run.outcome ?? "")", next: "trivet update \(unit)", at: now, isUrgent: run.isOwn)
+            }
+        } else {
+            let judged =
+                run.routes.isEmpty ? isChecked ? "" : ", judged by running only" : ", \(errors) failed requests"
+            run.outcome = change + judged
+            notices.removeAll { $0.text.hasPrefix("\(unit) was updated") }
+            tell("\(unit) was updated: \(change)\(judged)", next: run.offer.link ?? "trivet update \(unit)", at: now)
+        }
+        (run.phase, run.known, run.isStranded) = (.over, [], stranded != nil)
+        runs[unit] = run
+    }
+}

@@ -1,0 +1,93 @@
+internal import Engines
+package import Estate
+package import FoundationEssentials
+
+/// One unit as people are shown it.
+package struct UpdateStatus: Sendable, Equatable, Codable {
+    package enum State: String, Sendable, Codable { case current, waiting, refused, updating, unknown }
+
+    package struct New: Sendable, Equatable, Codable {
+        package var image: String
+        package var change: String
+        package var since: Date
+        package var link: String?
+        /// Why a person decides.
+        package var caution: String?
+        package var isAsked: Bool
+    }
+
+    package struct Last: Sendable, Equatable, Codable {
+        package var began: Date
+        package var from: String
+        package var to: String
+        /// Nil while it goes on.
+        package var outcome: String?
+        package var isUndone: Bool
+        package var isStranded: Bool
+        package var mark: UpdateRun.Mark?
+    }
+
+    package var name: String
+    package var stack: String
+    package var services: [String]
+    package var policy: UpdatePolicy
+    package var image: String
+    package var state = State.current
+    /// Why it is in that state.
+    package var reason: String?
+    package var new: New?
+    /// Nil once somebody has deployed another image.
+    package var last: Last?
+
+    /// - Parameters:
+    ///   - problem: why its registry tells nothing.
+    ///   - progress: of its update.
+    package init(_ unit: UpdateUnit, _ choice: UpdateChoice, problem: String?, progress: String?) {
+        (name, stack, services) = (unit.name, unit.settings.stack, unit.services.map(\.spec.name))
+        (policy, image) = (unit.settings.policy, unit.image)
+        if let problem { (state, reason) = (.unknown, problem) }
+        let (run, active) = (choice.memory.runs[name], choice.memory.active[name])
+        if let offer = active?.offer ?? choice.memory.offer(for: unit) {
+            new = New(
+                image: offer.image,
+                change: offer.change,
+                since: offer.since,
+                link: offer.link,
+                caution: choice.caution(unit, offer),
+                isAsked: offer.isAsked
+            )
+            state = choice.memory.refusal(of: offer.image, in: stack) == nil ? .waiting : .refused
+            reason = choice.reason(unit, offer) ?? problem ?? "it is next"
+            if let failed = offer.problem, failed != reason { reason = "\(failed); \(reason ?? "")" }
+        }
+        if active != nil || progress != nil { (state, reason) = (.updating, progress) }
+        guard let run, [run.offer.from, run.offer.image].contains(image) else { return }
+        last = Last(
+            began: run.began,
+            from: run.offer.from,
+            to: run.offer.image,
+            outcome: run.outcome,
+            isUndone: run.failure != nil,
+            isStranded: run.isStranded,
+            mark: run.mark
+        )
+    }
+}
+
+/// What people ask of one unit.
+package struct UpdateOrder: Sendable, Codable {
+    package enum Verb: String, Sendable, Codable { case now, skip, back }
+
+    package var verb: Verb
+    package var unit: String
+    /// The new image that the person has seen.
+    package var image: String
+    package var who: String
+
+    package init(_ verb: Verb, unit: String, image: String, who: String) {
+        self.verb = verb
+        self.unit = unit
+        self.image = image
+        self.who = who
+    }
+}

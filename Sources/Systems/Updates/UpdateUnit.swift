@@ -1,0 +1,69 @@
+package import Engines
+package import Estate
+
+/// Services of one stack that have one image, and are updated together.
+package struct UpdateUnit: Sendable {
+    package var settings: StackUpdates
+    /// In the order of an update.
+    package var services: [Docker.Service]
+    /// The first that is no job: it names the unit.
+    package var lead: Docker.Service
+    /// Whether the operator builds its image.
+    package var isOwn = false
+
+    /// - Parameter registry: the estate's own.
+    package static func all(
+        _ stacks: [StackUpdates],
+        among services: [Docker.Service],
+        registry: String?,
+        logins: [String: Docker.Login]
+    ) -> [UpdateUnit] {
+        let named = Dictionary(services.map { ($0.spec.name, $0) }) { first, _ in first }
+        return stacks.flatMap { settings in
+            settings.units.compactMap { names in
+                // `trivet deploy` removes no file of a stack whose updates were turned off.
+                let members = names.compactMap { named["\(settings.stack)_\($0)"] }.filter {
+                    $0.spec.labels?[Labels.update] != UpdatePolicy.off.rawValue
+                }
+                guard let lead = members.first(where: { !$0.isJob }) else { return nil }
+                let image = lead.origin
+                let isOwn = logins[image.server].map {
+                    image.server != ImageReference.hub || image.path.hasPrefix("\($0.user)/")
+                }
+                return UpdateUnit(
+                    settings: settings,
+                    services: members.filter { $0.origin.repository == image.repository },
+                    lead: lead,
+                    isOwn: isOwn ?? (image.server == registry)
+                )
+            }
+        }
+    }
+
+    package var name: String { lead.spec.name }
+
+    /// What runs, by the name that it has in its own registry.
+    package var image: String { ImageReference.origin(of: lead.image) }
+
+    package var range: TagRange? {
+        services.lazy.compactMap { settings.rule.range(of: String($0.spec.name.dropFirst(settings.stack.count + 1))) }
+            .first
+    }
+
+    package var stopsFirst: Bool { services.contains { !$0.isJob && $0.spec.update?.order != "start-first" } }
+
+    package var written: [Docker.Service.Mount] { services.flatMap(\.written) }
+
+    package var routes: [String] {
+        services.flatMap { RouteLabel.parse($0.spec.labels?[Labels.routes] ?? "") }.map(\.host)
+    }
+}
+
+extension Docker.Service {
+    package var isJob: Bool { spec.labels?[Labels.run] != nil }
+
+    package var origin: ImageReference { ImageReference(ImageReference.origin(of: image)) }
+
+    /// Where it can leave data.
+    package var written: [Mount] { mounts.filter { $0.isReadOnly != true && $0.kind != "tmpfs" } }
+}

@@ -1,0 +1,88 @@
+package import Estate
+internal import FoundationEssentials
+package import Planning
+
+/// New images. Every agent knows the rules, and the one beside the Swarm's leader follows them.
+/// See docs/design/updates.md.
+package enum UpdatesSystem: System {
+    package static let name = SystemName("updates")
+    /// Has a file for each stack, so that `trivet deploy` can bring one alone.
+    package static let directory = "/etc/trivet/updates"
+    package static let logins = "\(directory)/logins"
+    package static let token = "\(directory)/token"
+    /// Where Caddy notes the answers that are errors.
+    package static let errorLog = "/run/caddy/errors.log"
+
+    package static func resources(for host: Host, in design: Design) -> [Resource] {
+        guard design.estate.hasUpdates else { return [] }
+        // Texts and numbers always encode.
+        let rules = design.stacks.compactMap { StackUpdates($0, in: design.estate) }.map {
+            File(
+                "\(directory)/\($0.stack).json",
+                SealedText(String(decoding: (try? StatusCoding.encoder().encode($0)) ?? Data(), as: UTF8.self) + "\n")
+            )
+        }
+        let secrets = [
+            File(logins, design.logins ?? "{}", mode: "0600"),
+            File(token, SealedText(secret: "token of the update hook", Secret(token(in: design))), mode: "0600"),
+        ]
+        return [.directory(Directory(directory))] + (secrets + rules).map(Resource.file)
+    }
+
+    package static func isOfStacks(_ resource: Resource) -> Bool { true }
+
+    /// Removes the copies of all other images from the estate's registry.
+    package static func tidy(keeping images: [String], root: String? = nil) -> Command {
+        let digests = Set(images.compactMap { ImageReference(ImageReference.origin(of: $0)).digest }).sorted()
+        return ShellFile(PackageResources.copies_sh).call("tidy", [root ?? SharedRegistry.root] + digests, timeout: 600)
+    }
+
+    package static func token(in design: Design) -> String {
+        String(Digest.sha256("\(design.certificates.console.reveal())/updates").prefix(32))
+    }
+
+    /// The paths that say "look now". The registry's is no secret, and has that registry alone asked.
+    package static func hooks(_ token: String) -> (outside: String, registry: String) {
+        ("/hooks/update/\(token)", "/hooks/update/\(Digest.sha256(token).prefix(16))")
+    }
+}
+
+/// What agents are told of one stack's updates.
+package struct StackUpdates: Sendable, Equatable, Codable {
+    package var stack: String
+    package var policy: UpdatePolicy
+    package var rule = UpdateRule()
+    /// The services that have one image, each after those that it needs. An image with a digest is never updated.
+    package var units: [[String]]
+    /// Those that it has a password to write to.
+    package var databases: [String] = []
+}
+
+extension StackUpdates {
+    init?(_ stack: Stack, in estate: Estate) {
+        guard let spec = estate.stack(named: stack.name), spec.update != .off else { return nil }
+        let needs = stack.services.reduce(into: [:]) { $0[$1.name] = $1.needs }
+        let rank = { (service: Stack.Service) in (Stack.needs(of: service.name, in: needs).count, service.name) }
+        let ordered = stack.services.filter { ImageReference($0.image).digest == nil }.sorted { rank($0) < rank($1) }
+        self.init(
+            stack: stack.name,
+            policy: spec.update,
+            rule: spec.updateRule,
+            units: Dictionary(grouping: ordered, by: \.image).values.map { $0.map(\.name) }.sorted { $0[0] < $1[0] },
+            databases: stack.databases(in: estate)
+        )
+    }
+}
+
+extension Stack {
+    /// The estate's databases that it has a password to write to, and the one of its name.
+    package func databases(in estate: Estate) -> [String] {
+        let secrets = ([text] + attachments.map(\.content)).flatMap(\.parts).compactMap { part -> String? in
+            if case .secret(let name, _) = part { name } else { nil }
+        }
+        let written = (estate.database?.allUsers ?? []).filter { secrets.contains($0.password.name) }.flatMap(\.writes)
+        return (estate.database?.databases ?? []).filter {
+            $0.name == name || written.contains($0.name) || secrets.contains($0.owner.password.name)
+        }.map(\.name)
+    }
+}
