@@ -8,9 +8,12 @@ import Testing
     private let read = Statement(kind: .read, place: .anywhere)
 
     @Test func `reads outside transactions leave the writer alone`() {
-        #expect(Route.decide(read, state: SessionState(), policy: .split).route == .reader)
-        #expect(Route.decide(Statement(), state: SessionState(), policy: .split).route == .main)
-        #expect(Route.decide(Statement(kind: .beginReadOnly), state: SessionState(), policy: .split).route == .reader)
+        #expect(Route.decide(read, state: SessionState().routing, policy: .split).route == .reader)
+        #expect(Route.decide(Statement(), state: SessionState().routing, policy: .split).route == .main)
+        #expect(
+            Route.decide(Statement(kind: .beginReadOnly), state: SessionState().routing, policy: .split).route
+                == .reader
+        )
     }
 
     static let held: [(StatusFlags, Leavings, Route.Reason)] = [
@@ -27,14 +30,14 @@ import Testing
         var state = SessionState()
         state.status = status
         state.leavings = leavings
-        let decided = Route.decide(read, state: state, policy: .split)
+        let decided = Route.decide(read, state: state.routing, policy: .split)
         #expect(decided.route == .main)
         #expect(decided.reason == reason)
     }
 
     @Test(arguments: [RouterSettings.Policy.writer, .local])
     func `a policy of one member sends all there`(policy: RouterSettings.Policy) {
-        #expect(Route.decide(read, state: SessionState(), policy: policy).route == .main)
+        #expect(Route.decide(read, state: SessionState().routing, policy: policy).route == .main)
     }
 
     @Test func `a session's state is made again from what members told`() {
@@ -76,7 +79,7 @@ import Testing
         for (value, route) in [(on, Route.main), (off, .reader)] {
             answer.changes = [.variable(name: name, value: value)]
             state.apply(answer)
-            #expect(Route.decide(read, state: state, policy: .split).route == route)
+            #expect(Route.decide(read, state: state.routing, policy: .split).route == route)
         }
     }
 

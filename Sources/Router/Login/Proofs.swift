@@ -52,8 +52,11 @@ enum Method: String, Sendable, CaseIterable {
 
     /// Twenty bytes without a zero or a dollar, which clients take for the end.
     static func scramble(using generator: inout some RandomNumberGenerator) -> [UInt8] {
-        (0..<20).map { _ in
-            let byte = UInt8.random(in: 1...126, using: &generator)
+        // Each number is a system call, and has seven bytes in it.
+        var number: UInt64 = 0
+        return (0..<20).map { index in
+            number = index % 7 == 0 ? generator.next() : number / 126
+            let byte = UInt8(number % 126) + 1
             return byte == UInt8(ascii: "$") ? 127 : byte
         }
     }

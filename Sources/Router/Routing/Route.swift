@@ -20,19 +20,19 @@ extension Route {
     /// A transaction stays where it is; the caller knows where that is.
     static func decide(
         _ statement: Statement,
-        state: SessionState,
+        state: SessionState.Routing,
         policy: RouterSettings.Policy
     ) -> (route: Route, reason: Reason) {
         switch policy {
         case .writer, .local: return (statement.place == .previous ? .previous : .main, .policy)
         case .split, .any: break
         }
-        if state.isInTransaction { return (.main, .transaction) }
+        if state.status.contains(.inTransaction) { return (.main, .transaction) }
         if !state.status.contains(.autocommit) { return (.main, .noAutocommit) }
         if !state.leavings.isDisjoint(with: .binding) { return (.main, .left) }
         if state.readsWriterOnly { return (.main, .left) }
         if state.holdsTables { return (.main, .locked) }
-        if !state.characteristics.isEmpty { return (.main, .characteristics) }
+        if state.hasCharacteristics { return (.main, .characteristics) }
         switch statement.place {
         case .previous: return (.previous, .statement)
         case .anywhere: return (.reader, .statement)

@@ -14,12 +14,19 @@ struct SessionState: Sendable, Equatable {
     /// Each read waits, wherever it runs, until the member has all that was written in the cluster before it.
     private(set) var waits = false
     /// Variables by which a read shows what only the writer knows, and whether they are set so.
-    private var keepsToWriter: [String: Bool] = [:]
+    private var keepsToWriter: [String: Bool] = [:] {
+        didSet { readsWriterOnly = keepsToWriter.values.contains(true) }
+    }
+    /// Whether a read elsewhere would show something else than at the writer.
+    private(set) var readsWriterOnly = false
     /// Counts changes, so that a connection knows what it has not seen.
     private(set) var version = 0
     var status: StatusFlags = [.autocommit]
     /// The transaction's letters as the member tells them.
-    private(set) var transaction = ""
+    private(set) var transaction = "" {
+        didSet { holdsTables = transaction.utf8.last == UInt8(ascii: "L") }
+    }
+    private(set) var holdsTables = false
     /// What was asked for the next transaction.
     private(set) var characteristics = ""
     var leavings: Leavings = []
@@ -99,13 +106,28 @@ struct SessionState: Sendable, Equatable {
     }
 
     var isInTransaction: Bool { status.contains(.inTransaction) }
-    var holdsTables: Bool { transaction.last == "L" }
+
+    /// What of a session's state decides where a statement goes; it is copied without any reference.
+    struct Routing {
+        var status: StatusFlags
+        var leavings: Leavings
+        var readsWriterOnly: Bool
+        var holdsTables: Bool
+        var hasCharacteristics: Bool
+    }
+
+    var routing: Routing {
+        Routing(
+            status: status,
+            leavings: leavings,
+            readsWriterOnly: readsWriterOnly,
+            holdsTables: holdsTables,
+            hasCharacteristics: !characteristics.isEmpty
+        )
+    }
 
     /// Whether it can go on at another member once no transaction is open.
     var isMovable: Bool { leavings.isEmpty && !holdsTables }
-
-    /// Whether a read elsewhere would show something else than at the writer.
-    var readsWriterOnly: Bool { keepsToWriter.values.contains(true) }
 
     /// Whether the open transaction changed anything: `W` or, in a table without transactions, `w` among the letters
     /// (MariaDB, session_track_transaction_info).

@@ -25,7 +25,7 @@ extension BackendConnection {
                 return false
             }
             guard isReady else { return false }
-            if expected.first?.tracker.isDone == true { ended(&cursor) }
+            if !expected.isEmpty, expected[0].tracker.isDone { ended(&cursor) }
         }
         release(upTo: &cursor)
         return pending.readableBytes > 0 && !expected.isEmpty
@@ -35,12 +35,22 @@ extension BackendConnection {
     private func release(upTo cursor: inout Int) {
         let count = cursor - pending.readerIndex
         guard count > 0, let bytes = pending.readSlice(length: count) else { return }
-        if expected.first?.isForClient == true { owner?.backend(self, passed: bytes) }
+        if !expected.isEmpty, expected[0].isForClient { owner?.backend(self, passed: bytes) }
         if pending.readableBytes == 0 { pending = ByteBuffer() }
         cursor = pending.readerIndex
     }
 
     private func take(_ meaning: ReplyTracker.Meaning, _ count: Int, _ cursor: inout Int, _ isFirst: Bool) {
+        if expected[0].isForClient {
+            let isTaken =
+                meaning == .columns
+                || meaning == .end && owner?.backend(self, ended: expected[0].tracker.status) ?? false
+            if isTaken {
+                isPassing = true
+                cursor += count
+                return
+            }
+        }
         guard let packet = pending.getSlice(at: cursor, length: count) else { return }
         guard expected[0].isForClient else {
             if expected[0].outcome == nil { expected[0].outcome = Self.outcome(meaning, packet) }

@@ -56,6 +56,10 @@ extension BackendConnection {
 
     private func process() {
         while pending.readableBytes > 0 {
+            if isReady {
+                if !processAnswers() { return }
+                continue
+            }
             switch phase {
             case .login: if !processLogin() { return }
             case .ready: if !processAnswers() { return }

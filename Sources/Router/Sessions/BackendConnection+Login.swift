@@ -40,6 +40,7 @@ extension BackendConnection {
         welcome = OKAnswer(payload: payload) ?? OKAnswer()
         status = welcome.status
         phase = .ready
+        if tls == nil { outlet.open(context) }
         send(Command.text(.query, SessionState.greeting), form: .results, for: .nothing)
         owner?.backendIsReady(self)
         flush()

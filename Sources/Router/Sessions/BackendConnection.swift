@@ -45,11 +45,15 @@ final class BackendConnection: ChannelDuplexHandler {
     /// When it had answered last.
     var lastUse = NIODeadline.now()
 
-    var phase = Phase.connecting
+    var phase = Phase.connecting {
+        didSet { if case .ready = phase { isReady = true } else { isReady = false } }
+    }
+    /// Apart, since the phase holds a login's whole state and is copied when it is looked at.
+    private(set) var isReady = false
     var context: ChannelHandlerContext?
     /// Whether the member takes bytes.
     var takesBytes = true
-    private var isUnsent = false
+    var outlet = Outlet()
     let tls: NIOSSLContext?
     /// Bytes of the member that were not dealt with.
     var pending = ByteBuffer()
@@ -72,7 +76,6 @@ final class BackendConnection: ChannelDuplexHandler {
         schema = login.request.database
     }
 
-    var isReady: Bool { if case .ready = phase { true } else { false } }
     var isClosed: Bool { if case .closed = phase { true } else { false } }
     var isIdle: Bool { isReady && expected.isEmpty }
     /// Nobody waits for what it still answers, once it is put back to what a new one is.
@@ -84,8 +87,7 @@ final class BackendConnection: ChannelDuplexHandler {
 
     func send(_ bytes: ByteBuffer, form: ReplyTracker.Form?, for purpose: Expectation.Purpose) {
         if let form { expect(form, for: purpose) }
-        isUnsent = true
-        context?.write(wrapOutboundOut(bytes), promise: nil)
+        outlet.write(bytes, context)
     }
 
     func expect(_ form: ReplyTracker.Form, for purpose: Expectation.Purpose) {
@@ -95,9 +97,7 @@ final class BackendConnection: ChannelDuplexHandler {
 
     /// Sends what was written, if anything was.
     func flush() {
-        guard isUnsent else { return }
-        isUnsent = false
-        context?.flush()
+        outlet.flush(context)
     }
 
     /// The file the member asked for is there whole.

@@ -11,7 +11,26 @@ final class RouterWorker {
     let loop: any EventLoop
     let index: Int
     private(set) var rules: Rules
-    private(set) var view: FleetView
+    private(set) var view: FleetView {
+        didSet { settleTargets() }
+    }
+    /// What the view says of the usual questions, so that a statement does not copy it.
+    private var writer: Int?
+    private var localMain: Int?
+    private var localReader: Int?
+
+    private func settleTargets() {
+        writer = view.writer
+        localMain = view.main(.local)
+        localReader = view.reader(.split, seed: 0)
+    }
+
+    func main(_ policy: RouterSettings.Policy) -> Int? { policy == .local ? localMain : writer }
+
+    func reader(_ policy: RouterSettings.Policy, seed: Int) -> Int? {
+        policy == .any ? view.reader(policy, seed: seed) : localReader
+    }
+
     var counts = Counts()
     let pool = BackendPool()
     var marks = MarkRows()
@@ -34,6 +53,7 @@ final class RouterWorker {
         self.rules = rules
         self.view = view
         self.fleet = fleet
+        settleTargets()
     }
 
     func add(_ session: Session) { sessions[session.id] = session }

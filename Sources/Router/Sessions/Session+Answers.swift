@@ -53,6 +53,12 @@ extension Session: BackendOwner {
         return .replace(packet)
     }
 
+    func backend(_ backend: BackendConnection, ended status: StatusFlags) -> Bool {
+        guard job?.marked == nil else { return false }
+        note(status, backend)
+        return true
+    }
+
     private func note(_ status: StatusFlags, _ backend: BackendConnection) {
         backend.status = status
         if backend === main { state.status = status }

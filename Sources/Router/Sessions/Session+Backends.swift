@@ -6,11 +6,10 @@ extension Session {
     /// The connection for the job, if it stands; if not, it is on its way where it can be.
     func backend(for job: Job) -> BackendConnection? {
         if let bound = bound(job) { return bound }
-        guard let user else { return nil }
-        let policy = user.policy
+        guard let policy else { return nil }
         if job.route == .reader, let reader = reader(policy) {
             // Where the session's own write has not come yet, the writer answers instead of anybody waiting.
-            if user.causal == .off || state.waits || worker.hasReached(reader.member, written) { return reader }
+            if state.waits || user?.causal == .off || worker.hasReached(reader.member, written) { return reader }
             worker.counts.ahead += 1
         }
         if job.route == .previous, let reader, reader.isReady, last == ObjectIdentifier(reader) { return reader }
@@ -34,7 +33,7 @@ extension Session {
     }
 
     private func main(_ policy: RouterSettings.Policy) -> BackendConnection? {
-        let wanted = worker.view.main(policy)
+        let wanted = worker.main(policy)
         if let main {
             guard main.isReady else { return nil }
             if main.member == wanted || wanted == nil && worker.view.isWritable(main.member) { return main }
@@ -57,7 +56,7 @@ extension Session {
 
     private func reader(_ policy: RouterSettings.Policy) -> BackendConnection? {
         guard barred != state.version else { return nil }
-        guard let wanted = worker.view.reader(policy, seed: Int(id)) else {
+        guard let wanted = worker.reader(policy, seed: Int(id)) else {
             leaveReader()
             return nil
         }

@@ -13,6 +13,7 @@ extension Session {
     func drop() {
         let context = context
         end()
+        outlet.flush(context)
         context?.flush()
         context?.close(promise: nil)
     }

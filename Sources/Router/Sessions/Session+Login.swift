@@ -24,6 +24,9 @@ extension Session {
     /// Has the client's bytes go through a handler from now on, those that came already among them.
     private func insert(_ handler: some ChannelDuplexHandler) {
         guard let context else { return }
+        flush()
+        outlet.shut()
+        isPlain = false
         let rest = inbound
         inbound = ByteBuffer()
         do {
@@ -86,6 +89,10 @@ extension Session {
             let compression = Compression()
             self.compression = compression
             insert(compression)
+        }
+        if isPlain {
+            flush()
+            outlet.open(context)
         }
         finish()
     }

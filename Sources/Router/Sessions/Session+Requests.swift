@@ -58,11 +58,10 @@ extension Session {
     }
 
     private func route(_ job: Job) -> (Route, Route.Reason) {
-        guard let user else { return (.main, .policy) }
+        guard let policy else { return (.main, .policy) }
         switch job.command {
         case .query, .execute, .prepare:
-            let policy = user.policy
-            let decided = Route.decide(job.statement, state: state, policy: policy)
+            let decided = Route.decide(job.statement, state: state.routing, policy: policy)
             if job.statement.place == .anywhere, decided.route == .main {
                 worker.counts.kept[decided.reason, default: 0] += 1
             }

@@ -23,7 +23,9 @@ final class Session: ChannelDuplexHandler {
     /// From the login's end on, bytes travel compressed.
     var compresses = false
     var compression: Compression?
-    var user: RouterSettings.User?
+    var user: RouterSettings.User? { didSet { policy = user?.policy } }
+    /// Its user's, apart: a look at the user copies all of it.
+    private(set) var policy: RouterSettings.Policy?
     /// It counts among its user's sessions.
     var isAdmitted = false
     private let arrived = NIODeadline.now()
@@ -62,7 +64,9 @@ final class Session: ChannelDuplexHandler {
     var inbound = ByteBuffer()
     /// Whether the client takes bytes.
     private(set) var takesBytes = true
-    private var isUnsent = false
+    var outlet = Outlet()
+    /// No handler stands between it and the socket.
+    var isPlain = true
     private var holdsRead = false
     private var isPumping = false
 
@@ -109,8 +113,9 @@ final class Session: ChannelDuplexHandler {
     /// A connection that says nothing takes another's place.
     func expectLogin() {
         loginWatch?.cancel()
-        loginWatch = worker.loop.assumeIsolated().scheduleTask(in: Self.loginPatience) { [weak self] in
-            guard let self, phase == .login else { return }
+        // Not weak: an object that ever had a weak reference counts all others the slow way.
+        loginWatch = worker.loop.assumeIsolated().scheduleTask(in: Self.loginPatience) { [self] in
+            guard phase == .login else { return }
             worker.counts.refused += 1
             drop()
         }
@@ -209,17 +214,9 @@ final class Session: ChannelDuplexHandler {
         reader?.resume()
     }
 
-    func write(_ bytes: ByteBuffer) {
-        isUnsent = true
-        context?.write(wrapOutboundOut(bytes), promise: nil)
-    }
+    func write(_ bytes: ByteBuffer) { outlet.write(bytes, context) }
 
-    /// Sends what was written, if anything was: the way through the pipeline costs even when nothing was.
-    func flush() {
-        guard isUnsent else { return }
-        isUnsent = false
-        context?.flush()
-    }
+    func flush() { outlet.flush(context) }
 
     // MARK: Its requests
 

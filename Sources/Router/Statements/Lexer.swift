@@ -80,22 +80,34 @@ struct Lexer {
     /// Whether the byte follows without a blank.
     func touches(_ byte: UInt8, in text: Span<UInt8>) -> Bool { index < text.count && text[index] == byte }
 
+    /// A bit for each byte of a word: `$` and the digits below 0x40, letters and `_` above.
+    private static let low: UInt64 = 1 << 0x24
+    private static let digits: UInt64 = 0x03FF_0000_0000_0000
+    private static let high: UInt64 = 0x07FF_FFFE_87FF_FFFE
+
+    @inline(__always)
     private static func begins(_ byte: UInt8) -> Bool {
-        byte | 0x20 >= 0x61 && byte | 0x20 <= 0x7A || byte == UInt8(ascii: "_") || byte >= 0x80
-            || byte == UInt8(ascii: "$")
+        byte >= 0x80 || (byte >= 0x40 ? high : low) >> UInt64(byte & 0x3F) & 1 == 1
     }
 
-    private static func goesOn(_ byte: UInt8) -> Bool { begins(byte) || byte >= 0x30 && byte <= 0x39 }
+    @inline(__always)
+    private static func goesOn(_ byte: UInt8) -> Bool {
+        byte >= 0x80 || (byte >= 0x40 ? high : low | digits) >> UInt64(byte & 0x3F) & 1 == 1
+    }
 
     private mutating func word(in text: Span<UInt8>) -> Token {
         var hash = Words.seed
-        while index < text.count {
-            let byte = text[index]
+        var at = index
+        var all: UInt8 = 0
+        while at < text.count {
+            let byte = text[at]
             guard Self.goesOn(byte) else { break }
-            if byte >= 0x80 { hasForeignBytes = true }
+            all |= byte
             hash = Words.mix(hash, byte)
-            index += 1
+            at += 1
         }
+        index = at
+        if all >= 0x80 { hasForeignBytes = true }
         return .word(hash)
     }
 
@@ -138,6 +150,7 @@ struct Lexer {
     private mutating func skipBlank(in text: Span<UInt8>) {
         while index < text.count {
             let byte = text[index]
+            if byte > UInt8(ascii: "/") { return }
             let following = index + 1 < text.count ? text[index + 1] : 0
             switch byte {
             case 0...0x20: index += 1

@@ -75,7 +75,57 @@ struct ReplyTracker: Sendable {
 
     /// The next step for the bytes from an index on.
     mutating func next(_ buffer: ByteBuffer, at start: Int) -> Step {
+        let (taken, step) = run(buffer.readableBytesUInt8Span, from: start - buffer.readerIndex)
+        if let step { return step }
+        return rest(buffer, start, start + taken)
+    }
+
+    /// The status that the last end told.
+    private(set) var status: StatusFlags = []
+
+    /// The usual packets, whole and short, read where they lie; what is not usual is left to ``rest(_:_:_:)``.
+    private mutating func run(_ bytes: Span<UInt8>, from start: Int) -> (taken: Int, step: Step?) {
         var index = start
+        let end = bytes.count
+        while index < end, !isContinued {
+            if remaining > 0 {
+                let passed = min(remaining, end - index)
+                remaining -= passed
+                index += passed
+                continue
+            }
+            guard end - index > Packet.headerSize else { break }
+            let length = Int(bytes[index]) | Int(bytes[index + 1]) << 8 | Int(bytes[index + 2]) << 16
+            let first = bytes[index + Packet.headerSize]
+            guard length > 0, length < Packet.greatest else { break }
+            switch phase {
+            case .columns(let left):
+                phase = left > 1 ? .columns(left - 1) : endsAreDeprecated ? .rows : .columnsEnd
+            case .rows where first < 0xFE: break
+            case .rows where first == 0xFE && length == 5 && !endsAreDeprecated && form == .results,
+                .columnsEnd where first == 0xFE && length == 5 && form == .results:
+                guard end - index >= Packet.headerSize + 5 else { return (index - start, nil) }
+                if index > start { return (0, .pass(index - start)) }
+                sequence = bytes[index + 3]
+                status = StatusFlags(rawValue: UInt16(bytes[index + 7]) | UInt16(bytes[index + 8]) << 8)
+                if phase == .columnsEnd { phase = .rows } else { _ = over(status, .end) }
+                return (0, .packet(Packet.headerSize + 5, .end))
+            case .first where length == 1 && first > 0 && first < 0xFB && hasResults:
+                if index > start { return (0, .pass(index - start)) }
+                sequence = bytes[index + 3]
+                phase = .columns(Int(first))
+                return (0, .packet(Packet.headerSize + 1, .columns))
+            default: return (index - start, nil)
+            }
+            sequence = bytes[index + 3]
+            remaining = length
+            index += Packet.headerSize
+        }
+        return (index - start, nil)
+    }
+
+    private mutating func rest(_ buffer: ByteBuffer, _ start: Int, _ from: Int) -> Step {
+        var index = from
         let end = buffer.writerIndex
         while index < end {
             if remaining > 0 {
@@ -211,6 +261,7 @@ struct ReplyTracker: Sendable {
             guard let answer = EndAnswer(payload: payload) else { return nil }
             let isOpen = form == .opening && answer.status.contains(.cursorExists)
             guard phase == .columnsEnd, !isOpen else { return over(answer.status, .end) }
+            status = answer.status
             phase = .rows
             return .end
         default: return nil
@@ -224,6 +275,7 @@ struct ReplyTracker: Sendable {
     }
 
     private mutating func over(_ status: StatusFlags, _ meaning: Meaning) -> Meaning {
+        self.status = status
         phase = status.contains(.moreResults) && hasResults ? .first : .done
         return meaning
     }
