@@ -136,7 +136,7 @@ let package = Package(
             "Systems",
             ["SystemsCommon", "RouterProtocol", "Engines", "Planning", "Estate"],
             files: [
-                "Backups/backups.sh", "Database/load.sh", "Database/member.sh",
+                "Backups/backups.sh", "Containers/lead.sh", "Database/load.sh", "Database/member.sh",
                 "Monitoring/Rules/alerts.yml",
                 "Monitoring/Rules/galera-alerts.yml", "Monitoring/Rules/mariadb-alerts.yml", "Registry/image.sh",
                 "Stacks/seed.sh", "Updates/copies.sh", "Storage/ceph.sh", "Storage/speaker.py", "Volumes/transfer.sh",

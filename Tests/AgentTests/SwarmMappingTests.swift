@@ -6,20 +6,6 @@ import Testing
 
 /// Docker's own values in Trivet's.
 struct SwarmMappingTests {
-    @Test(arguments: [("null", false), (#"{"State":"updating"}"#, false), (#"{"State":"completed"}"#, true)])
-    func `an order of update that was lent is given back when the update is over, not before it began`(
-        status: String,
-        isOver: Bool
-    ) throws {
-        let text =
-            #"{"ID":"s","Spec":{"Name":"site_station","Labels":{"trivet.lent-order":"stop-first"}},"UpdateStatus":STATUS}"#
-        let service = try JSONDecoder().decode(
-            Docker.Service.self,
-            from: Data(text.replacing("STATUS", with: status).utf8)
-        )
-        #expect(service.view.wantsOrderBack == isOver)
-    }
-
     @Test func `a task that never ran, such as without its image, failed and did not crash`() throws {
         let text = #"""
             [{"ID":"a","ServiceID":"s","DesiredState":"shutdown","Status":{"State":"rejected","Err":"No such image"}},

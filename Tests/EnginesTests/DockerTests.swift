@@ -117,26 +117,6 @@ struct DockerTests {
         #expect(posts.first?.body.contains(#""Delay":5000000000"#) == true)
     }
 
-    @Test func `a service moved by its new task first keeps what it wants in a label, and gets it back`() async throws {
-        let wanted = #"{"Labels":{"a":"b"},"TaskTemplate":{"ForceUpdate":3},"UpdateConfig":{"Order":"stop-first"}}"#
-        let moved =
-            #"{"Labels":{"a":"b","lent":"stop-first"},"TaskTemplate":{"ForceUpdate":4},"UpdateConfig":{"Order":"start-first"}}"#
-        let (stub, docker) = Self.docker { request in
-            guard request.method == "GET" else { return .json("{}") }
-            let spec = request.target.contains("s1") ? wanted : moved
-            return .json(#"{"ID":"s","Version":{"Index":8},"Spec":"# + spec + "}")
-        }
-        defer { stub.stop() }
-        try await docker.forceUpdate(service: "s1", startingFirstAsNotedIn: "lent")
-        try await docker.restoreOrder(service: "s2", notedIn: "lent")
-        let posts = try stub.requests.filter { $0.method == "POST" }
-            .map { try JSONDecoder().decode(JSONValue.self, from: Data($0.body.utf8)) }
-        #expect(posts.first == (try JSONDecoder().decode(JSONValue.self, from: Data(moved.utf8))))
-        #expect(posts.last?["Labels"] == .object(["a": .string("b")]))
-        #expect(posts.last?["UpdateConfig"]["Order"] == .string("stop-first"))
-        #expect(posts.last?["TaskTemplate"]["ForceUpdate"] == .integer(4))
-    }
-
     @Test func `a rollback that is begun again stays one for Docker`() async throws {
         let (stub, docker) = Self.docker { request in
             guard request.method == "GET" else { return .json("{}") }

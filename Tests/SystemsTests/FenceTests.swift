@@ -150,15 +150,20 @@ import Testing
         #expect(lost.next(isLeader: true, absences: ["a": .gone]) == [])
     }
 
-    @Test func `the first host that is left calls a silent host's OSDs down, once for each silence`() {
-        var lost = LostHosts()
-        #expect(lost.mute(["c"], isFirst: false) == [])
-        #expect(lost.mute(["c"], isFirst: true) == ["c"])
-        #expect(lost.mute(["c"], isFirst: true) == ["c"])
-        lost.called(down: "c")
-        #expect(lost.mute(["c"], isFirst: true) == [])
-        #expect(lost.mute([], isFirst: true) == [])
-        #expect(lost.mute(["c"], isFirst: true) == ["c"])
+    @Test func `a host is lost only when all others miss its kernel, and they are a majority`() {
+        let (misses, hears) = (Neighbourhood(silent: ["c"], gone: ["c"]), Neighbourhood(silent: [], gone: []))
+        #expect(misses.lost(others: [misses], hosts: 3, known: []) == "c")
+        #expect(misses.lost(others: [hears], hosts: 3, known: []) == nil)
+        #expect(misses.lost(others: [Neighbourhood(silent: ["c"])], hosts: 3, known: []) == nil)
+        #expect(misses.lost(others: [nil], hosts: 3, known: []) == nil)
+        #expect(misses.lost(others: [], hosts: 2, known: []) == nil)
+        #expect(misses.lost(others: [misses], hosts: 4, known: []) == nil)
+    }
+
+    @Test func `two hosts that go at once are left to Swarm, and one after the other is lost`() {
+        let two = Neighbourhood(silent: ["d", "e"], gone: ["d", "e"])
+        #expect(two.lost(others: [two, two], hosts: 5, known: []) == nil)
+        #expect(two.lost(others: [two, two], hosts: 5, known: ["d"]) == "e")
     }
 
     @Test func `what did not work is tried again`() {

@@ -62,7 +62,7 @@ struct AgentAssembly {
         // A new system's part is one more line here.
         let parts: [any AgentPart] = [
             EdgePart(context), volumes, FencePart(fence, volumes: volumes.keeper, routing: writer.news), space,
-            database,
+            database, FailoverPart(context, neighbours: fence.neighbours, known: fence.known),
             updates, TunnelPart(context), monitoring, JobsPart(context, heartbeats: monitoring.heartbeats),
             ConsolePart(context), images, BalancePart(context: context, store: images.store, volumes: volumes.files),
             BackupsPart(context, volumes: volumes.files, isWriter: { await writer.writer == settings.host }),
@@ -109,7 +109,7 @@ struct AgentAssembly {
                 routing: { await writer.hear($0, of: $1) },
                 lost: { await database.keeper.lose($0) }
             ),
-            LeaderRescuer(
+            TaskCare(
                 docker: docker,
                 peers: peers,
                 keeper: keeper,

@@ -11,8 +11,9 @@ extension Ceph.Client {
         Ceph.Client(user: String(user.dropFirst("client.".count))) { program, arguments, deadline in
             let seconds = deadline / .seconds(1)
             do {
-                let isStatus = program == "ceph" && arguments.suffix(2) == ["json", "status"]
-                if isStatus { return try await status(as: user, within: seconds) }
+                if program == "ceph", let order = order(Array(arguments.drop { $0 != "json" }.dropFirst())) {
+                    return try await speak(order, as: user, within: seconds)
+                }
                 let result = try await Shell.run(Command(program, arguments, timeout: seconds))
                 return Ceph.Output(status: result.status, output: result.output, errors: result.errors)
             } catch let failure as Planning.Failure where failure.kind == .timeout {
@@ -21,9 +22,26 @@ extension Ceph.Client {
         }
     }
 
-    /// The most frequent question goes past Ceph's command line, which first loads the description of every command.
-    private static func status(as user: String, within seconds: Double) async throws -> Ceph.Output {
-        let order = CephOrder("status", ["format": .text("json")])
+    /// What is frequent or urgent goes past Ceph's command line, which first loads the description of every command.
+    private static func order(_ words: [String]) -> CephOrder? {
+        if words == ["status"] || words == ["osd", "blocklist", "ls"] {
+            return CephOrder(words.joined(separator: " "), ["format": .text("json")])
+        }
+        if words.starts(with: ["osd", "down"]) { return CephOrder("osd down", ["ids": .list(Array(words[2...]))]) }
+        if words.count == 3, words.starts(with: ["mds", "fail"]) {
+            return CephOrder("mds fail", ["role_or_gid": .text(words[2])])
+        }
+        guard words.count == 5, words.starts(with: ["osd", "blocklist", "add"]), let seconds = Double(words[4]) else {
+            return nil
+        }
+        // Ceph takes no whole number there.
+        return CephOrder(
+            "osd blocklist",
+            ["blocklistop": .text("add"), "addr": .text(words[3]), "expire": .decimal(seconds + 0.5)]
+        )
+    }
+
+    private static func speak(_ order: CephOrder, as user: String, within seconds: Double) async throws -> Ceph.Output {
         var command = CephSpeaker.command([order], as: user, patience: max(1, Int(seconds) - 1))
         command.timeout = seconds
         let result = try await Shell.run(command)

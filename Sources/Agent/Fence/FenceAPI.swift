@@ -17,7 +17,7 @@ struct FenceAPI: Sendable {
         let hosts = [neighbours.settings.host] + neighbours.settings.peers.map(\.name)
         router.get("v1/neighbourhood") { _, _ in try Answers.json(await neighbours.seen()) }
         // At once, also while Docker waits for a leader.
-        router.get("v1/silent") { _, _ in try Answers.json(Neighbourhood(silent: neighbours.silent)) }
+        router.get("v1/silent") { _, _ in try Answers.json(neighbours.missed) }
         router.get(RouterPath(Heartbeats.path)) { _, _ in
             Response(
                 status: .ok,

@@ -24,8 +24,15 @@ struct IsolationKeeper: Service {
         guard settings.peers.count > 1 else { return try await gracefulShutdown() }
         await cancelWhenGracefulShutdown {
             var isolation = Isolation()
-            while (try? await Beat.wait()) != nil { await pass(&isolation) }
-            if isolation.cause != nil { await join() }
+            var isDeaf = false
+            let (_, signal) = suspects.gone.enrol()
+            while (try? await isolation.cause == nil && suspects.gone.value.isEmpty
+                ? Beat.wait(for: signal) : Beat.wait()) != nil
+            {
+                await pass(&isolation)
+                if isolation.cause == nil { isDeaf = await keepSilent(wasDeaf: isDeaf) }
+            }
+            if isolation.cause != nil || isDeaf { await join() }
         }
     }
 
@@ -48,6 +55,22 @@ struct IsolationKeeper: Service {
             suspects.isolate(from: [])
             await journal.note(what: JournalEntry.What.rejoined, subject: settings.host)
         }
+    }
+
+    /// A host that hears nobody may still be heard, and would call elections of Ceph and the Swarm without end. Agents still reach each
+    /// other both ways, so that hosts which all did this find together again.
+    func keepSilent(wasDeaf: Bool) async -> Bool {
+        var isDeaf = suspects.gone.value.count == peers.all.count
+        if isDeaf, wasDeaf {
+            isDeaf = await withTaskGroup(of: Bool.self) { group in
+                for peer in peers.all { group.addTask { await isGone(peer) } }
+                return await group.allSatisfy(\.self)
+            }
+            // Its agent may be down, and must not be waited for.
+            if !isDeaf { suspects.gone.put([]) }
+        }
+        if isDeaf { await leave(isAnswering: true) } else if wasDeaf { await join() }
+        return isDeaf
     }
 
     static func note(_ notice: Notice, in journal: Journal) async {
@@ -86,7 +109,8 @@ struct IsolationKeeper: Service {
 
     /// Rules that end by themselves when no agent renews them. Only what this host asks other agents still gets through, so that
     /// it learns when all see each other again, and the operator's SSH.
-    private func leave() async {
+    private func leave(isAnswering: Bool = false) async {
+        let served = isAnswering ? "{ 22, \(settings.port) }" : "22"
         let hosts = peers.all.map { "\($0.address) timeout 15s" }.joined(separator: ", ")
         await load(
             """
@@ -95,7 +119,7 @@ struct IsolationKeeper: Service {
             \tchain input {
             \t\ttype filter hook input priority filter - 6;
             \t\tip saddr @hosts tcp sport \(settings.port) accept
-            \t\tip saddr @hosts tcp dport != 22 drop
+            \t\tip saddr @hosts tcp dport != \(served) drop
             \t\tip saddr @hosts meta l4proto != tcp drop
             \t}
             \tchain forward {
@@ -106,7 +130,7 @@ struct IsolationKeeper: Service {
             \tchain output {
             \t\ttype filter hook output priority filter - 6;
             \t\tip daddr @hosts tcp dport \(settings.port) accept
-            \t\tip daddr @hosts tcp sport != 22 drop
+            \t\tip daddr @hosts tcp sport != \(served) drop
             \t\tip daddr @hosts meta l4proto != tcp drop
             \t}
             }

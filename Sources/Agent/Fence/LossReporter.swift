@@ -28,7 +28,8 @@ struct LossReporter: Service {
         guard !settings.peers.isEmpty else { return try await gracefulShutdown() }
         await cancelWhenGracefulShutdown {
             var lost = LostHosts()
-            while (try? await Beat.wait(clock: clock)) != nil {
+            let (_, signal) = suspects.lost.enrol()
+            while (try? await Beat.wait(for: signal)) != nil {
                 if isWanted() { await pass(&lost) }
             }
         }
@@ -36,8 +37,9 @@ struct LossReporter: Service {
 
     func pass(_ lost: inout LostHosts) async {
         let silent = suspects.current
-        await callDown(&lost, silent)
-        let isLeader = await keeper.isLeader(settings.address)
+        // The estate's own verdict needs no leader of the Swarm.
+        let isFirst = settings.peers.allSatisfy { silent.contains($0.address) || settings.host < $0.name }
+        let isLeader = suspects.lost.value.isEmpty ? await keeper.isLeader(settings.address) : isFirst
         var absences: [String: Absence] = [:]
         for peer in settings.peers where silent.contains(peer.address) {
             absences[peer.name] = isLeader ? await neighbours.judge(peer.name) : .unclear
@@ -52,45 +54,30 @@ struct LossReporter: Service {
         }
     }
 
-    /// Long before the Swarm calls a host down, once the others miss it too.
-    private func callDown(_ lost: inout LostHosts, _ silent: Set<String>) async {
-        let mute = suspects.mute
-        let hosts = Set(settings.peers.filter { mute.contains($0.address) }.map(\.name))
-        let isFirst = settings.peers.allSatisfy { silent.contains($0.address) || settings.host < $0.name }
-        for host in lost.mute(hosts, isFirst: isFirst) {
-            guard let osds = known[host]?.osds, !osds.isEmpty, await neighbours.agree(isSilent: host),
-                (try? await isSettled(without: host)) == true
-            else { continue }
-            do {
-                try await ceph.within(.seconds(6)).markDown(osds: osds)
-                lost.called(down: host)
-            } catch {
-                logger.info("OSDs are not called down yet", metadata: ["host": "\(host)", "problem": "\(error)"])
-            }
-        }
-    }
-
     /// Whether the monitors have agreed to go on without the host's. A change that is proposed earlier waits for the lost
     /// one's word, and makes the others see later that it is lost.
     private func isSettled(without host: String) async throws -> Bool {
+        if let own = Ceph.AdminSocket("/run/ceph/ceph-mon.\(settings.host).asok").monitor() {
+            return !own.quorum.isEmpty && !own.monmap.mons.contains { $0.name == host && own.quorum.contains($0.rank) }
+        }
         let monitors = try await ceph.within(.seconds(4)).monitors()
         guard let rank = monitors.all.first(where: { $0.name == host })?.rank else { return true }
         return !(monitors.quorum ?? []).contains(rank)
     }
 
     private func settle(without host: String) async throws {
-        for _ in 1...Self.patience {
+        let end = ContinuousClock.now + .seconds(12)
+        while .now < end {
             guard (try? await isSettled(without: host)) != true else { return }
-            try await clock.sleep(for: .milliseconds(300))
+            try await clock.sleep(for: .milliseconds(50))
         }
     }
-
-    /// Times 300 ms at least: twice as long as they need.
-    private static let patience = 40
 
     /// All at once.
     private func report(_ host: String) async throws {
         try await settle(without: host)
+        // It was only frozen.
+        guard neighbours.silent.contains(host) else { return }
         let files = known[host]
         let patient = ceph.within(.seconds(20))
         async let downs: Void? = try? patient.markDown(osds: files?.osds ?? [])

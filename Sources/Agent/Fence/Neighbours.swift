@@ -37,6 +37,7 @@ struct Neighbours: Sendable {
     /// Asked only of a host that did not answer just now, so that this host itself misses it. A manager with a quorum
     /// knows what the Swarm says; only where that is nothing the others are asked.
     func judge(_ host: String) async -> Absence {
+        if suspects.lost.value.contains(host), silent.contains(host) { return .gone }
         var own = await seen()
         own.silent.insert(host)
         let alone = Absence.judge(host, own: own, others: [], hosts: peers.all.count + 1)
@@ -47,14 +48,6 @@ struct Neighbours: Sendable {
         return Absence.judge(host, own: own, others: others, hosts: peers.all.count + 1)
     }
 
-    /// Whether all others that answer, one at least, miss it as well.
-    func agree(isSilent host: String) async -> Bool {
-        let answers: [(peer: Peers.Peer, answer: Result<Neighbourhood, Peers.Failure>)] =
-            await answering.ask("/v1/neighbourhood")
-        let others = answers.filter { $0.peer.name != host }.compactMap { try? $0.answer.get() }
-        return !others.isEmpty && others.allSatisfy { $0.silent.contains(host) }
-    }
-
     /// Those that are worth asking: nobody waits for a host that is known to be silent.
     var answering: Peers {
         let silent = suspects.current
@@ -63,6 +56,14 @@ struct Neighbours: Sendable {
 
     /// As this host tells others.
     func seen() async -> Neighbourhood { Neighbourhood(silent: silent, states: await states()) }
+
+    /// The same without the Swarm's word, and so at once.
+    var missed: Neighbourhood {
+        Neighbourhood(
+            silent: silent,
+            gone: Set(peers.all.filter { suspects.gone.value.contains($0.address) }.map(\.name))
+        )
+    }
 
     var silent: Set<String> {
         let addresses = suspects.current

@@ -53,19 +53,20 @@ struct PeerWatch: Service {
             switch end {
             case .absent: before + 1
             case .ended: 0
-            case .silent: 2
+            case .silent, .gone: 2
             }
-        if end != .ended { await judge(peer, missed: missed, isMute: end == .silent) }
+        if end != .ended { await judge(peer, missed: missed, isGone: end == .gone) }
         return missed
     }
 
-    private func judge(_ peer: Peers.Peer, missed: Int, isMute: Bool = false) async {
+    private func judge(_ peer: Peers.Peer, missed: Int, isGone: Bool = false) async {
+        let isNews = suspects.set(peer.address, isSuspect: missed >= 2, isGone: isGone)
+        if isNews { await keeper.reconsider() }
         // Renewed well before its minute is over.
         if missed % 20 == 2 { await refusal.refuse(peer.address) }
-        guard suspects.set(peer.address, isSuspect: missed >= 2, isMute: isMute) else { return }
+        guard isNews else { return }
         if missed == 0 { await refusal.admit(peer.address) }
-        await keeper.reconsider()
         await keeper.stir()
-        if isMute, await peers.isGone(peer) { await lost(peer) }
+        if isGone { await lost(peer) }
     }
 }

@@ -73,6 +73,8 @@ struct HeartbeatListener: Sendable {
         case ended
         /// Nothing was heard for too long.
         case silent
+        /// Its kernel does not answer either.
+        case gone
     }
 
     let peers: Peers
@@ -97,7 +99,7 @@ struct HeartbeatListener: Sendable {
                 }
                 return .ended
             }
-            group.addTask { await silence(after: last) ? .silent : .ended }
+            group.addTask { await silence(of: peer, after: last) }
             defer { group.cancelAll() }
             let end = await group.next() ?? .ended
             return end == .ended && !last.isHeard ? .absent : end
@@ -111,12 +113,17 @@ struct HeartbeatListener: Sendable {
         }
     }
 
-    /// Woken only when the last sign has become too old.
-    private func silence(after last: LastHeartbeat) async -> Bool {
+    /// Woken only when the last heartbeat is late. A host is gone 3 s after it, which is at least 2 s after the next one was due.
+    private func silence(of peer: Peers.Peer, after last: LastHeartbeat) async -> End {
         while true {
             let seen = last.at
-            guard (try? await ContinuousClock().sleep(until: seen + patience)) != nil else { return false }
-            if last.at == seen { return true }
+            guard (try? await Task.sleep(until: seen + min(patience, .milliseconds(2300)))) != nil else {
+                return .ended
+            }
+            guard last.at == seen else { continue }
+            if await peers.isGone(peer), last.at == seen { return .gone }
+            guard (try? await Task.sleep(until: seen + patience)) != nil else { return .ended }
+            if last.at == seen { return .silent }
         }
     }
 }

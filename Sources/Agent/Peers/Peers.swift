@@ -103,7 +103,17 @@ struct Peers: Sendable {
     /// Whether not even its kernel answers: an agent that hangs or restarts does not make a host gone.
     func isGone(_ peer: Peer) async -> Bool {
         guard let port = peer.base.split(separator: ":").last.flatMap({ Int($0) }) else { return false }
-        return await UpstreamCheck(deadline: .milliseconds(700)).isSilent(peer.address, port)
+        // Three tries within 0.7 s: a lost packet proves nothing.
+        return await withTaskGroup(of: Bool.self) { group in
+            for delay: Int64 in [0, 300, 600] {
+                group.addTask {
+                    guard (try? await Task.sleep(for: .milliseconds(delay))) != nil else { return false }
+                    return await UpstreamCheck(deadline: .milliseconds(700 - delay)).isSilent(peer.address, port)
+                }
+            }
+            defer { group.cancelAll() }
+            return await group.allSatisfy(\.self)
+        }
     }
 
     private func wire(to peer: Peer, _ deadline: Duration) -> Wire {

@@ -46,18 +46,8 @@ extension Docker.Service {
             stack: stack,
             routes: RouteLabel.parse(spec.labels?[Labels.routes] ?? ""),
             isPaused: spec.labels?[Labels.paused] == nil ? nil : true,
-            metrics: MetricsLabel(spec.labels?[Labels.metrics]),
-            startsFirst: !isJob && spec.mode?.replicated != nil && spec.update?.order == "start-first",
-            isFenced: !isJob && spec.mode?.replicated != nil && spec.update?.order != "start-first"
-                && writesToFencedVolumesOnly,
-            // Right after the change there is no state: the update is yet to begin.
-            wantsOrderBack: spec.labels?[Labels.lentOrder] != nil && ![nil, "updating"].contains(updateStatus?.state)
+            metrics: MetricsLabel(spec.labels?[Labels.metrics])
         )
-    }
-
-    private var writesToFencedVolumesOnly: Bool {
-        !written.isEmpty
-            && written.allSatisfy { $0.kind == "volume" && $0.volume?.driver?.name == VolumeDriver.name }
     }
 
     /// - Parameter running: its tasks on hosts that are up; Docker counts those on a dead host too.
@@ -94,7 +84,10 @@ extension Docker.Service {
 }
 
 extension Docker.Task {
-    var hasFailed: Bool { status?.state == "failed" || status?.state == "rejected" }
+    /// One that Swarm took from a lost host has not.
+    var hasFailed: Bool {
+        status?.state == "failed" || status?.state == "rejected" && status?.error?.contains("no longer meets") != true
+    }
 
     var problem: String? {
         if let error = status?.error, !error.isEmpty { return error }

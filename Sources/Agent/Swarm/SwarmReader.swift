@@ -21,6 +21,8 @@ struct SwarmReader: Sendable {
         var endings: [Ending] = []
         /// Services of which a task moves for balance.
         var moving: [String] = []
+        /// Nodes that are marked as lost.
+        var marked: [String] = []
         var isUpdating: Bool { services.contains(where: \.isUpdating) }
         var isSettled: Bool {
             waiting.isEmpty && held.isEmpty && endings.isEmpty && nodes.allSatisfy { $0.state == "ready" }
@@ -118,7 +120,8 @@ struct SwarmReader: Sendable {
             waiting: tasks.compactMap(\.waiting),
             held: tasks.compactMap { $0.held(delay: delays[$0.service ?? ""] ?? .zero) },
             endings: services.compactMap { Ending(of: $0, tasks: tasks, nodes: nodes) },
-            moving: services.filter { $0.spec.labels?[Labels.moving] != nil }.map(\.id)
+            moving: services.filter { $0.spec.labels?[Labels.moving] != nil }.map(\.id),
+            marked: nodes.filter { $0.spec?.labels?[Labels.lost] != nil }.map(\.id)
         )
     }
 }

@@ -11,7 +11,7 @@ actor TableKeeper {
     nonisolated let changed = WakeSignal()
     /// Raised when the Swarm should be asked now; the refresher waits for it.
     nonisolated let wanted = WakeSignal()
-    /// Raised when the Swarm has told of itself; the rescuer waits for it.
+    /// Raised when the Swarm has told of itself; ``TaskCare`` waits for it.
     nonisolated let heard = WakeSignal()
 
     /// When something happened last, here or on another host.

@@ -155,6 +155,30 @@ extension ServiceConversion {
         deploy["restart_policy"] = restart
     }
 
+    /// What shortens a failover. After a false alarm the old task runs beside the new one for some seconds, so only a service that may
+    /// run twice, or writes behind the fence alone, leaves a host that is marked as lost.
+    ///
+    /// - Returns: whether it does.
+    func settleFailover() -> Bool {
+        let restart = deploy["restart_policy"]
+        guard stack.estate.hosts.count > 2, !isJob, replicas != nil, restart?["condition"]?.text != "none",
+            restart?["max_attempts"] == nil
+        else { return false }
+        let written = (output["volumes"]?.items ?? []).filter { $0["read_only"] == nil && $0["type"]?.text != "tmpfs" }
+            .map { stack.estate.storage.engine == .ceph ? parts.volumes.own[$0["source"]?.text ?? ""] : nil }
+        let isFenced = !written.isEmpty && written.allSatisfy { $0?.exclusive == true }
+        guard isFenced || deploy["update_config"]?["order"]?.text == "start-first" && !written.contains(nil) else {
+            return false
+        }
+        if cursor.node["deploy"]?["restart_policy"]?["delay"] == nil {
+            deploy["restart_policy"]?["delay"] = .text("100ms")
+        }
+        let constraints = deploy["placement"]?["constraints"]?.items ?? []
+        deploy.setDefault("placement", .mapping([]))
+        deploy["placement"]?["constraints"] = .list(constraints + [.text(Labels.notLost)])
+        return true
+    }
+
     /// Why the old task must be gone before the new one starts; nil when it need not.
     private var stopFirst: String? {
         if !published.isEmpty { return "a fixed port can be had once a host" }

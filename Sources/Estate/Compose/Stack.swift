@@ -71,6 +71,8 @@ extension Stack {
         package var hasHostNetwork: Bool
         /// Swarm's, such as `node.labels.disk == ssd`.
         package var constraints: [String] = []
+        /// It has the constraint ``Labels/notLost``.
+        package var leavesLostHost = false
         /// It runs to its end in each deployment of its stack.
         package var isJob = false
         /// The services in its `depends_on`.

@@ -20,6 +20,10 @@ package struct StackDocument: Sendable {
         root["services"]?[service]?["healthcheck"]?["timeout"]? = .text("\(nanoseconds)ns")
     }
 
+    package mutating func setRestartDelay(nanoseconds: Int, of service: String) {
+        root["services"]?[service]?["deploy"]?["restart_policy"]?["delay"]? = .text("\(nanoseconds)ns")
+    }
+
     /// - Parameter replicas: for the day on which it is resumed.
     package mutating func pause(_ service: String, replicas: Int) {
         root["services"]?[service]?["deploy"]?["replicas"] = .number("0")

@@ -76,6 +76,8 @@ struct StackRendering {
         )
         // Not a change of the service: nothing is deployed for it alone.
         service.settleHealth()
+        let constraints = service.deploy["placement"]?["constraints"]?.items.compactMap(\.text) ?? []
+        let leavesLostHost = service.settleFailover()
         if service.settleEnding() { labels[Labels.ended] = "" }
         labels[Labels.configuration] = configuration
         service.deploy["labels"] = .texts(labels)
@@ -93,8 +95,8 @@ struct StackRendering {
         described.tags = stack.spec.updateRule.range(of: service.name)
         described.isJob = service.isJob
         described.needs = service.needs.map(\.service)
-        described.constraints =
-            service.deploy["placement"]?["constraints"]?.items.compactMap(\.text).map(stack.secrets.shown) ?? []
+        described.constraints = constraints.map(stack.secrets.shown)
+        described.leavesLostHost = leavesLostHost
         return (sorted(service.output), described)
     }
 

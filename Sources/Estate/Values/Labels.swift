@@ -10,8 +10,10 @@ package enum Labels {
     package static let routes = "trivet.routes"
     /// `port/path` where each task of the service gives its own numbers, port being the container's.
     package static let metrics = "trivet.metrics"
-    /// On a service that was moved by its new task first although it wants the old one ended first: what it wants.
-    package static let lentOrder = "trivet.lent-order"
+    /// On the node of a host that all others miss.
+    package static let lost = "trivet.lost"
+    /// The constraint of services that leave such a host at once.
+    package static let notLost = "node.labels.\(lost)!=yes"
     /// Changed for a moment on a service whose rollback is begun again.
     package static let rolledBack = "trivet.rolled-back"
     /// On a service that somebody paused: the replicas that it has again when it is resumed.

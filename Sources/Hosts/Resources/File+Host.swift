@@ -29,7 +29,10 @@ extension File: HostResource {
         } else {
             try HostFile.write(path, Array(content.reveal().utf8), mode: mode, owner: owner, group: group)
             // What counts for many units has none whose start makes systemd read it.
-            if path.hasPrefix("/etc/systemd/system/"), !path.contains(".service") { try await Systemd.reload() }
+            if path.hasPrefix("/etc/systemd/system/"), !path.contains(".service") || path.contains("/docker.service.d/")
+            {
+                try await Systemd.reload()
+            }
         }
     }
 }

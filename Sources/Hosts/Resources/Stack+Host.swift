@@ -8,8 +8,10 @@ extension Stack: HostResource {
         async let followed = published(services.filter(\.isFollowed))
         var observed = Observed(services: try await deployed(), published: await followed)
         observed.refused = observed.services.isEmpty ? nil : try await refused()
-        // Who deploys it needs to know of all.
-        if change(from: observed, in: PlanContext()) != nil {
+        // A deployment needs to know of all, but one that only brings the constraint for lost hosts changes no image.
+        var plain = observed
+        for index in plain.services.indices { plain.services[index].leavesLostHost = nil }
+        if change(from: plain, in: PlanContext()) != nil {
             observed.published.merge(await published(services.filter { !$0.isFollowed })) { first, _ in first }
         }
         return observed
@@ -130,6 +132,8 @@ extension Docker.Service {
         )
         observed.restart = spec.taskTemplate?.restart?.condition ?? "any"
         observed.ended = spec.labels?[Labels.ended]
+        observed.restartDelay = spec.taskTemplate?.restart?.delay
+        observed.leavesLostHost = spec.taskTemplate?.placement?.constraints?.contains(Labels.notLost) ?? false
         observed.runningTasks = tasks?.running
         return observed
     }

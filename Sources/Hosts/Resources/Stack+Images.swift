@@ -82,6 +82,7 @@ extension Stack {
             if stays, let timeout = there.healthTimeout {
                 document.setHealthTimeout(nanoseconds: timeout, of: there.name)
             }
+            if stays, let delay = there.restartDelay { document.setRestartDelay(nanoseconds: delay, of: there.name) }
             document.keepEnding(
                 of: there.name,
                 label: there.ended,

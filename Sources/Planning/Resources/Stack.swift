@@ -27,6 +27,9 @@ extension Stack: ResourceValue {
             /// Its label ``Labels/ended``.
             package var ended: String?
             package var runningTasks: Int?
+            /// In nanoseconds.
+            package var restartDelay: Int?
+            package var leavesLostHost: Bool?
 
             package init(
                 name: String,
@@ -160,6 +163,9 @@ extension Stack: ResourceValue {
             details.append(
                 "\(service.name): \(there.configuration == service.unfinished ? "has not succeeded yet" : "settings change")"
             )
+        }
+        if details.isEmpty, service.leavesLostHost, there.leavesLostHost == false {
+            return ["\(service.name): moves as soon as its host is lost from now on; no task restarts"]
         }
         if !details.isEmpty, stays, let published, observed.refuses(published) {
             details.append(

@@ -10,10 +10,10 @@ package enum ContainersSystem: System {
         let release = design.facts[host.name]?.release
         // Debian 12 has the client inside docker.io.
         let packages = release == "bookworm" ? ["docker.io"] : ["docker.io", "docker-cli"]
-        return [
+        return (design.estate.hosts.count > 2 ? SwarmLead.resources : []) + [
             .file(File("/etc/docker/daemon.json", SealedText(settings(mtu: mtu(in: design, release: release))))),
             .file(File(portsDropIn, SealedText(ports))),
-            .packages(Packages("containers", packages + ["iptables"], held: held)),
+            .packages(Packages("containers", packages + ["iptables", "curl"], held: held)),
             .unit(
                 Unit(
                     "docker.service",

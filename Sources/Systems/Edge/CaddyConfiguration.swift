@@ -140,7 +140,7 @@ package enum CaddyConfiguration {
                 // first dial (caddyserver/caddy#7546). Once a request may have reached the task, only what changes nothing.
                 retryMatch: [.init(method: reads)],
                 selectionPolicy: .init(policy: "round_robin"),
-                tryDuration: "14s",
+                tryDuration: "15s",
                 tryInterval: "100ms"
             ),
             // A kept connection to a host that lost its power swallows requests until TCP gives up, and one that a

@@ -10,12 +10,6 @@ package struct SwarmView: Sendable, Equatable, Codable {
         package var isPaused: Bool?
         /// Where its tasks give their own numbers.
         package var metrics: MetricsLabel?
-        /// Replicated, and updated by starting the new task before the old one ends.
-        package var startsFirst: Bool
-        /// Replicated, updated by ending the old task first, and all it writes to is volumes that the fence guards.
-        package var isFenced: Bool
-        /// Its order of update was changed for a move that is over.
-        package var wantsOrderBack: Bool
 
         package init(
             id: String,
@@ -23,10 +17,7 @@ package struct SwarmView: Sendable, Equatable, Codable {
             stack: String,
             routes: [RouteLabel],
             isPaused: Bool? = nil,
-            metrics: MetricsLabel? = nil,
-            startsFirst: Bool = false,
-            isFenced: Bool = false,
-            wantsOrderBack: Bool = false
+            metrics: MetricsLabel? = nil
         ) {
             self.id = id
             self.name = name
@@ -34,9 +25,6 @@ package struct SwarmView: Sendable, Equatable, Codable {
             self.routes = routes
             self.isPaused = isPaused
             self.metrics = metrics
-            self.startsFirst = startsFirst
-            self.isFenced = isFenced
-            self.wantsOrderBack = wantsOrderBack
         }
     }
 

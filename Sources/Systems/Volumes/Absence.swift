@@ -16,10 +16,27 @@ package struct Neighbourhood: Sendable, Equatable, Codable {
     package var silent: Set<String>
     /// Host → what the Swarm says of it, from a manager with a quorum; nil from others.
     package var states: [String: String]?
+    /// Those of the silent ones whose kernels are silent too; nil from older agents.
+    package var gone: Set<String>?
 
-    package init(silent: Set<String>, states: [String: String]? = nil) {
+    package init(silent: Set<String>, states: [String: String]? = nil, gone: Set<String>? = nil) {
+        self.gone = gone
         self.silent = silent
         self.states = states
+    }
+}
+
+extension Neighbourhood {
+    /// The estate's own verdict: the host that all others miss, who are a majority. Several at once are more likely a fault of the network,
+    /// and are left to Swarm.
+    ///
+    /// - Parameters:
+    ///   - others: what the agents say that this one hears; nil for one that does not answer.
+    ///   - known: hosts that were lost before.
+    package func lost(others: [Neighbourhood?], hosts: Int, known: Set<String>) -> String? {
+        let new = (gone ?? []).subtracting(known)
+        guard new.count == 1, let host = new.first, (others.count + 1) * 2 > hosts else { return nil }
+        return others.allSatisfy { $0?.gone?.contains(host) == true } ? host : nil
     }
 }
 

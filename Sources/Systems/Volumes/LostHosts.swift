@@ -4,7 +4,6 @@
 /// minutes although it lives would give up.
 package struct LostHosts: Sendable, Equatable {
     private var told: Set<String> = []
-    private var calledDown: Set<String> = []
 
     package init() {}
 
@@ -17,18 +16,6 @@ package struct LostHosts: Sendable, Equatable {
         told.formUnion(due)
         return due
     }
-
-    /// Whose OSDs are to be called down already, while the Swarm still makes up its mind: until they are, nobody reads or
-    /// writes what they had first. One that lives is back within two seconds.
-    ///
-    /// - Parameter mute: hosts from which not even the end of a connection is heard.
-    /// - Parameter isFirst: of the hosts that answer, by name; one is enough.
-    package mutating func mute(_ mute: Set<String>, isFirst: Bool) -> [String] {
-        calledDown.formIntersection(mute)
-        return isFirst ? mute.subtracting(calledDown).sorted() : []
-    }
-
-    package mutating func called(down host: String) { calledDown.insert(host) }
 
     /// It did not work: it is tried again.
     package mutating func failed(_ host: String) { told.remove(host) }

@@ -2,7 +2,10 @@ extension Ceph {
     /// What a monitor says of itself.
     package struct Monitor: Decodable, Sendable, Equatable {
         package struct Map: Decodable, Sendable, Equatable {
-            package struct Member: Decodable, Sendable, Equatable { package var rank: Int }
+            package struct Member: Decodable, Sendable, Equatable {
+                package var rank: Int
+                package var name: String?
+            }
             package var mons: [Member]
         }
         package var quorum: [Int]

@@ -4,6 +4,15 @@ extension Docker.Client {
     /// `GET /nodes`
     package func nodes() async throws -> [Docker.Node] { try await get("/nodes") }
 
+    /// - Parameter value: nil removes the label.
+    package func setLabel(_ label: String, to value: String?, node id: String) async throws {
+        try await change("/nodes/\(id)") { spec in
+            var labels = spec["Labels"].members
+            labels[label] = value.map(JSONValue.string)
+            spec["Labels"] = .object(labels)
+        }
+    }
+
     /// Reads an object, changes its spec and writes it; from the start again when somebody else wrote first.
     func change(
         _ path: String,

@@ -22,15 +22,6 @@ extension Docker.Client {
         try await change("/services/\(id)") { $0.countUp() }
     }
 
-    /// The same with the new tasks first, whatever the service itself wants; what it wants is kept in a label.
-    package func forceUpdate(service id: String, startingFirstAsNotedIn label: String) async throws {
-        try await change("/services/\(id)") { spec in
-            if spec["Labels"][label] == .null { spec["Labels"][label] = spec["UpdateConfig"]["Order"] }
-            spec["UpdateConfig"]["Order"] = .string("start-first")
-            spec.countUp()
-        }
-    }
-
     /// The same of a service that is being rolled back. An update would end that for Docker, and nobody would hear of it: so its
     /// label changes, and that change is what is rolled back. No task restarts for these two.
     package func forceRollBack(service id: String, changing label: String) async throws {
@@ -40,17 +31,6 @@ extension Docker.Client {
             spec["Labels"][label] = .string("again")
         }
         try await change("/services/\(id)", query: [("rollback", "previous")]) { _ in }
-    }
-
-    /// Takes back what was noted in the label. No task restarts for it.
-    package func restoreOrder(service id: String, notedIn label: String) async throws {
-        try await change("/services/\(id)") { spec in
-            guard case .object(var labels) = spec["Labels"], let order = labels.removeValue(forKey: label) else {
-                return
-            }
-            spec["Labels"] = .object(labels)
-            spec["UpdateConfig"]["Order"] = order
-        }
     }
 
     /// `GET /services/{id}/logs`: of all its tasks, on whichever hosts.
