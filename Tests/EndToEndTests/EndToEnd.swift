@@ -34,6 +34,7 @@ enum EndToEnd {
     /// Late: by then the dashboards have numbers.
     @Suite struct Alerts {}
     @Suite struct Backups {}
+    @Suite struct Updates {}
     @Suite struct DayTwo {}
     @Suite(.drill) struct Replacing {}
     @Suite(.drill) struct Faults {}

@@ -54,6 +54,8 @@ actor Labs {
             return lab
         }
         let lab = try await up(three, "--estate", "\(UnderTest.project)/examples/weather/trivet.yaml")
+        // Tests count on tasks that stay where they are.
+        try lab.edit("trivet.yaml", "\nhosts:", "\nrebalance: off\nhosts:")
         try await check(lab.trivet("init"))
         for secret in ["station-key", "blog-db", "blog-admin"] {
             try await check(lab.trivet("secret", "set", secret, input: "\(secret)-of-the-tests"))

@@ -1,0 +1,223 @@
+import FoundationEssentials
+import Hosts
+import Planning
+import Systems
+import Testing
+
+extension EndToEnd.Updates {
+    private static let check =
+        #"healthcheck: { test: [CMD, answers, "80", /healthz], interval: 1s, retries: 3, start_period: 5s }"#
+
+    @Test func `the site follows a push by itself, refuses a broken image, and no deployment brings that back`()
+        async throws
+    {
+        let lab = try await Labs.shared.weather()
+        let image = "\(TestLab.images)/weather/site:1"
+        try await lab.restoring {
+            let first = try await lab.update(of: "site_web", "is current") { $0.state == .current }.image
+            try await lab.push(image, from: first, "")
+            let second = try await lab.update(of: "site_web", "has the new image") {
+                $0.image != first && $0.reason?.contains("serves") == true
+            }.image
+            try await lab.push(image, from: first, "CMD false")
+            let refused = try await lab.update(of: "site_web", "is refused") { $0.state == .refused }
+            #expect(refused.image == second)
+            try await lab.trivet("status").says("refused: 1 → build")
+            try await lab.trivet("deploy", "site", "--yes").expect(0).says("Nothing to do")
+            #expect(try await lab.serves())
+            try await lab.on(
+                lab.names[0],
+                "docker pull -q \(second) && docker tag \(second) \(image) && docker push -q \(image)"
+            ).expect(0)
+        }
+    }
+
+    @Test(.drill) func `bad images are refused and told once, through a deployment and the loss of the leader`()
+        async throws
+    {
+        let lab = try await Labs.shared.weather()
+        let phone = try await Phone.start(beside: lab)
+        try await lab.restoring {
+            try await lab.pushShop("one")
+            try lab.write(
+                "stacks/shop.yaml",
+                "services:\n  web: { image: \(TestLab.images)/shop:1, deploy: { replicas: 2 }, \(Self.check) }\n"
+            )
+            try await lab.trivet("secret", "set", "telegram", input: Phone.token).expect(0)
+            try await Self.addShop(
+                "update: { when: auto, trial: 75s }",
+                more: phone.settings.replacing("  dead_man: !secret dead-man\n", with: ""),
+                to: lab
+            )
+            for (page, start, words) in [
+                ("", "sleep 999;", "health check"), ("http_response_code(500);", "", "server errors"),
+                ("", "timeout 60", "exit code 124"),
+            ] {
+                try await lab.pushShop("bad", page: page, start: start)
+                try await lab.update(of: "shop", "is refused: \(words)", within: 180) {
+                    $0.state == .refused && $0.reason?.contains(words) == true
+                }
+                #expect(try await lab.shop() == "one")
+                try await phone.gets(words, within: .seconds(90))
+            }
+            try await lab.pushShop("two")
+            try await lab.update(of: "shop", "begins") { $0.last?.outcome == nil }
+            let leader = try await lab.leader()
+            try await lab.lab("kill", leader)
+            try await Task.sleep(for: .seconds(10))
+            try await lab.lab("start", leader)
+            try await lab.becomesWell(within: .seconds(180))
+            try await lab.update(of: "shop", "serves", within: 240) {
+                $0.state == .current || $0.reason?.contains("new image serves") == true
+            }
+            try lab.edit("stacks/shop.yaml", "replicas: 2", "replicas: 3")
+            try await lab.trivet("deploy", "shop", "--yes").expect(0)
+            #expect(try await lab.shop() == "two")
+            try await lab.trivet("update", "back", "shop").expect(0)
+            #expect(try await lab.shop() == "one")
+            let messages = try await phone.messages().filter { $0.contains("shop_web") }
+            #expect(messages.count == 3)
+        }
+        try await phone.stop()
+    }
+
+    @Test(.drill) func `one host pulls from another registry, and an image that is gone there is still the way back`()
+        async throws
+    {
+        let lab = try await Labs.shared.weather()
+        try await lab.restoring {
+            let settings =
+                "{ version: 0.1, storage: { filesystem: { rootdirectory: /srv/trivet/other } }, http: { addr: '127.0.0.1:5001' } }"
+            try await lab.onAll(
+                "echo \"\(settings)\" > /tmp/other.yml; systemctl stop other; systemd-run -q --collect -u other docker-registry serve /tmp/other.yml"
+            )
+            try await lab.pushShop("one", to: "127.0.0.1:5001/shop:1.0")
+            try lab.write(
+                "stacks/shop.yaml",
+                "services:\n  web: { image: '127.0.0.1:5001/shop:1.0', deploy: { replicas: 3 }, \(Self.check) }\n"
+            )
+            try await Self.addShop("update: { when: auto, tags: 1.x, trial: 3s }", to: lab)
+            try await lab.on(lab.names[0], "rm -r /srv/trivet/other/docker/registry/v2/repositories/shop/_manifests")
+                .expect(0)
+            for tag in ["1.1", "2.0"] { try await lab.pushShop(tag, to: "127.0.0.1:5001/shop:\(tag)") }
+            let hook = try await lab.trivet("update", "hook").expect(0).lines[0]
+            #expect(
+                try await lab.visit(hook, at: lab.hosts[1].outside, root: lab.publicRoot(), ["-X", "POST"]).code == 200
+            )
+            try await lab.trivet("update", "--check").expect(0).says("1.0 → 1.1", "waiting time")
+            try await lab.trivet("update", "skip", "shop").expect(0)
+            try await lab.trivet("update", "shop", "--now").expect(4).says("skipped it")
+            try await lab.trivet("update", "shop", "--now", "--yes").expect(0)
+            #expect(try await lab.shop() == "1.1")
+            try await lab.on(lab.names[0], "docker service ls | grep shop_web").says("trivet-copy")
+            try await lab.trivet("plan", "--exit-code").expect(0)
+            try await lab.onAll(
+                "systemctl stop other; docker container prune -f; docker images -q '127.0.0.1:5001/shop' | xargs -r docker rmi -f; true"
+            )
+            try await lab.trivet("update", "back", "shop").expect(0)
+            #expect(try await lab.shop() == "one")
+            try await lab.on(lab.names[0], "rm -r /srv/trivet/other").expect(0)
+        }
+    }
+
+    @Test(.drill) func `a bad migration is undone with its database, and a volume that two stacks share`() async throws
+    {
+        let lab = try await Labs.shared.weather()
+        try await Vault.beside(lab) { vault in
+            try await lab.restoring {
+                let page = "echo sql('SELECT SUM(price) FROM orders')->fetch_row()[0], file_get_contents('/data/note');"
+                let first =
+                    "sql('CREATE OR REPLACE TABLE orders (id INT PRIMARY KEY, price INT)'); file_put_contents('/data/note', ' kept ');"
+                try await lab.pushShop("one", page: page, migration: first)
+                let common =
+                    "image: \(TestLab.images)/shop:1, environment: { PASSWORD: '${PASSWORD}' }, volumes: ['data:/data']"
+                try lab.write(
+                    "stacks/shop.yaml",
+                    """
+                    services:
+                      migrate: { \(common), command: php /migrate.php }
+                      web: { \(common), depends_on: { migrate: { condition: service_completed_successfully } }, \(Self.check) }
+                    volumes: { data: {} }
+                    """
+                )
+                try lab.write(
+                    "stacks/till.yaml",
+                    "services:\n  app: { image: \(TestLab.images)/shop:1, volumes: ['data:/data'] }\nvolumes: { data: { name: shop_data, external: true } }\n"
+                )
+                try await lab.trivet("secret", "set", "shop", input: "shop-of-the-tests").expect(0)
+                try lab.edit("trivet.yaml", "  databases:\n", "  databases:\n    shop: { password: !secret shop }\n")
+                let shared = "volumes: { data: { exclusive: false } }"
+                try await Self.addShop(
+                    "update: auto, env: { PASSWORD: !secret shop }, \(shared)",
+                    more: "  till: { compose: stacks/till.yaml }\n",
+                    to: lab
+                )
+                try lab.write("trivet.yaml", try lab.read("trivet.yaml") + "\nbackup: \(vault.place)\n")
+                try await lab.trivet("backup", "init", "--yes").expect(0)
+                try await lab.trivet("backup", "run", "db/shop").expect(0)
+                try await lab.say("INSERT INTO shop.orders VALUES (1, 40), (2, 2)", on: "merlin")
+                try await lab.pushShop(
+                    "two",
+                    page: page,
+                    migration: "sql('ALTER TABLE orders DROP price'); file_put_contents('/data/note', 'ruined');"
+                )
+                try await lab.update(of: "shop", "is stranded", within: 180) { $0.last?.isStranded == true }
+                try await lab.trivet("update", "back", "shop_web", "--with-data").expect(4).says(
+                    "written since: orders",
+                    "written since: note",
+                    "till_app"
+                )
+                for _ in 1...2 {
+                    try await lab.trivet("update", "back", "shop_web", "--with-data", "--yes", timeout: 500).expect(0)
+                }
+                #expect(try await lab.shop() == "42 kept one")
+                try await lab.on("merlin", "cat /srv/trivet/volumes/shop_data_after_*/note").says("ruined")
+                try await lab.trivet("deploy", "shop", "--yes").expect(0).says("Nothing to do")
+            }
+        }
+    }
+
+    @Test(.drill) func `tasks return to a host that was off without a failed request, and an exclusive volume stays`()
+        async throws
+    {
+        let lab = try await Labs.shared.weather()
+        try await lab.restoring {
+            try lab.write(
+                "stacks/shop.yaml",
+                "services:\n  web: { image: \(TestLab.images)/weather/almanac:1, deploy: { replicas: 3 }, \(Self.check) }\n"
+            )
+            try lab.edit("trivet.yaml", "rebalance: off", "rebalance: 20s")
+            try await Self.addShop("update: off", to: lab)
+            try await lab.lab("kill", "osprey")
+            try await eventually("the others run all", within: .seconds(90)) {
+                guard try await lab.places(of: "shop_web").count == 3 else { return false }
+                return try await lab.serves(through: ["kestrel"])
+            }
+            let station = try await lab.containers().first { $0.service == "station" }?.id
+            try await lab.lab("start", "osprey")
+            let poll = [
+                "netns", "exec", "tl\(lab.number)-kestrel", "\(UnderTest.project)/bench/poll", lab.hosts[0].private,
+                "shop.example", "--for", "80", "--wait", "5",
+            ]
+            async let visits = Shell.check(Command("ip", poll, timeout: 120))
+            try await eventually("each host has one", within: .seconds(180), every: .seconds(2)) {
+                try await lab.places(of: "shop_web").sorted() == lab.names
+            }
+            let counts = try await visits.output.split(separator: " ")
+            #expect(counts[1] == "0")
+            #expect(try await lab.containers().map(\.id).contains(station ?? ""))
+            try await lab.trivet("rebalance", "--yes").expect(0)
+            try await lab.trivet("plan", "--exit-code").expect(0)
+        }
+    }
+
+    private static func addShop(_ keys: String, more: String = "", to lab: TestLab) async throws {
+        try lab.write(
+            "trivet.yaml",
+            try lab.read("trivet.yaml")
+                + "  shop: { compose: stacks/shop.yaml, routes: { shop.example: 'web:80' }, \(keys) }\n" + more
+        )
+        let applied = try await lab.trivet("apply", "--yes")
+        try #require(applied.succeeded, "\(applied.words.suffix(2000))")
+    }
+}

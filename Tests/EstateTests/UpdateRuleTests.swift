@@ -1,0 +1,45 @@
+import Estate
+import Testing
+
+struct UpdateRuleTests {
+    static let compose = ["compose.yaml": "services: { web: { image: 'a:1.2' } }"]
+
+    @Test func `a rule has all its faults at once`() {
+        let result = checked(
+            Self.compose,
+            stack: "compose: compose.yaml, update: { when: now, tags: 1.*, wait: soon, window: night }",
+            more: "rebalance: on"
+        )
+        #expect(
+            result.faults.map(\.path) == ["when", "tags", "wait", "window"].map { "stacks.site.update.\($0)" } + [
+                "rebalance"
+            ]
+        )
+    }
+
+    @Test(arguments: [("1.x", 0), ("2.x", 1), ("{ web: x }", 0), ("{ wbe: x }", 1)])
+    func `a range must hold the tag of the Compose file`(tags: String, faults: Int) {
+        #expect(
+            checked(Self.compose, stack: "compose: compose.yaml, update: { when: auto, wait: 0, tags: \(tags) }").faults
+                .count == faults
+        )
+    }
+
+    @Test(arguments: [
+        ("1.x", "1.2", "1.10"), ("1.x", "1.2-alpine", "1.3-alpine"), ("x", "1.2", "2.0"), ("1.2.x", "v1.2.0", "v1.2.7"),
+        ("x", "latest", "latest"),
+    ])
+    func `a tag moves to the highest of its own form`(range: String, floor: String, highest: String) {
+        let tags = [
+            "1.10", "1.9", "1.11.0", "1.3-alpine", "1.12-rc1", "2.0", "v1.2.7", "v1.3.0", "sha256-1.sig",
+            "1.99999999999999999999", "1.",
+        ]
+        #expect(TagRange(range)?.highest(of: tags, from: floor) == highest)
+    }
+
+    @Test(arguments: ["nginx:1", "ada/my__app:1", "images.example:5050/a/b:v1"])
+    func `a copy tells its origin`(name: String) {
+        let image = "\(name)@sha256:ab"
+        #expect(ImageReference.origin(of: ImageReference(image).copy(in: "own.example:5000") + "@sha256:cd") == image)
+    }
+}

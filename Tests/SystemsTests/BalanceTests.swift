@@ -1,0 +1,104 @@
+import Engines
+@testable import Systems
+import Testing
+
+struct BalanceTests {
+    static let memory: [String: Int] = ["A": 8 << 30, "B": 8 << 30, "C": 8 << 30]
+
+    static func service(
+        _ name: String,
+        _ hosts: String,
+        gigabytes: Int = 0,
+        _ edit: (inout Balance.Service) -> Void = { _ in }
+    ) -> Balance.Service {
+        var service = Balance.Service(
+            name: name,
+            hosts: hosts.map(String.init),
+            allowed: ["A", "B", "C"],
+            memory: gigabytes << 30
+        )
+        edit(&service)
+        return service
+    }
+
+    /// All moves until there are none: nothing swings back, and the order of the input does not matter.
+    static func moves(_ services: [Balance.Service]) throws -> [String] {
+        let plan = Balance(memory: memory, services: services).plan(isAsked: false)
+        #expect(Balance(memory: memory, services: services.reversed()).plan(isAsked: false) == plan)
+        var after = services
+        for move in plan.moves {
+            let index = try #require(after.firstIndex { $0.name == move.service })
+            let place = try #require(after[index].hosts.firstIndex(of: move.from))
+            after[index].hosts[place] = move.to
+        }
+        if plan.moves.count < 5 { #expect(Balance(memory: memory, services: after).plan(isAsked: false).moves.isEmpty) }
+        return try plan.moves.map { "\($0.service) \($0.from)\($0.to) \($0.way) \($0.outage)" }
+            + (plan.moves.count < 5 ? [] : moves(after))
+    }
+
+    @Test func `nothing moves when all is spread`() throws {
+        #expect(try Self.moves((1...4).map { Self.service("s\($0)", "ABC") } + [Self.service("web", "AB")]) == [])
+    }
+
+    @Test func `a replica leaves the host that has both, for one that meets its constraints`() throws {
+        let blog = Self.service("blog", "AB")
+        #expect(try Self.moves([Self.service("web", "AA"), blog]) == ["web AC oneMore 0"])
+        #expect(try Self.moves([Self.service("web", "AA") { $0.allowed = ["A", "B"] }, blog]) == ["web AB oneMore 0"])
+    }
+
+    @Test func `a service with an outage moves only when somebody asks, and last`() throws {
+        let services =
+            (10..<20).map { Self.service("s\($0)", "A") }
+            + ["db", "mail"].map { Self.service($0, "A", gigabytes: 2) { $0.startsFirst = false } }
+        let unasked = try Self.moves(services)
+        #expect(unasked.count >= 6 && unasked.allSatisfy { $0.hasPrefix("s") })
+        let balance = Balance(memory: Self.memory, services: services)
+        #expect(balance.plan(isAsked: false).stays["db"]?.hasPrefix("4 s without an answer") == true)
+        #expect(balance.plan(isAsked: true).moves.map(\.outage) == [0, 0, 0, 0, 4])
+    }
+
+    @Test func `a shortage after a failure is told, and ended although counts get less even`() throws {
+        let fixed = [("big", "A", 6), ("c1", "C", 0), ("c2", "C", 0)].map {
+            Self.service($0, $1, gigabytes: $2) { $0.hindrance = "fixed" }
+        }
+        let services = fixed + [Self.service("app", "B", gigabytes: 4) { $0.allowed = ["B", "C"] }]
+        let warnings = Balance(memory: Self.memory, services: services).warnings
+        #expect(warnings.count == 1 && warnings[0].hasPrefix("if A fails, B is short of 2"))
+        #expect(try Self.moves(services) == ["app BC constraint 0"])
+    }
+
+    @Test func `each service that stays has its reason`() {
+        let services = [
+            Self.service("all", "ABC") { $0.isGlobal = true }, Self.service("mail", "A") { $0.ports = [25] },
+            Self.service("relay", "BC") { $0.ports = [25] },
+            Self.service("moved", "A") { $0.hasMovedToday = true },
+            Self.service("ill", "A") { $0.hindrance = "not healthy" },
+        ]
+        let plan = Balance(memory: Self.memory, services: services).plan(isAsked: false)
+        #expect(plan.moves.isEmpty && plan.stays.count == 5 && Set(plan.stays.values).count == 4)
+    }
+
+    @Test func `a service with files of its host never moves`() throws {
+        let one = try UpdateTests.service {
+            $0["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"] = [["Type": "bind", "Source": "/data"]]
+        }
+        #expect(
+            Balance.Service(one, among: [one], nodes: [], containers: [], peak: 0, volumes: nil).hindrance
+                == "/data lies on its host"
+        )
+    }
+
+    @Test(arguments: [Balance.Move.Way.constraint, .oneMore]) func `a move is taken back by what its spec notes`(
+        way: Balance.Move.Way
+    ) {
+        let before: JSONValue = [
+            "Labels": ["a": "b"], "Mode": ["Replicated": ["Replicas": 2]],
+            "TaskTemplate": ["Placement": ["Constraints": ["node.role==manager"]]],
+        ]
+        var spec = before
+        Balance.Move(service: "web", from: "A", to: "B", way: way, outage: 0).begin(&spec, nodes: [])
+        #expect(spec != before)
+        Balance.Move.end(&spec)
+        #expect(spec == before)
+    }
+}

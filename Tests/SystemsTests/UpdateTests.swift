@@ -1,0 +1,218 @@
+import Engines
+import Estate
+import Foundation
+import Planning
+@testable import Systems
+import Testing
+
+struct UpdateTests {
+    static let old = "app:1@sha256:old", new = "app:1@sha256:new"
+    /// Midnight in Greenwich.
+    static let now = Date(timeIntervalSince1970: 1_792_886_400)
+
+    static func decoded<Value: Decodable>(_ value: JSONValue) throws -> Value {
+        try JSONDecoder().decode(Value.self, from: JSONEncoder().encode(value))
+    }
+
+    static func service(_ name: String = "web", _ image: String = old, _ edit: (inout JSONValue) -> Void = { _ in })
+        throws -> Docker.Service
+    {
+        var service: JSONValue = [
+            "ID": .string(name), "Spec": ["Name": .string("site_\(name)"), "UpdateConfig": ["Order": "start-first"]],
+        ]
+        service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"] = .string(image)
+        edit(&service)
+        return try decoded(service)
+    }
+
+    static func task(_ service: String, _ image: String, _ state: String) throws -> Docker.Task {
+        try decoded([
+            "ID": .string(UUID().uuidString), "ServiceID": .string(service), "DesiredState": "running",
+            "Status": ["State": .string(state)],
+            "Spec": ["ContainerSpec": ["Image": .string(image)]],
+        ])
+    }
+
+    static func offered(_ services: [Docker.Service]) throws -> (UpdateUnit, UpdateMemory) {
+        let settings = StackUpdates(stack: "site", policy: .auto, units: [services.map(\.id)])
+        let unit = try #require(UpdateUnit.all([settings], among: services, registry: nil, logins: [:]).first)
+        var memory = UpdateMemory()
+        memory.see(new, for: unit, now: now)
+        return (unit, memory)
+    }
+
+    static func begun(_ services: [Docker.Service]) throws -> (UpdateRun, UpdateMemory) {
+        var (unit, memory) = try offered(services)
+        let run = UpdateRun(unit, try #require(memory.offer(for: unit)), image: new, before: old, now: now)
+        memory.runs[unit.name] = run
+        return (run, memory)
+    }
+
+    static func reason(
+        _ unit: UpdateUnit,
+        _ memory: UpdateMemory,
+        hours: Double,
+        _ edit: (inout UpdateChoice) -> Void = { _ in }
+    ) throws -> String {
+        var choice = UpdateChoice(memory: memory, now: now + hours * 3600, zone: 0)
+        edit(&choice)
+        return choice.reason(unit, try #require(memory.offer(for: unit))) ?? ""
+    }
+
+    @Test func `another's image waits three days and for a healthy estate, an own one for the estate alone`() throws {
+        var (unit, memory) = try Self.offered([Self.service()])
+        #expect(try Self.reason(unit, memory, hours: 71).contains("waiting time"))
+        #expect(try Self.reason(unit, memory, hours: 72) == "")
+        #expect(try Self.reason(unit, memory, hours: 72) { $0.young = ["site_web"] }.contains("10 min"))
+        for digest in ["a", "b"] {
+            memory.refuse("x:1@\(digest)", in: "other", because: "", failed: Self.now + 70 * 3600)
+        }
+        #expect(try Self.reason(unit, memory, hours: 72).contains("two updates"))
+        unit.isOwn = true
+        #expect(try Self.reason(unit, memory, hours: 0) { $0.unsettled = ["site_web"] } == "")
+        #expect(
+            try Self.reason(unit, memory, hours: 0) { $0.gate = "merlin does not answer" } == "merlin does not answer"
+        )
+    }
+
+    @Test func `a service with data waits for the night and a way back, and another major version is only told`() throws
+    {
+        let service = try Self.service {
+            $0["Spec"]["UpdateConfig"]["Order"] = "stop-first"
+            $0["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"] = [["Type": "volume", "Source": "data"]]
+        }
+        var (unit, memory) = try Self.offered([service])
+        #expect(try Self.reason(unit, memory, hours: 73) == "its window is 02:00-05:00")
+        #expect(try Self.reason(unit, memory, hours: 75).contains("neither snapshots nor a backup"))
+        #expect(try Self.reason(unit, memory, hours: 75) { $0.restorable = ["volume/data"] } == "")
+        unit.settings.databases = ["site"]
+        #expect(
+            try Self.reason(unit, memory, hours: 75) { $0.restorable = ["volume/data"] }.contains("the database site")
+        )
+        memory.offers["site_web"]?.old = ImageFacts(version: "16")
+        memory.offers["site_web"]?.new = ImageFacts(version: "17.2")
+        #expect(try Self.reason(unit, memory, hours: 75).contains("app 16 → 17"))
+        memory.offers["site_web"]?.isAsked = true
+        #expect(try Self.reason(unit, memory, hours: 0) == "")
+    }
+
+    @Test(arguments: [9000.0, -9000]) func `a clock that jumps leaves the waiting time as it is`(hours: Double) throws {
+        var (unit, memory) = try Self.offered([Self.service()])
+        unit.settings.rule.wait = 7200
+        memory.shift(by: hours * 3600, now: Self.now + (hours + 1) * 3600)
+        #expect(try Self.reason(unit, memory, hours: hours + 1).contains("waiting time"))
+        #expect(try Self.reason(unit, memory, hours: hours + 2) == "")
+    }
+
+    @Test func `the services of a unit are updated in their order, and only a job does not go back`() throws {
+        func job(_ image: String) throws -> Docker.Service {
+            try Self.service("job", image) {
+                $0["Spec"]["Labels"][Labels.run] = "a"
+                $0["Spec"]["TaskTemplate"]["RestartPolicy"]["Condition"] = "none"
+            }
+        }
+        var (run, _) = try Self.begun([job(Self.old), Self.service()])
+        let (half, whole) = try ([job(Self.new), Self.service()], [job(Self.new), Self.service("web", Self.new)])
+        let done = try Self.task("job", Self.new, "complete")
+        #expect(try run.next(services: [job(Self.old), Self.service()], tasks: []) == .write(service: "site_job"))
+        #expect(
+            try run.next(services: half, tasks: [Self.task("job", Self.new, "running")]) == .wait("site_job starts")
+        )
+        #expect(run.next(services: half, tasks: [done]) == .write(service: "site_web"))
+        #expect(try run.next(services: whole, tasks: [done, Self.task("web", Self.new, "running")]) == .serving)
+        run.phase = .goingBack
+        #expect(run.next(services: whole, tasks: []) == .write(service: "site_web"))
+        #expect(try run.next(services: half, tasks: [Self.task("web", Self.old, "running")]) == .serving)
+    }
+
+    @Test func `a restart is no success, and another image of a person ends the update`() throws {
+        let (run, _) = try Self.begun([Self.service()])
+        let tasks = try ["failed", "running"].map { try Self.task("web", Self.new, $0) }
+        #expect(
+            try run.next(services: [Self.service("web", Self.new)], tasks: tasks)
+                == .failed("site_web: it failed", isSure: true)
+        )
+        #expect(try run.next(services: [Self.service("web", "app:2@sha256:other")], tasks: tasks) == .overtaken)
+        #expect(run.next(services: [], tasks: []) == .overtaken)
+    }
+
+    @Test
+    func
+        `an image that fails while a host is lost is tried once more, then refused under any tag, and told in the morning`()
+        throws
+    {
+        var (_, memory) = try Self.begun([Self.service()])
+        for count in 0...1 {
+            memory.fail("site_web", because: "exit code 1", isSure: false, known: [], at: Self.now)
+            memory.end("site_web", now: Self.now)
+            #expect(memory.refusals.count == count && memory.notices.count == count)
+        }
+        #expect(memory.refusal(of: "app:latest@sha256:new", in: "site") != nil)
+        let six = Self.now + 21_600
+        #expect(memory.due(now: six, zone: 0).isEmpty && memory.due(now: six, zone: 3600).count == 1)
+    }
+
+    @Test func `a bare 429 doubles the pause, and is news once after a day`() {
+        var pauses: [RegistryPause] = []
+        for _ in 0..<7 {
+            pauses.append(
+                RegistryPause(.limited(seconds: nil), of: "a", after: pauses.last, now: pauses.last?.until ?? .zero)
+            )
+        }
+        #expect(pauses.map { $0.until / Duration.seconds(3600) } == [1, 3, 7, 15, 31, 47, 63])
+        #expect(pauses.map(\.isNews) == [false, false, false, false, false, true, false])
+    }
+
+    @Test func `an image gives links by HTTPS alone`() throws {
+        func facts(_ source: JSONValue, _ revision: JSONValue) throws -> ImageFacts {
+            ImageFacts(
+                try Self.decoded([
+                    "Labels": [
+                        "org.opencontainers.image.source": source, "org.opencontainers.image.revision": revision,
+                    ]
+                ])
+            )
+        }
+        #expect(
+            try facts("https://gitlab.example/a", "2").link(from: facts("https://gitlab.example/a", "1"))
+                == "https://gitlab.example/a/-/compare/1...2"
+        )
+        #expect(try facts("javascript:alert", "2").link(from: nil) == nil)
+        #expect(try facts("https://a/\u{1b}[2J", "2").link(from: nil) == nil)
+    }
+
+    @Test func `only the snapshots of updates expire`() {
+        let names = [
+            "before-update-2026-10-01T00-00-00Z", "before-update-2026-10-24T00-00-00Z", "before-update-1", "a",
+        ]
+        #expect(UpdateRun.Mark.expired(among: names, now: Self.now) == [names[0]])
+    }
+
+    @Test(arguments: [
+        ("app:1.4@sha256:a", "sha256:b", true), ("app:1.2@sha256:a", "sha256:bad", true),
+        ("app:1.1@sha256:a", "sha256:bad", true),
+        ("own.example/trivet-copy/a/app:1.2@sha256:c", "sha256:a", true), ("app:1.1@sha256:a", "sha256:b", false),
+        ("app:2.0@sha256:a", "sha256:b", false),
+        ("app:1.2@sha256:a", "sha256:b", false),
+    ])
+    func `a deployment keeps what updates have chosen, and takes no refused image`(
+        running: String,
+        published: String,
+        stays: Bool
+    ) {
+        var service = Stack.Service(name: "web", image: "app:1.2", replicas: 1, configuration: "same")
+        service.tags = TagRange("1.x")
+        let stack = Stack(name: "site", text: "", services: [service])
+        var observed = Stack.Observed(
+            services: [.init(name: "web", image: running, replicas: 1, configuration: "same")],
+            published: ["app:1.2": published]
+        )
+        observed.refused = ["sha256:bad"]
+        #expect((stack.change(from: observed, in: PlanContext()) == nil) == stays)
+        observed.services[0].configuration = "other"
+        #expect(
+            stack.change(from: observed, in: PlanContext())?.images?["web"]
+                == (stays ? running : "app:1.2@\(published)")
+        )
+    }
+}
