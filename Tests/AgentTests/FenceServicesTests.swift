@@ -204,12 +204,9 @@ struct FenceServicesTests {
         #expect(try await fixture.journal.entries().first?.subject == "h3")
     }
 
-    @Test(arguments: [(true, true, ["trivet-fence: osd down 2"]), (true, false, []), (false, true, [])])
-    func `the OSDs of a host from which nothing comes are called down before the Swarm has noticed, if all miss it`(
-        isMute: Bool,
-        isMissedByOthers: Bool,
-        said: [String]
-    ) async throws {
+    @Test(arguments: [true, false])
+    func `Ceph hears of a host before the Swarm has noticed only when all miss it`(isMissedByOthers: Bool) async throws
+    {
         let docker = Self.docker(["h1": "ready", "h2": "ready", "h3": "ready"])
         let peer = StubServer { _ in .json(isMissedByOthers ? #"{"silent":["h3"]}"# : #"{"silent":[]}"#) }
         let fixture = try WatcherTests.Fixture(Docker.Client.patient(docker.path))
@@ -220,13 +217,14 @@ struct FenceServicesTests {
         }
         let tools = CephCommands(settledAfter: 1)
         let neighbours = Self.neighbours(docker, peer: peer)
-        _ = neighbours.suspects.set("10.78.0.3", isSuspect: true, isMute: isMute)
+        _ = neighbours.suspects.set("10.78.0.3", isSuspect: true, isGone: true)
+        if isMissedByOthers { neighbours.suspects.lost.put(["h3"]) }
         let known = KnownFiles()
         known.put(FilesStatus(.working, client: "10.78.0.3:0/77", osds: [2]), of: "h3")
         let reporter = Self.reporter(fixture, tools, neighbours, known)
         var lost = LostHosts()
         for _ in 0..<3 { await reporter.pass(&lost) }
-        #expect(tools.said == said)
+        #expect(tools.said.count == (isMissedByOthers ? 5 : 0))
     }
 
     static func reporter(

@@ -55,5 +55,12 @@ struct IsolationKeeperTests {
         #expect(
             try await gates.journal.entries().map(\.what) == [JournalEntry.What.rejoined, JournalEntry.What.isolated]
         )
+
+        // It hears nobody, until the kernel of h2 answers.
+        for address in ["10.78.0.1", "10.78.0.2"] { _ = suspects.set(address, isSuspect: true, isGone: true) }
+        #expect(await keeper.keepSilent(wasDeaf: false))
+        #expect(scripts.withLock { $0.last }?.contains("tcp sport != { 22, 9740 } drop") == true)
+        #expect(await !keeper.keepSilent(wasDeaf: true))
+        #expect(scripts.withLock { $0.last }?.contains("drop") == false)
     }
 }

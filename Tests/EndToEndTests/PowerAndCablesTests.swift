@@ -23,20 +23,48 @@ extension EndToEnd.PowerAndCables {
         }
     }
 
-    @Test func `the service of a host that loses power is served again by another, and status names the dead host`()
+    /// With each new Docker this shows whether it still takes the call for an election.
+    @Test func `the service of a leader that loses power is served again by another, and status names the dead host`()
         async throws
     {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
-            let leader = try await lab.leader()
-            let victim = try #require(lab.names.first { $0 != leader })
-            try await Self.fail(victim, of: lab, within: .seconds(150))
+            try await Self.fail(try await lab.leader(), of: lab, within: .seconds(150))
+            try await lab.trivet("events", "--limit", "100").says("election called")
         }
     }
 
-    @Test(.drill) func `the same holds for the host of the Swarm's leader`() async throws {
+    @Test(.drill) func `the lead is handed over before Docker stops, and a mark that stays is named`() async throws {
         let lab = try await Labs.shared.weather()
-        try await lab.restoring { try await Self.fail(try await lab.leader(), of: lab, within: .seconds(150)) }
+        try await lab.restoring {
+            let leader = try await lab.leader()
+            let other = try #require(lab.names.first { $0 != leader })
+            try await lab.on(leader, "systemctl stop docker.socket docker trivet-agent").expect(0)
+            try await lab.on(other, "timeout 3 docker node ls").expect(0)
+            try await lab.on(leader, "systemctl start docker; systemctl stop trivet-agent; sleep 4").expect(0)
+            try await lab.on(other, "docker node update --label-add trivet.lost=yes \(leader)").expect(0)
+            try await eventually("status names the mark", within: .seconds(60)) {
+                try await lab.trivet("status").words.contains("--label-rm trivet.lost")
+            }
+        }
+    }
+
+    @Test(.drill) func `a Docker that refuses the call for an election is named, and the managers elect by themselves`()
+        async throws
+    {
+        let lab = try await Labs.shared.weather()
+        // Docker then refuses the method as one that it does not know.
+        let curl = ##"#!/bin/bash\nexec /usr/bin/curl "${@/ProcessRaftMessage/Gone}"\n"##
+        try await lab.restoring {
+            try await lab.onAll(
+                "printf '\(curl)' > /usr/local/bin/curl; chmod +x /usr/local/bin/curl; systemctl restart trivet-agent"
+            )
+            try await eventually("status says so", within: .seconds(90), every: .seconds(2)) {
+                try await lab.trivet("status").words.contains("refuses the call for an election")
+            }
+            try await Self.fail(try await lab.leader(), of: lab, within: .seconds(150))
+            try await lab.onAll("rm /usr/local/bin/curl; systemctl restart trivet-agent")
+        }
     }
 
     @Test func `a host that is cut off is named, and healed it leaves no container twice`() async throws {
