@@ -139,7 +139,8 @@ let package = Package(
                 "Backups/backups.sh", "Containers/lead.sh", "Database/load.sh", "Database/member.sh",
                 "Monitoring/Rules/alerts.yml",
                 "Monitoring/Rules/galera-alerts.yml", "Monitoring/Rules/mariadb-alerts.yml", "Registry/image.sh",
-                "Stacks/seed.sh", "Updates/copies.sh", "Storage/ceph.sh", "Storage/speaker.py", "Volumes/transfer.sh",
+                "Servers/install.sh", "Servers/servers.sh", "Stacks/seed.sh", "Updates/copies.sh", "Storage/ceph.sh",
+                "Storage/speaker.py", "Volumes/transfer.sh",
             ]
         ),
         module("SystemsCommon", ["Engines", "Planning", "Estate"]),

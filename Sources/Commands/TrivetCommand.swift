@@ -33,7 +33,7 @@ package struct TrivetCommand: AsyncParsableCommand {
                     StatusCommand.self, ConsoleCommand.self, RoutesCommand.self, PsCommand.self, LogsCommand.self,
                     ExecCommand.self, ServiceCommand.self, UpdateCommand.self, RebalanceCommand.self, JobsCommand.self,
                     EventsCommand.self, AlertsCommand.self,
-                    VolumeCommand.self, DbCommand.self, StorageCommand.self, HostCommand.self,
+                    VolumeCommand.self, DbCommand.self, StorageCommand.self, HostCommand.self, ServerCommand.self,
                 ]
             ),
             CommandGroup(name: "Backups", subcommands: [BackupCommand.self, RestoreCommand.self, RecoverCommand.self]),

@@ -225,6 +225,14 @@ extension Authority {
         try SSHKey(of: derived("trivet backup login"), comment: "trivet-\(estate)")
     }
 
+    /// The SSH host keys of a server: the one that it is ordered with, and the one that it gets in the first session.
+    package func hostKeys(nonce: String) throws -> (first: SSHKey, lasting: SSHKey) {
+        try (
+            SSHKey(of: derived("trivet first host key \(nonce)"), comment: ""),
+            SSHKey(of: derived("trivet host key \(nonce)"), comment: "")
+        )
+    }
+
     /// The same at every plan and on every host, whatever authority there is, and of no use for finding the seed.
     private func derived(_ purpose: String) -> Secret {
         let code = HMAC<SHA256>.authenticationCode(

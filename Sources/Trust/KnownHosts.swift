@@ -2,6 +2,7 @@ package import Estate
 import FoundationEssentials
 import Hosts
 import Planning
+import Synchronization
 
 /// `known_hosts` beside the estate: the SSH host keys that are pinned.
 package struct KnownHosts: Sendable {
@@ -83,6 +84,31 @@ package struct KnownHosts: Sendable {
     }
 
     private var kept: [String] {
-        (HostFile.text(path) ?? "").split(separator: "\n").map(String.init)
+        (HostFile.text(path) ?? "").split(whereSeparator: \.isNewline).map(String.init)
     }
+}
+
+/// The line of a server that Trivet ordered ends with its host's name. So commands find it without the provider, who may be down just then.
+extension KnownHosts {
+    /// By host.
+    package var servers: [String: String] {
+        kept.map { $0.split(whereSeparator: \.isWhitespace) }.reduce(into: [:]) { servers, words in
+            guard words.count == 4, words[3].hasPrefix("trivet:"), AddressRange.address(String(words[0])) != nil else {
+                return
+            }
+            servers[String(words[3].dropFirst(7))] = String(words[0])
+        }
+    }
+
+    /// - Parameter keys: none to forget it.
+    package func pin(server host: String, at address: String, keys: [SSHKey]) throws {
+        let lines = keys.map { "\(address) \($0.publicLine)trivet:\(host)" }
+        try Self.writing.withLock { _ in
+            let all = kept.filter { !$0.hasPrefix("\(address) ") && !$0.hasSuffix(" trivet:\(host)") } + lines
+            guard Set(all) != Set(kept) else { return }
+            try Data(all.map { "\($0)\n" }.joined().utf8).write(to: URL(filePath: path), options: .atomic)
+        }
+    }
+
+    private static let writing = Mutex(())
 }

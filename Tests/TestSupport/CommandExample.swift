@@ -39,6 +39,11 @@ package struct CommandExample: Sendable {
         done("authority show"),
         elsewhere("authority renew --yes", "AgentAlive"),
         refusal("edge rotate --yes"),
+        refusal("server list --format json"),
+        refusal("server delete nothing --confirm nothing"),
+        refusal("server image --yes"),
+        refusal("host replace merlin --new"),
+        refusal("host install merlin --vlan 4000 --mtu 1400 --disk /dev/null --debian 13 --fingerprint none --yes"),
     ]
 
     private static let services = [

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Converge
+import Estate
 import Hosts
 import Planning
 import Systems
@@ -32,11 +33,31 @@ struct ApplyCommand: AsyncParsableCommand {
         let workspace = try estate.workspace()
         let selection = try options.selection()
         var intent = try await workspace.intent(selection)
+        var isAgreed = yes
+        if let (account, servers) = try await ServerAccount.missing(
+            in: workspace,
+            options.chosen(from: intent.estate),
+            selection
+        ) {
+            guard servers.plan.obstacles.isEmpty else { throw Failures(all: servers.plan.obstacles) }
+            Terminal.say(ServerAccount.words(servers))
+            // Where all is new there is nothing that a second plan could put at risk.
+            let isAllNew =
+                !takeOver && servers.plan.steps.count { $0.change.action == .create } == intent.estate.hosts.count
+            try Terminal.agree(
+                isAllNew ? "Order them, and apply the estate to them?" : "Order this?",
+                otherwise: "nothing was ordered",
+                isSaid: yes
+            )
+            try await account.provide(servers.orders)
+            isAgreed = yes || isAllNew
+        }
+        if intent.estate.cloud != nil { intent = try await workspace.intent(selection) }
         intent.takesOver = takeOver
         let final = intent
         let hosts = try options.chosen(from: intent.estate)
-        try await Sessions.with(hosts, connector: workspace.connector) { sessions in
-            try await ApplyRun(intent: final, sessions: sessions, yes: yes, timeout: timeout).perform(
+        try await Sessions.with(hosts, connector: workspace.connector) { [isAgreed] sessions in
+            try await ApplyRun(intent: final, sessions: sessions, yes: isAgreed, timeout: timeout).perform(
                 what: "trivet apply"
             )
         }

@@ -48,6 +48,9 @@ struct InitCommand: AsyncParsableCommand {
             try write("", to: known.path)
             made("known_hosts, empty: `trivet trust` pins your servers' SSH keys in it")
         }
+        if let token = (try? workspace.estate())?.cloud?.token {
+            return Terminal.say("next: `trivet secret set \(token.name)`, `trivet plan`, `trivet apply`")
+        }
         Terminal.say("next: edit \(workspace.file), then `trivet trust`, `trivet check`, `trivet plan`, `trivet apply`")
     }
 

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Converge
+import Estate
 import Hosts
 import Planning
 import Systems
@@ -32,19 +33,27 @@ struct PlanCommand: AsyncParsableCommand {
     func run() async throws {
         let workspace = try estate.workspace()
         var intent = try await workspace.intent(try options.selection())
+        let servers = try await ServerAccount.missing(
+            in: workspace,
+            options.chosen(from: intent.estate),
+            intent.selection
+        )?.servers
+        if intent.estate.cloud != nil { intent = try await workspace.intent(intent.selection) }
         intent.takesOver = takeOver
-        let final = intent
-        let hosts = try options.chosen(from: intent.estate)
-        let survey = try await Sessions.with(hosts, connector: workspace.connector) { sessions in
-            try await Survey.make(final, hosts: sessions)
-        }
+        let plan =
+            if let servers { servers.plan } else {
+                try await Sessions.with(options.chosen(from: intent.estate), connector: workspace.connector) {
+                    [intent] in try await Survey.make(intent, hosts: $0).plan
+                }
+            }
         switch format {
-        case .text: print(PlanText.render(survey.plan, full: full))
-        case .json: try Listing.json(survey.plan)
+        case .text where servers?.orders.isEmpty == true: break
+        case .text: print(servers.map(ServerAccount.words) ?? PlanText.render(plan, full: full))
+        case .json: try Listing.json(plan)
         }
         workspace.tellOfClosedDoors()
-        let problems = survey.plan.unseen + survey.plan.obstacles
+        let problems = plan.unseen + plan.obstacles
         guard problems.isEmpty else { throw Failures(all: problems) }
-        if exitCode, !survey.plan.isEmpty { throw EndedWith(status: ExitCode.pending.rawValue) }
+        if exitCode, !plan.isEmpty { throw EndedWith(status: ExitCode.pending.rawValue) }
     }
 }

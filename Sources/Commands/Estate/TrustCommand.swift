@@ -42,6 +42,10 @@ struct TrustCommand: AsyncParsableCommand {
             throw Failure.unknown("the estate has no host", strange, among: all.map(\.name))
         }
         for host in all where hosts.isEmpty || hosts.contains(host.name) {
+            guard host.server == nil else {
+                Terminal.say("\(host.name): `trivet apply` pins the key that it gives the server")
+                continue
+            }
             do {
                 try Self.pin(try await known.scan(host), in: known, replace: replace, yes: yes)
             } catch let failure as Failure where failure.kind != .declined {

@@ -109,6 +109,16 @@ struct Workspace: Sendable {
     func estate() throws -> Estate {
         let reading = EstateReader.read(try text(), file: file)
         guard let estate = reading.value else { throw InvalidEstate(faults: reading.faults) }
+        return located(estate)
+    }
+
+    /// With the addresses of the servers that were ordered.
+    private func located(_ estate: Estate) -> Estate {
+        var estate = estate
+        for (index, host) in estate.hosts.enumerated() where host.server != nil {
+            guard let address = KnownHosts(directory: directory).servers[host.name] else { continue }
+            estate.hosts[index].ssh = .remote(user: "root", host: address, port: nil)
+        }
         return estate
     }
 
@@ -118,10 +128,10 @@ struct Workspace: Sendable {
     func draft() throws -> Estate {
         let text = try text()
         let reading = EstateReader.read(text, file: file)
-        if let estate = reading.value { return estate }
+        if let estate = reading.value { return located(estate) }
         guard let draft = EstateReader.draft(of: text) else { throw InvalidEstate(faults: reading.faults) }
         if !Self.isNoted.exchange(true, ordering: .relaxed) { Terminal.say(Self.note(on: reading.faults, in: file)) }
-        return draft
+        return located(draft)
     }
 
     /// Once a command.
@@ -147,7 +157,9 @@ struct Workspace: Sendable {
             secretNames: Set(secrets.keys),
             values: secrets
         )
-        guard checked.faults.isEmpty, let estate = checked.estate else { throw InvalidEstate(faults: checked.faults) }
+        guard checked.faults.isEmpty, let estate = checked.estate.map(located) else {
+            throw InvalidEstate(faults: checked.faults)
+        }
         let authority = try Authority(directory: directory, secrets: secrets)
         // Through what remembers them: with `directory` they come back after a loss.
         let named: [String: String] = try [estate.edge.acme?.root].compactMap(\.self).reduce(into: [:]) {

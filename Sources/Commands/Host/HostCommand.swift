@@ -10,7 +10,7 @@ struct HostCommand: AsyncParsableCommand {
         abstract: "One host: a shell on it, its services, its reboot, its updates, its successor, and its disks.",
         subcommands: [
             Shell.self, HostDrainCommand.self, HostResumeCommand.self, HostRebootCommand.self, HostUpgradeCommand.self,
-            HostReplaceCommand.self, HostWipeCommand.self,
+            HostReplaceCommand.self, HostInstallCommand.self, HostWipeCommand.self,
         ]
     )
 

@@ -5,7 +5,6 @@ import Hosts
 import Planning
 import Platform
 import Systems
-import Trust
 
 /// `trivet host replace`
 struct HostReplaceCommand: AsyncParsableCommand {
@@ -20,6 +19,7 @@ struct HostReplaceCommand: AsyncParsableCommand {
 
             EXAMPLES
               trivet host replace merlin
+              trivet host replace merlin --new
               trivet host replace merlin --yes --fingerprint SHA256:2Ff3…
             """
     )
@@ -35,13 +35,26 @@ struct HostReplaceCommand: AsyncParsableCommand {
         )
     )
     var fingerprint: String?
+    @Flag(help: "Order the new machine at the estate's cloud, with the addresses of the dead one.") var new = false
     @Option(help: ArgumentHelp("Timeout until the stack is healthy.", valueName: "seconds")) var timeout = 300
 
     func run() async throws {
         let workspace = try estate.workspace()
+        let account = new ? try await ServerAccount.of(workspace) : nil
+        // A machine that an earlier run has ordered is pinned by this.
+        let isUnfinished =
+            try await account?.servers().contains { $0.isOwn && $0.host == name && $0.entered == nil } ?? false
         let host = try HostChange(workspace: workspace, name: name).host
         guard case .remote = host.ssh else {
             throw Failure(.invalid, "it is this very machine, which cannot be another", host: name)
+        }
+        guard new == (host.server != nil) else {
+            throw Failure(
+                .invalid,
+                new ? "it has no `server:` to order" : "its next server must be ordered",
+                host: name,
+                next: new ? "leave out --new" : "add --new"
+            )
         }
         let intent = try await workspace.intent()
         let isTrusted = try await Sessions.with(intent.estate.hosts, connector: workspace.connector) { sessions in
@@ -49,10 +62,15 @@ struct HostReplaceCommand: AsyncParsableCommand {
             _ = try await look(intent, sessions)
             return false
         }
-        if !isTrusted { try await trust(host, workspace) }
-        try await Sessions.with(intent.estate.hosts, connector: workspace.connector) { sessions in
+        if let account, !isTrusted || isUnfinished {
+            try await account.replace(host, isSaid: yes)
+        } else if !isTrusted {
+            try await NewMachine(name: name, yes: yes, fingerprint: fingerprint).trust(host, workspace)
+        }
+        let located = new ? try await workspace.intent() : intent
+        try await Sessions.with(located.estate.hosts, connector: workspace.connector) { sessions in
             if let failure = sessions.failures.first(where: { $0.host == name }) { throw failure }
-            try await replace(intent, sessions)
+            try await replace(located, sessions)
         }
     }
 
@@ -88,38 +106,4 @@ struct HostReplaceCommand: AsyncParsableCommand {
         let lost = hasCeph ? "What its own disk held beside Ceph's" : "What its own disk held, its volumes among it,"
         Terminal.say("\(lost) is gone with it.\n")
     }
-
-    private func trust(_ host: Host, _ workspace: Workspace) async throws {
-        let known = KnownHosts(directory: workspace.directory)
-        let offer = try await known.scan(host)
-        guard !known.has(offer) else { return }
-        let pinned = try await known.pinned(beside: offer)
-        let former = pinned.isEmpty ? ["none that is known for \(host.ssh)"] : pinned
-        Terminal.say("The SSH host keys of \(name) were\n" + lines(former))
-        Terminal.say("The machine that answers at \(host.ssh) now has\n" + lines(offer.fingerprints))
-        try confirm(offer)
-        try known.pin(offer)
-    }
-
-    /// Whatever machine answers gets all keys of the estate: nobody says yes to that unseen.
-    private func confirm(_ offer: KnownHosts.Offer) throws {
-        if let fingerprint {
-            guard !offer.fingerprints.contains(where: { $0.split(separator: " ").contains(Substring(fingerprint)) })
-            else { return }
-            throw Failure(
-                .refused,
-                "the machine that answers has no key with that fingerprint: it is not the new \(name)"
-            )
-        }
-        guard !yes, Terminal.isInteractive else {
-            throw Failure(
-                .declined,
-                "nothing was changed: nobody has said that this is the new \(name)",
-                next: "compare the fingerprints with what its console shows, then add --yes --fingerprint SHA256:…"
-            )
-        }
-        guard Terminal.confirm("Is that the new \(name)?") else { throw Failure(.declined, "nothing was changed") }
-    }
-
-    private func lines(_ words: [String]) -> String { words.map { "    \($0)" }.joined(separator: "\n") }
 }

@@ -30,6 +30,7 @@ struct StatusCommand: AsyncParsableCommand {
         case .json: try Listing.json(status)
         case .text: print(StatusText.render(status, closed: workspace.closedDoors()))
         }
+        for line in await ServerAccount.advice(on: status, in: workspace) { Terminal.say("note: \(line)") }
         if !status.verdict.well { throw EndedWith(status: ExitCode.failed.rawValue) }
     }
 }

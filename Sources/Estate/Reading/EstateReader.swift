@@ -44,7 +44,7 @@ package enum EstateReader {
 
     private static let keys = [
         "estate", "hosts", "network", "storage", "database", "registries", "registry", "stacks", "edge",
-        "upgrade_hosts", "monitoring", "watch", "notify", "backup", "console", "jobs", "rebalance",
+        "upgrade_hosts", "monitoring", "watch", "notify", "backup", "console", "jobs", "rebalance", "cloud",
     ]
     private static let smallest = "`estate: my-estate`, `hosts:` and below it `  box: local`"
 
@@ -78,6 +78,7 @@ package enum EstateReader {
         )
         estate.jobs = mapping["jobs"].map(JobsReader.read) ?? []
         if let cursor = mapping["rebalance"] { estate.rebalance = UpdateReader.rebalance(cursor) }
+        estate.cloud = mapping["cloud"].flatMap(CloudReader.read)
         Semantics(estate: estate, hosts: hosts, root: mapping).check()
         return estate
     }

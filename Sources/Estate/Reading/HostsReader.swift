@@ -33,16 +33,23 @@ enum HostsReader {
         guard
             let mapping = entry.value.mapping(
                 "`\(entry.key): \(example)`",
-                known: ["ssh", "address", "disks", "labels"]
+                known: ["ssh", "address", "disks", "labels", "server"]
             ),
-            let login = mapping.require("ssh", "write `ssh: root@203.0.113.11`, or `ssh: local` for this machine")
+            let login = mapping["server"]
+                ?? mapping.require("ssh", "write `ssh: root@203.0.113.11`, or `ssh: local` for this machine")
         else { return nil }
-        let disks = disks(mapping["disks"])
+        let server = mapping["server"].map { CloudReader.server($0, disks: mapping["disks"]) }
+        if server != nil {
+            mapping["ssh"]?.fault("a server gets its public address when it is ordered", "remove `ssh` or `server`")
+        }
+        let disks = server?.volumes.indices.map(ServerSpec.disk) ?? disks(mapping["disks"])
         let labels = labels(mapping["labels"])
         let address = mapping["address"]
         let given = address?.address("an address of the private network, such as `address: 10.0.0.2`")
-        guard let ssh = target(login), given != nil || address == nil else { return nil }
-        let host = Host(name: entry.key, ssh: ssh, address: given ?? alone, disks: disks, labels: labels)
+        guard let ssh = server == nil ? target(login) : ServerSpec.nowhere(entry.key), given != nil || address == nil
+        else { return nil }
+        var host = Host(name: entry.key, ssh: ssh, address: given ?? alone, disks: disks, labels: labels)
+        host.server = server
         return WrittenHost(host: host, cursor: entry.value, ssh: login, address: address)
     }
 

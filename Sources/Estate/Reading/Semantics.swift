@@ -18,6 +18,7 @@ struct Semantics {
         console()
         monitoring()
         backup()
+        cloud()
     }
 
     private var several: Bool { (root["hosts"].flatMap(Self.count) ?? 0) > 1 }
@@ -32,7 +33,7 @@ struct Semantics {
             guard let cursor = written.address, let number = AddressRange.address(written.host.address) else {
                 if several, written.address == nil {
                     let remedy =
-                        "write `\(written.host.name): { ssh: \(written.host.ssh), address: 10.0.0.2 }` with its own address"
+                        "write `\(written.host.name): { \(written.host.server == nil ? "ssh: \(written.host.ssh)" : "server: hetzner"), address: 10.0.0.2 }` with its own address"
                     written.cursor.fault("with several hosts, each needs its address on the private network", remedy)
                 }
                 continue

@@ -28,6 +28,7 @@ package struct Estate: Sendable, Equatable {
     package var jobs: [Job] = []
     /// Seconds after a host's return at which tasks move back to it; nil for `off`.
     package var rebalance: Int? = 600
+    package var cloud: CloudSpec?
 
     package init(
         name: String,
@@ -75,6 +76,8 @@ package struct Host: Sendable, Equatable, Codable {
     package var disks: [String]
     /// Of its node in the Swarm, for constraints.
     package var labels: [String: String]
+    /// Nil for a machine that Trivet does not order.
+    package var server: ServerSpec?
 
     package init(name: String, ssh: SSHTarget, address: String, disks: [String] = [], labels: [String: String] = [:]) {
         self.labels = labels

@@ -29,6 +29,9 @@ enum SSHFailure {
     }
 
     private static func reason(_ words: String, status: Int32, host: Host, admin: [String]?) -> (String, String) {
+        if host.ssh == ServerSpec.nowhere(host.name) {
+            return ("its server is not known here yet", "`trivet apply` finds or orders it")
+        }
         let target = "\(host.ssh)"
         let cases: [(mark: String, what: String, next: String)] = [
             (

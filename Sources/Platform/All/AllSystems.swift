@@ -18,7 +18,7 @@ package enum AllSystems {
     /// Whose cluster steps come after the stacks: a name must never lead to nothing.
     private static let last: [any System.Type] = [TunnelSystem.self]
 
-    package static let all: [any System.Type] = stages.flatMap(\.self) + [StacksSystem.self]
+    package static let all: [any System.Type] = [ServersSystem.self] + stages.flatMap(\.self) + [StacksSystem.self]
     package static var names: [SystemName] { all.map { $0.name } }
 
     /// All that stands against a plan.

@@ -61,6 +61,7 @@ package enum FirewallSystem: System {
 
             \tchain containers {
             \t\tct status dnat drop
+            \(estate.cloud == nil ? "" : "\t\tip daddr 169.254.169.254 drop\n")\
             \t\tip daddr @hosts tcp dport != \(ports) drop
             \t\tip daddr @hosts meta l4proto != tcp drop
             \t\taccept

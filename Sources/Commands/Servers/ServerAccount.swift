@@ -1,0 +1,207 @@
+internal import Engines
+internal import Estate
+internal import FoundationEssentials
+internal import Hosts
+internal import Planning
+internal import Systems
+internal import Trust
+
+/// The estate's account at its cloud, and the first session with each of its servers.
+struct ServerAccount: Sendable {
+    let workspace: Workspace
+    let estate: Estate
+    let spec: CloudSpec
+    let cloud: any Cloud
+    private let authority: Authority
+    private let time: Stopwatch
+    var run: @Sendable (Command) async throws -> CommandResult = { try await Shell.run($0) }
+
+    var known: KnownHosts { KnownHosts(directory: workspace.directory) }
+
+    /// Nil for an estate without `cloud:`.
+    static func of(_ workspace: Workspace) async throws -> ServerAccount? {
+        guard (try? workspace.estate())?.cloud != nil else { return nil }
+        return try ServerAccount(workspace, secrets: await workspace.store.load())
+    }
+
+    /// - Parameter endpoint: another server, as Hetzner's own tools take it.
+    init(
+        _ workspace: Workspace,
+        secrets: [String: Secret],
+        endpoint: String? = ProcessInfo.processInfo.environment["HCLOUD_ENDPOINT"],
+        time: Stopwatch = Stopwatch()
+    ) throws {
+        (self.workspace, self.time) = (workspace, time)
+        estate = try workspace.estate()
+        guard let spec = estate.cloud else {
+            throw Failure(.invalid, "the estate has no account at a cloud", next: "write `cloud:`, see docs/servers.md")
+        }
+        guard let token = secrets[spec.token.name] else {
+            throw Failure(
+                .invalid,
+                "there is no secret \(spec.token.name)",
+                next: "trivet secret set \(spec.token.name)"
+            )
+        }
+        self.spec = spec
+        authority = try Authority(directory: workspace.directory, secrets: secrets)
+        switch spec.provider {
+        case .hetzner:
+            let address = endpoint ?? Hetzner.address
+            guard address.hasPrefix("https://") || URL(string: address)?.host() == "127.0.0.1" else {
+                throw Failure(
+                    .invalid,
+                    "HCLOUD_ENDPOINT would get the token without HTTPS",
+                    next: "unset HCLOUD_ENDPOINT"
+                )
+            }
+            let client = Hetzner.Client(token: token.reveal().filter { !$0.isWhitespace }, address: address) {
+                seconds,
+                why in
+                if let why { Terminal.say("Hetzner: \(why); waiting \(seconds) s") }
+                try await time.sleep(.seconds(seconds))
+            }
+            cloud = HetznerCloud(client, estate: estate.name, spec: spec)
+        }
+    }
+
+    /// Their keys are pinned on the way: another operator may have ordered them.
+    func servers() async throws -> [CloudServer] {
+        let all = try await cloud.servers(named: estate.hosts.map { ServerPlan.name(of: $0.name, in: estate) })
+        for server in all where server.isOwn && server.entered != nil && server.host != nil {
+            try pin(server, isFirstTime: false)
+        }
+        return all
+    }
+
+    func plan(for hosts: [Host]) async throws -> ServerPlan {
+        async let catalogue = cloud.catalogue()
+        return try await ServerPlan(
+            estate,
+            spec,
+            hosts: hosts,
+            servers: servers(),
+            catalogue: catalogue,
+            known: Set(known.servers.keys)
+        )
+    }
+
+    /// Side by side; one that fails does not stop the others.
+    func provide(_ orders: [ServerOrder]) async throws {
+        let keys = try await operatorKeys()
+        let failures = await withTaskGroup(of: Failure?.self) { group in
+            for order in orders {
+                group.addTask {
+                    do { try await provide(order, keys: keys) } catch {
+                        return Failure.of(error, while: "ordering").on(order.host ?? order.name)
+                    }
+                    return nil
+                }
+            }
+            return await group.reduce(into: [Failure]()) { if let failure = $1 { $0.append(failure) } }
+        }
+        guard failures.isEmpty else { throw Failures(all: failures) }
+    }
+
+    /// The command that runs a script as root on a server.
+    func command(on server: CloudServer, _ script: String) -> Command {
+        let host = Host(
+            name: server.name,
+            ssh: .remote(user: "root", host: server.address ?? "", port: nil),
+            address: ""
+        )
+        var command = workspace.connector.command(for: host, script: script)
+        command.timeout = 1800
+        return command
+    }
+
+    func delete(_ server: CloudServer) async throws {
+        try await cloud.delete(server)
+        try known.pin(server: server.host ?? server.name, at: server.address ?? "", keys: [])
+    }
+
+    private func provide(_ order: ServerOrder, keys: [String]) async throws {
+        var order = order
+        let name = order.host ?? "image"
+        (order.keys, order.nonce) = (keys, String(UInt64.random(in: 0 ... .max), radix: 36))
+        let first = try authority.hostKeys(nonce: order.nonce).first
+        order.userData = ServersSystem.userData(hostname: name, key: first.privateText, publicKey: first.publicLine)
+        Terminal.say("\(name): ordering")
+        let server = try await cloud.provide(order)
+        Terminal.say("\(name): waiting for SSH at \(server.address ?? "its address")")
+        try pin(server, isFirstTime: server.entered == nil)
+        try await enter(server, address: order.network?.address)
+        try await cloud.note(entered: server)
+        try pin(server, isFirstTime: false)
+        Terminal.say("\(name): ready")
+    }
+
+    private func pin(_ server: CloudServer, isFirstTime: Bool) throws {
+        guard let address = server.address else { return }
+        let keys = try authority.hostKeys(nonce: server.nonce)
+        try known.pin(
+            server: server.host ?? server.name,
+            at: address,
+            keys: isFirstTime ? [keys.first, keys.lasting] : [keys.lasting]
+        )
+    }
+
+    /// A private interface that does not appear comes with a reboot, which is tried once on a new server.
+    private func enter(_ server: CloudServer, address: String?) async throws {
+        var entering = command(on: server, ServersSystem.entering(server, waitingFor: address, seconds: 45))
+        entering.input = try authority.hostKeys(nonce: server.nonce).lasting.privateText.reveal()
+        var mayReboot = server.entered == nil
+        try await time.poll(within: .seconds(420), every: .seconds(1)) { () -> PollResult<Void> in
+            let result = try await run(entering)
+            switch result.status {
+            case 0: return .done(())
+            case 255: return .waiting(Failure.tail(result.errors, lines: 2))
+            case ServersSystem.noInterface where mayReboot:
+                mayReboot = false
+                Terminal.say("\(server.name) lacks its private interface, and is rebooted")
+                _ = try await run(command(on: server, "systemctl reboot"))
+                return .waiting(nil)
+            case ServersSystem.noInterface:
+                throw Failure(
+                    .failed,
+                    "no interface of \(server.name) gets the address \(address ?? "")",
+                    next: "detach it from its network in the provider's console, then run the same command again"
+                )
+            default:
+                throw Failure(
+                    .failed,
+                    "\(server.name) could not be set up",
+                    words: Failure.tail(result.errors),
+                    next: "run the same command again"
+                )
+            }
+        } late: {
+            throw Failure(
+                .timeout,
+                "\(server.name) does not let you in by SSH",
+                words: $0,
+                next: "look at its screen in the provider's console, then run the same command again"
+            )
+        }
+    }
+
+    /// Those that SSH would offer.
+    private func operatorKeys() async throws -> [String] {
+        let script =
+            #"ssh -G "$@" server.invalid | sed -n "s|^identityfile ~|$HOME|p; s|^identityfile ||p" | while read -r key; do cat "$key.pub"; done; ssh-add -L"#
+        let found = try await run(
+            Command("sh", ["-c", script, "trivet"] + (workspace.connector.configuration.map { ["-F", $0] } ?? []))
+        )
+        let keys = found.lines.map { $0.split(separator: " ").prefix(2).joined(separator: " ") }.filter {
+            $0.contains(" AAAA") && !$0.contains("-cert-")
+        }
+        guard !keys.isEmpty else {
+            throw Failure(
+                .invalid,
+                "you have no SSH key by which the servers could let you in",
+                next: "ssh-keygen -t ed25519"
+            )
+        }
+        return Set(keys).sorted()
+    }
+}

@@ -1,0 +1,120 @@
+internal import AsyncHTTPClient
+internal import FoundationEssentials
+
+/// Hetzner Cloud's API (docs.hetzner.cloud).
+package enum Hetzner {
+    package static let address = "https://api.hetzner.cloud/v1"
+
+    package struct Failure: Error, Sendable, Equatable {
+        /// Hetzner's, such as `resource_unavailable`; `lost` where nobody knows what became of the request.
+        package var code: String
+        package var message: String
+    }
+
+    package struct Client: Sendable {
+        private let wire: Wire
+        private let token: String
+        private let pause: @Sendable (_ seconds: Int, _ why: String?) async throws -> Void
+
+        package init(token: String, address: String, pause: @escaping @Sendable (Int, String?) async throws -> Void) {
+            wire = Wire(http: .shared, base: address, deadline: .seconds(20))
+            self.token = token
+            self.pause = pause
+        }
+
+        /// All pages of a kind, such as `servers`.
+        package func list(_ kind: String, _ query: [(String, String)] = []) async throws -> [JSONValue] {
+            var all: [JSONValue] = []
+            for page in 1...100 {
+                let answer = try await call(.get, "/\(kind)", query: query + [("page", "\(page)"), ("per_page", "50")])
+                all += answer[kind].items
+                if answer["meta"]["pagination"]["next_page"] == .null { break }
+            }
+            return all
+        }
+
+        /// Sends it once, and waits for the actions that it begins.
+        ///
+        /// - Parameter patience: seconds.
+        @discardableResult
+        package func change(_ method: Wire.Method, _ path: String, _ body: JSONValue? = nil, patience: Int = 600)
+            async throws -> JSONValue
+        {
+            let answer = try await call(method, path, body: body)
+            try await wait(for: [answer["action"]] + answer["next_actions"].items, patience: patience)
+            return answer
+        }
+
+        package func wait(for actions: [JSONValue], patience: Int = 600) async throws {
+            for var action in actions {
+                let (id, name) = (action["id"].integer ?? 0, action["command"].text ?? "an action")
+                var waited = 0
+                while action["status"] == "running" {
+                    guard waited < patience else {
+                        throw Failure(code: "hangs", message: "\(name) (action \(id)) still runs after \(waited) s")
+                    }
+                    // A project gets one request back each second.
+                    let seconds = 1 + waited / 15
+                    try await pause(seconds, nil)
+                    waited += seconds
+                    action = try await call(.get, "/actions/\(id)")["action"]
+                }
+                if action["status"] == "error" { throw Self.failure(action, "\(name): ") }
+            }
+        }
+
+        /// Repeats what was refused for the moment, and questions whose answers were lost.
+        package func call(_ method: Wire.Method, _ path: String, query: [(String, String)] = [], body: JSONValue? = nil)
+            async throws -> JSONValue
+        {
+            var seconds = 1
+            while true {
+                do { return try await send(method, path, query, body) } catch let failure as Failure {
+                    let isBusy = ["conflict", "rate_limit_exceeded", "locked"].contains(failure.code)
+                    guard isBusy ? seconds <= 64 : failure.code == "lost" && method == .get && seconds <= 2 else {
+                        throw failure
+                    }
+                    try await pause(seconds, failure.message)
+                    seconds *= 2
+                }
+            }
+        }
+
+        private func send(_ method: Wire.Method, _ path: String, _ query: [(String, String)], _ body: JSONValue?)
+            async throws -> JSONValue
+        {
+            let answer: Wire.Answer
+            do {
+                let headers = [
+                    ("Authorization", "Bearer \(token)"), ("User-Agent", "trivet"), ("Accept-Encoding", "identity"),
+                ]
+                answer = try await wire.send(
+                    method,
+                    path,
+                    query: query,
+                    headers: headers,
+                    body: body.map { Array(try JSONEncoder().encode($0)) }
+                )
+            } catch Wire.Failure.unreachable(let words) {
+                throw Failure(code: "lost", message: words)
+            } catch {
+                try Task.checkCancellation()
+                throw Failure(code: "lost", message: "no whole answer in time")
+            }
+            let value =
+                answer.status == 204 ? .null : try? JSONDecoder().decode(JSONValue.self, from: Data(answer.body))
+            guard let value, answer.status < 500 else {
+                throw Failure(code: "lost", message: "status \(answer.status)")
+            }
+            guard answer.status < 300 else { throw Self.failure(value) }
+            return value
+        }
+
+        private static func failure(_ value: JSONValue, _ prefix: String = "") -> Failure {
+            Failure(
+                code: value["error"]["code"].text ?? "",
+                message: prefix + (value["error"]["message"].text ?? "no reason").prefix(500)
+            )
+        }
+    }
+}

@@ -1,0 +1,101 @@
+/// Reads `cloud:`, and `server:` of a host.
+enum CloudReader {
+    private static let example = "`cloud: { hetzner: { token: !secret hetzner, location: fsn1, type: cx43 } }`"
+
+    static func read(_ cursor: Cursor) -> CloudSpec? {
+        guard let (provider, mapping) = account(cursor, example, ["token", "location", "type", "image"]) else {
+            return nil
+        }
+        let token = mapping.require("token", "write `token: !secret \(provider)`")?.password(
+            secret: provider.rawValue,
+            key: "token"
+        )
+        let (type, location) = (
+            name(mapping.require("type", "write `type: cx43`")),
+            name(mapping.require("location", "write `location: fsn1`"))
+        )
+        let image = mapping["image"]?.text(
+            "`debian-13` or `debian-12`",
+            where: ["debian-13", "debian-12"].contains,
+            { "Trivet does not run on `\($0)`" }
+        )
+        guard let token, let type, let location else { return nil }
+        return CloudSpec(provider: provider, token: token, type: type, location: location, image: image ?? "debian-13")
+    }
+
+    static func server(_ cursor: Cursor, disks: Cursor?) -> ServerSpec {
+        let own =
+            cursor.isMapping ? account(cursor, "`server: { hetzner: { type: cx53 } }`", ["type", "location"])?.1 : nil
+        if !cursor.isMapping { _ = cursor.oneOf(CloudSpec.Provider.self) }
+        let gigabytes = { (text: String) in
+            ByteCount.parse(text).map { $0 >> 30 }.flatMap { (10...10_240).contains($0) ? $0 : nil }
+        }
+        let volumes = (disks?.list("the sizes of its volumes, such as `disks: [100G]`") ?? []).compactMap {
+            $0.text("a size from 10G to 10T", where: { gigabytes($0) != nil }, { "`\($0)` is no size of a volume" })
+                .flatMap(gigabytes)
+        }
+        if volumes.count > 16 { disks?.fault("a server takes at most 16 volumes", "write fewer and larger ones") }
+        return ServerSpec(type: name(own?["type"]), location: name(own?["location"]), volumes: volumes)
+    }
+
+    private static func account(_ cursor: Cursor, _ example: String, _ keys: [String]) -> (
+        CloudSpec.Provider, MappingCursor
+    )? {
+        guard let all = cursor.mapping(example, known: CloudSpec.Provider.allCases.map(\.rawValue)) else { return nil }
+        if all.entries.isEmpty { cursor.fault("no provider is named", "write \(example)") }
+        guard let entry = all.entries.first, let provider = CloudSpec.Provider(rawValue: entry.key) else { return nil }
+        return entry.value.mapping(example, known: keys).map { (provider, $0) }
+    }
+
+    private static func name(_ cursor: Cursor?) -> String? {
+        cursor?.text(
+            "the provider's name for it, such as `cx43` or `fsn1`",
+            where: { Names.isLabel($0.lowercased()) },
+            { "`\($0)` is no such name" }
+        )?.lowercased()
+    }
+}
+
+extension Semantics {
+    /// What would show only after the servers are paid for.
+    func cloud() {
+        let ordered = hosts.filter { $0.host.server != nil }
+        guard let first = ordered.first else { return }
+        if root["cloud"] == nil {
+            first.ssh.fault(
+                "the estate has no account there",
+                "write `cloud: { hetzner: { token: !secret hetzner, location: fsn1, type: cx43 } }`"
+            )
+        }
+        if estate.network.admin.isEmpty {
+            (root["network"] ?? first.ssh).fault(
+                "the firewall of new servers would lock you out",
+                "write your own address: `network: { admin: [198.51.100.7] }`"
+            )
+        }
+        let range = estate.network.privateRange
+        if let range, range.length < 16 || range.length > 24 || range.base >> 16 == 0x0AC9 {
+            root["network"]?.mappingValue("private")?.fault(
+                "`\(range)` does not fit a cloud's network",
+                "write a /16 to /24 outside of the Swarm's 10.201.0.0/16, such as `10.0.0.0/24`"
+            )
+        }
+        for written in ordered {
+            if range == nil, hosts.count == 1 {
+                written.address?.fault("the address needs a network", "write `network: { private: 10.0.0.0/24 }`")
+            }
+            if let range, AddressRange.address(written.host.address) == range.base &+ 1 {
+                written.address?.fault(
+                    "`\(written.host.address)` is the address of the cloud's gateway",
+                    "begin with the second address of \(range)"
+                )
+            }
+            if written.host.name.count + estate.name.count > 48 {
+                written.ssh.fault(
+                    "the server's name would be too long",
+                    "give host and estate at most 48 characters together"
+                )
+            }
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package import Estate
+
+/// A provider of servers, for one estate. Nothing is remembered: every call looks at what is there, and may be repeated after any interruption.
+package protocol Cloud: Sendable {
+    /// The estate's own, and strangers that have one of these names.
+    func servers(named: [String]) async throws -> [CloudServer]
+    func catalogue() async throws -> CloudCatalogue
+    /// Makes what is missing of a server, with its network and volumes, and starts it unless it has been entered before.
+    func provide(_ order: ServerOrder) async throws -> CloudServer
+    /// Notes that it has its lasting host key, and links to so many volumes.
+    func note(entered server: CloudServer) async throws
+    /// Switches it off, and frees its name and addresses for another.
+    func retire(_ server: CloudServer) async throws
+    /// With its volumes and its public address.
+    func delete(_ server: CloudServer) async throws
+    /// Switches it off, and makes the image that later servers begin from.
+    func snapshot(_ server: CloudServer) async throws
+}
+
+package struct CloudServer: Sendable, Equatable, Codable {
+    package struct Volume: Sendable, Equatable, Codable {
+        package var id: String
+        package var gigabytes: Int
+        package var device: String
+    }
+
+    package var id: String
+    package var name: String
+    /// Nil for one that was replaced, or makes an image.
+    package var host: String?
+    /// Whether Trivet made it for this estate.
+    package var isOwn = true
+    package var type: String
+    package var location: String
+    /// The provider's word, such as `running` or `off`.
+    package var state: String
+    package var address: String?
+    package var privateAddress: String?
+    package var volumes: [Volume] = []
+    /// Its host keys are derived from it and the estate's secrets.
+    package var nonce = ""
+    /// How many volumes it had when it was last entered; nil before that.
+    package var entered: Int?
+}
+
+package struct ServerOrder: Sendable {
+    package var name: String
+    package var host: String?
+    package var type: String
+    package var location: String
+    /// The provider's name or ID.
+    package var image: String
+    package var network: (range: AddressRange, address: String)?
+    /// In gigabytes.
+    package var volumes: [Int] = []
+    /// The operator's public SSH keys.
+    package var keys: [String] = []
+    package var nonce = ""
+    /// For cloud-init.
+    package var userData = Secret("")
+}
+
+/// What can be ordered. Prices are for a month, with VAT.
+package struct CloudCatalogue: Sendable {
+    package struct Offer: Sendable {
+        package var type: String
+        package var location: String
+        var cores: Int
+        /// In gigabytes, as the disk.
+        var memory: Int
+        var disk: Int
+        var price: Double
+        var isAvailable = true
+    }
+
+    /// Those that this program runs on.
+    var offers: [Offer]
+    var currency: String
+    var gigabytePrice = 0.0
+    var imageGigabytePrice = 0.0
+    var addressPrices: [String: Double] = [:]
+    /// The estate's newest prepared image, and the disk that it needs.
+    var image: (id: String, disk: Int)?
+
+    package func offer(_ type: String, at location: String) -> Offer? {
+        offers.first { $0.type == type && $0.location == location }
+    }
+
+    package func price(of offer: Offer?, gigabytes: Int) -> Double {
+        (offer.map { $0.price + (addressPrices[$0.location] ?? 0) } ?? 0) + Double(gigabytes) * gigabytePrice
+    }
+
+    package func text(_ price: Double) -> String {
+        let cents = Int(max(0, min(1e12, price.isFinite ? price * 100 : 0)).rounded())
+        return "\(cents / 100).\(cents % 100 / 10)\(cents % 10) \(currency)"
+    }
+
+    /// Why it cannot be ordered, and what else fits; nil where it can.
+    package func lack(of type: String, at location: String) -> (what: String, next: String)? {
+        let (wanted, like) = (offer(type, at: location), offers.first { $0.type == type })
+        guard wanted?.isAvailable != true else { return nil }
+        let fitting = offers.filter { $0.isAvailable && $0.cores >= like?.cores ?? 0 && $0.memory >= like?.memory ?? 4 }
+            .sorted { $0.price < $1.price }
+        let others =
+            fitting.filter { $0.location == location }.prefix(3).map {
+                "`type: \($0.type)` (\($0.cores) cores, \($0.memory) GB, \(text($0.price)))"
+            }
+            + fitting.filter { $0.type == type }.map { "`location: \($0.location)`" }
+        return (
+            wanted == nil
+                ? "\(location) has no server type \(type) for this program's processor"
+                : "\(type) is sold out in \(location)",
+            others.isEmpty
+                ? "nothing else fits: check both names, or try again later"
+                : "write \(others.joined(separator: " or "))"
+        )
+    }
+}

@@ -1,0 +1,221 @@
+package import Engines
+package import Estate
+internal import Planning
+
+/// Hetzner Cloud. All that Trivet makes there has the label `trivet=ESTATE`.
+package struct HetznerCloud: Cloud {
+    let client: Hetzner.Client
+    let estate: String
+    let spec: CloudSpec
+
+    package init(_ client: Hetzner.Client, estate: String, spec: CloudSpec) {
+        self.client = client
+        self.estate = estate
+        self.spec = spec
+    }
+
+    package func provide(_ order: ServerOrder) async throws -> CloudServer {
+        try await persisting("ordering \(order.name)") {
+            var found = try await ensure("server", order.name) { try await description(of: order) }
+            let path = "/servers/\(found.id)"
+            try await client.wait(
+                for: client.call(.get, "\(path)/actions", query: [("status", "running")])["actions"].items
+            )
+            if let (range, address) = order.network, found["private_net"].items.isEmpty {
+                try await act(
+                    path,
+                    "attach_to_network",
+                    ["network": network(range, at: order.location)["id"], "ip": .string(address)]
+                )
+            }
+            let present = try await server(found.id).volumes.count
+            for (index, size) in order.volumes.enumerated().dropFirst(present) {
+                let volume = try await ensure("volume", "\(order.name)-\(found.id)-\(index + 1)") {
+                    ["size": .integer(Int64(size)), "server": found["id"], "labels": ["server": .string(found.id)]]
+                }
+                if volume["server"] == .null {
+                    try await act("/volumes/\(volume.id)", "attach", ["server": found["id"]])
+                }
+            }
+            found = try await client.call(.get, path)["server"]
+            if found["labels"]["entered"] == .null {
+                if order.host != nil, found["protection"]["delete"] != true { try await protect(path, true) }
+                if found["status"] == "off" { try await act(path, "poweron") }
+            }
+            return try await server(found.id)
+        }
+    }
+
+    package func note(entered server: CloudServer) async throws {
+        try await persisting("labelling \(server.name)") {
+            try await update(server) { $0["labels"]["entered"] = .string("\(server.volumes.count)") }
+        }
+    }
+
+    /// Its name goes last: until then a second try finds it.
+    package func retire(_ server: CloudServer) async throws {
+        try await persisting("switching \(server.name) off") {
+            let found = try await switchOff(server)
+            for network in found["private_net"].items {
+                try await act("/servers/\(server.id)", "detach_from_network", ["network": network["network"]])
+            }
+            if found["public_net"]["ipv4"] != .null {
+                try await act("/primary_ips/\(found["public_net"]["ipv4"].id)", "unassign")
+            }
+            try await update(server) {
+                $0["name"] = .string("\(server.name)-\(server.id)")
+                $0["labels"] = .object($0["labels"].members.filter { $0.key != "host" })
+            }
+        }
+    }
+
+    package func delete(_ server: CloudServer) async throws {
+        try await persisting("deleting \(server.name)") {
+            guard try await client.list("servers", own).contains(where: { $0.id == server.id }) else { return }
+            let found = try await switchOff(server)
+            for volume in try await client.list("volumes", own) where volume["labels"]["server"].text == server.id {
+                if volume["server"] == found["id"] { try await act("/volumes/\(volume.id)", "detach") }
+                try await client.change(.delete, "/volumes/\(volume.id)")
+            }
+            if found["public_net"]["ipv4"] != .null {
+                try await client.change(.put, "/primary_ips/\(found["public_net"]["ipv4"].id)", ["auto_delete": true])
+            }
+            try await protect("/servers/\(server.id)", false)
+            try await client.change(.delete, "/servers/\(server.id)")
+        }
+    }
+
+    package func snapshot(_ server: CloudServer) async throws {
+        try await persisting("making the image") {
+            let path = "/servers/\(server.id)/actions"
+            try await client.wait(
+                for: client.call(.get, path, query: [("status", "running")])["actions"].items,
+                patience: 3600
+            )
+            try await switchOff(server)
+            guard try await !images().contains(where: { $0["labels"]["server"].text == server.id }) else { return }
+            let labels: JSONValue = [
+                "trivet": .string(estate), "base": .string(spec.image), "server": .string(server.id),
+            ]
+            try await client.change(
+                .post,
+                "\(path)/create_image",
+                ["type": "snapshot", "description": .string("Trivet, \(spec.image)"), "labels": labels],
+                patience: 3600
+            )
+        }
+    }
+
+    /// It starts only once it has its private address.
+    private func description(of order: ServerOrder) async throws -> JSONValue {
+        var body: JSONValue = [
+            "server_type": .string(order.type), "location": .string(order.location), "image": .string(order.image),
+            "start_after_create": false,
+            "user_data": .string(order.userData.reveal()), "labels": ["nonce": .string(order.nonce)],
+            "ssh_keys": .array(try await keys(order.keys)),
+        ]
+        guard let host = order.host else { return body }
+        if let range = order.network?.range { _ = try await network(range, at: order.location) }
+        body["labels"]["host"] = .string(host)
+        let group = try await ensure("placement_group", estate) { ["type": "spread"] }
+        if group["servers"].items.count < 10 { body["placement_group"] = group["id"] }
+        // It outlives its server, and cannot leave its location.
+        let address = try await ensure("primary_ip", "\(order.name)-\(order.location)") {
+            ["type": "ipv4", "location": .string(order.location), "assignee_type": "server", "auto_delete": false]
+        }
+        body["public_net"] = ["enable_ipv4": true, "enable_ipv6": true, "ipv4": address["id"]]
+        return body
+    }
+
+    /// The account takes a key once, whatever it is called.
+    private func keys(_ wanted: [String]) async throws -> [JSONValue] {
+        let all = try await client.list("ssh_keys")
+        var ids: [JSONValue] = []
+        for key in wanted {
+            let known = all.first { $0["public_key"].text?.hasPrefix(key) == true }
+            let found =
+                if let known { known } else {
+                    try await ensure("ssh_key", "\(estate)-\(Digest.sha256(key).prefix(8))") {
+                        ["public_key": .string(key)]
+                    }
+                }
+            ids.append(found["id"])
+        }
+        return ids
+    }
+
+    private func network(_ range: AddressRange, at location: String) async throws -> JSONValue {
+        try await ensure("network", estate) {
+            let zone = try await client.list("locations", [("name", location)]).first?["network_zone"] ?? .null
+            return [
+                "ip_range": .string("\(range)"),
+                "subnets": [["type": "cloud", "ip_range": .string("\(range)"), "network_zone": zone]],
+            ]
+        }
+    }
+
+    /// Finds it by its name, which the project gives once, or makes it.
+    private func ensure(_ kind: String, _ name: String, _ description: () async throws -> JSONValue) async throws
+        -> JSONValue
+    {
+        if let found = try await client.list("\(kind)s", [("name", name)]).first {
+            guard found["labels"]["trivet"].text != estate else { return found }
+            throw Failure(
+                .refused,
+                "the account has a \(kind.replacing("_", with: " ")) \(name) that Trivet did not make",
+                next: "rename that one in Hetzner's console"
+            )
+        }
+        var body = try await description()
+        body["name"] = .string(name)
+        body["labels"]["trivet"] = .string(estate)
+        let id = try await client.change(.post, "/\(kind)s", body)[kind].id
+        return try await client.call(.get, "/\(kind)s/\(id)")[kind]
+    }
+
+    @discardableResult
+    private func switchOff(_ server: CloudServer) async throws -> JSONValue {
+        let found = try await client.call(.get, "/servers/\(server.id)")["server"]
+        if found["status"] != "off" { try await act("/servers/\(server.id)", "poweroff") }
+        return found
+    }
+
+    private func update(_ server: CloudServer, _ edit: (inout JSONValue) -> Void) async throws {
+        var body: JSONValue = ["labels": try await client.call(.get, "/servers/\(server.id)")["server"]["labels"]]
+        edit(&body)
+        try await client.change(.put, "/servers/\(server.id)", body)
+    }
+
+    private func protect(_ path: String, _ isOn: Bool) async throws {
+        try await act(path, "change_protection", ["delete": .bool(isOn), "rebuild": .bool(isOn)])
+    }
+
+    private func act(_ path: String, _ action: String, _ body: JSONValue = [:]) async throws {
+        try await client.change(.post, "\(path)/actions/\(action)", body)
+    }
+
+    /// Begins again with a look when an answer was lost, or another order has made the same thing first.
+    func persisting<Value>(_ what: String, attempts: Int = 6, _ body: () async throws -> Value) async throws -> Value {
+        do { return try await body() } catch let failure as Hetzner.Failure {
+            if attempts > 1, ["lost", "uniqueness_error"].contains(failure.code) {
+                return try await persisting(what, attempts: attempts - 1, body)
+            }
+            let next =
+                switch failure.code {
+                case "unauthorized", "token_readonly", "forbidden":
+                    "make a token with Read & Write in the project (Security, API tokens), then `trivet secret set \(spec.token.name)`"
+                case "resource_limit_exceeded":
+                    "ask for a higher limit in Hetzner's console (Limits), then run the same command again"
+                case "resource_unavailable", "placement_error":
+                    "it is sold out there: `trivet plan` names other types and locations"
+                default: "run the same command again: it orders nothing twice"
+                }
+            throw Failure(
+                failure.code == "lost" ? .unreachable : .refused,
+                "\(what) failed at Hetzner",
+                words: "\(failure.message) (\(failure.code))",
+                next: next
+            )
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package import Estate
+package import Planning
+
+/// What is missing of the estate's servers. Pure; it never deletes, and changes no server that is in use but for new volumes.
+package struct ServerPlan: Sendable {
+    package private(set) var plan: Plan
+    package private(set) var orders: [ServerOrder] = []
+    /// Differences that stay.
+    package private(set) var notes: [String] = []
+    /// For a month, of all that is new.
+    package private(set) var price = ""
+
+    package static func name(of host: String, in estate: Estate) -> String { "\(host).\(estate.name)" }
+
+    /// - Parameter known: the hosts that had a server before.
+    package init(
+        _ estate: Estate,
+        _ cloud: CloudSpec,
+        hosts: [Host],
+        servers: [CloudServer],
+        catalogue: CloudCatalogue,
+        known: Set<String>
+    ) {
+        plan = Plan(estate: estate.name, steps: [])
+        var sum = 0.0
+        for host in hosts {
+            guard let spec = host.server else { continue }
+            var order = ServerOrder(
+                name: Self.name(of: host.name, in: estate),
+                host: host.name,
+                type: spec.type ?? cloud.type,
+                location: spec.location ?? cloud.location,
+                image: cloud.image,
+                volumes: spec.volumes
+            )
+            order.network = estate.network.privateRange.flatMap { $0.contains(host.address) ? ($0, host.address) : nil }
+            let offer = catalogue.offer(order.type, at: order.location)
+            if let image = catalogue.image, image.disk <= offer?.disk ?? 0 { order.image = image.id }
+            let server = servers.first { $0.isOwn && $0.host == host.name }
+            if let obstacle = Self.obstacle(
+                to: order,
+                server,
+                among: servers,
+                catalogue,
+                isKnown: known.contains(host.name)
+            ) {
+                plan.obstacles.append(obstacle.on(host.name))
+                continue
+            }
+            if let server {
+                order.name = server.name
+                if (server.type, server.location) != (order.type, order.location)
+                    || server.volumes.map(\.gigabytes) != Array(spec.volumes.prefix(server.volumes.count))
+                {
+                    notes.append(
+                        "\(host.name) stays a \(server.type) in \(server.location) with its volumes: the estate file counts for its next server"
+                    )
+                }
+                guard server.entered ?? -1 < spec.volumes.count else { continue }
+            }
+            let volumes = spec.volumes.dropFirst(server?.volumes.count ?? 0)
+            let cost = catalogue.price(of: server == nil ? offer : nil, gigabytes: volumes.reduce(0, +))
+            var details = volumes.map { "a volume of \($0) GB" }
+            if server == nil, let offer {
+                details.insert(
+                    "\(offer.cores) cores, \(offer.memory) GB, \(cloud.image)\(order.image == cloud.image ? "" : " from the prepared image")",
+                    at: 0
+                )
+                details += order.network.map { ["\($0.address) in the private network \($0.range)"] } ?? []
+            }
+            let summary = server == nil ? "order a \(order.type) in \(order.location)" : "complete it"
+            let change = Change(
+                server == nil ? .create : .change,
+                summary + (cost > 0 ? ", \(catalogue.text(cost)) a month" : ""),
+                details: details
+            )
+            plan.steps.append(
+                Plan.Step(
+                    host: host.name,
+                    system: ServersSystem.name,
+                    resource: ResourceID(kind: "server", name: order.name),
+                    change: change,
+                    stage: 0
+                )
+            )
+            orders.append(order)
+            sum += cost
+        }
+        price = catalogue.text(sum)
+        notes += servers.filter { $0.isOwn && $0.host.flatMap(estate.host(named:)) == nil }.map {
+            "the server \($0.name) is no host of the estate, and costs until `trivet server delete \($0.name)`"
+        }
+    }
+
+    private static func obstacle(
+        to order: ServerOrder,
+        _ server: CloudServer?,
+        among servers: [CloudServer],
+        _ catalogue: CloudCatalogue,
+        isKnown: Bool
+    ) -> Failure? {
+        if let server {
+            guard let there = server.privateAddress, there != order.network?.address else { return nil }
+            return Failure(
+                .refused,
+                "its server has the private address \(there)",
+                next: "write that one as its `address`"
+            )
+        }
+        if servers.contains(where: { $0.name == order.name }) {
+            return Failure(
+                .refused,
+                "the account has a server \(order.name) that Trivet did not make",
+                next: "rename that one, or use it: write `ssh:` in the place of `server:`"
+            )
+        }
+        if isKnown {
+            return Failure(
+                .refused,
+                "it had a server, and the account has none for it",
+                next:
+                    "check that the token is of the right project; `trivet host replace \(order.host ?? "") --new` orders another. If all servers are gone, remove their lines from known_hosts"
+            )
+        }
+        return catalogue.lack(of: order.type, at: order.location).map { Failure(.refused, $0.what, next: $0.next) }
+    }
+
+    /// The server on which an image is made: one fits only servers whose disks are at least as large.
+    package static func imageOrder(_ estate: Estate, _ cloud: CloudSpec, _ catalogue: CloudCatalogue) throws -> (
+        order: ServerOrder, words: String
+    ) {
+        guard
+            let offer = catalogue.offers.filter({ $0.isAvailable && $0.location == cloud.location }).min(by: {
+                ($0.disk, $0.price) < ($1.disk, $1.price)
+            })
+        else {
+            throw Failure(
+                .refused,
+                "\(cloud.location) has no server to order",
+                next: "check `location`, or try again later"
+            )
+        }
+        return (
+            ServerOrder(
+                name: "image.of.\(estate.name)",
+                type: offer.type,
+                location: offer.location,
+                image: cloud.image
+            ),
+            "a \(offer.type) for some minutes, and a snapshot of it for about \(catalogue.text(2 * catalogue.imageGigabytePrice)) a month"
+        )
+    }
+}

@@ -1,0 +1,147 @@
+# shellcheck shell=sh
+# Installs Debian from a rescue system, as root. Names in capitals are given by the caller.
+set -eu
+PATH=$PATH:/usr/sbin:/sbin:/root/.oldroot/nfs/install
+
+fail() { echo "$*" >&2; exit 1; }
+
+# Written last by an installation.
+installed=/etc/trivet-installed
+
+# look WANTED KEPT…: `system DEVICE WORDS` for the disk that Debian gets, `kept NAME WORDS` for each of Ceph's; or `installed`. Without WANTED
+# it is the first by serial number, since the names of NVMe disks change between boots.
+look() {
+    wanted=$1 kept=; shift
+    [ ! -e $installed ] || { echo installed; return; }
+    case $(findmnt -no FSTYPE /) in overlay | tmpfs | rootfs | nfs* | squashfs | aufs) ;; *) fail 'this is no rescue system: it runs from a disk' ;; esac
+    [ ! -e /etc/trivet ] || fail 'this is no rescue system: it is a host of an estate'
+    for disk; do
+        [ -b "$disk" ] || fail "$disk of the estate file is no disk here; see ls -l /dev/disk/by-id"
+        kept="$kept $(readlink -f "$disk") "
+        echo "kept $disk $(describe "$disk")"
+    done
+    first=$(for disk in ${wanted:-/dev/nvme*n1 /dev/sd? /dev/vd? /dev/xvd?}; do
+        [ -b "$disk" ] && [ "$(lsblk -dnro RM,RO "$disk")" = '0 0' ] && [ "$(lsblk -dnro TYPE "$disk")" != part ] || continue
+        case $kept in *" $(readlink -f "$disk") "*) ;; *) echo "$(lsblk -dnro SERIAL "$disk") $(readlink -f "$disk")" ;; esac
+    done | sort | sed -n '1s/.* //p')
+    [ -n "$first" ] || fail "${wanted:+$wanted cannot be used, so }no whole disk is left beside those for Ceph"
+    ! lsblk -nro MOUNTPOINT "$first" | grep -v '^/mnt/trivet' | grep -q . || fail "a part of $first is mounted"
+    echo "system $first $(describe "$first")"
+}
+
+describe() {
+    found=$({ wipefs -i -O TYPE "$1"; lsblk -nro FSTYPE "$1"; } | sort -u | xargs)
+    echo "$(lsblk -dno SIZE,MODEL,SERIAL "$1" | xargs), ${found:+has }${found:-empty}"
+}
+
+# install_on DEVICE
+install_on() {
+    exec 9> /run/trivet-install.lock
+    flock -n 9 || fail 'another installation is under way'
+    card=$(ip -4 -o route show default | sed -n '1s/.* dev \([^ ]*\).*/\1/p')
+    hardware=$(ip -o link show dev "$card" | sed 's/.*link\/ether \([^ ]*\).*/\1/')
+    (umask 077; finishing > /root/post-install; chmod +x /root/post-install)
+    if command -v installimage > /dev/null; then by_installimage "$1"; else by_debootstrap "$1"; fi
+    sync
+}
+
+# A rescue system assembles old arrays, and the new system would again.
+wipe() {
+    ! mountpoint -q /mnt/trivet || umount -R /mnt/trivet
+    lsblk -nrpo TYPE,NAME "$1" | tac | while read -r type name; do
+        [ -b "$name" ] || continue
+        case $type in lvm | crypt) dmsetup remove "$name" ;; raid* | md) mdadm --stop "$name" ;; part) wipefs -qaf "$name" ;; esac
+    done
+    wipefs -qaf "$1"
+}
+
+# Hetzner's. It is told of one disk, or it would mirror two.
+by_installimage() {
+    image=$(find /root/images/ -name "Debian-$VERSION*-$(dpkg --print-architecture)-base.tar.*" ! -name '*.sig' | sort | tail -n 1)
+    [ -n "$image" ] || fail "/root/images has no Debian $VERSION"
+    wipe "$1"
+    {
+        printf '%s\n' "DRIVE1 $1" 'SWRAID 0' 'BOOTLOADER grub' "HOSTNAME $NAME"
+        [ ! -d /sys/firmware/efi ] || echo 'PART /boot/efi esp 256M'
+        printf '%s\n' 'PART /boot ext3 1024M' 'PART / ext4 all' "IMAGE $image"
+    } > /root/trivet.conf
+    TERM=${TERM:-dumb} installimage -a -c /root/trivet.conf -x /root/post-install
+}
+
+# part DEVICE NUMBER: a rescue system without udev makes no node for it.
+part() {
+    # shellcheck disable=SC2046 # its name and numbers
+    set -- $(lsblk -nrpo TYPE,NAME,MAJ:MIN "$1" | sed -n "s/^part \(.*$2\) \(.*\):/\1 \2 /p")
+    [ -b "$1" ] || mknod "$1" b "$2" "$3"
+    echo "$1"
+}
+
+# Any other. The new system gets the address that the rescue system has.
+by_debootstrap() {
+    export DEBIAN_FRONTEND=noninteractive
+    root=/mnt/trivet
+    if command -v apt-get > /dev/null; then apt-get -qq update; apt-get -qqy install --no-install-recommends debootstrap debian-archive-keyring fdisk e2fsprogs dosfstools wget; fi
+    for tool in debootstrap sfdisk mkfs.ext4; do command -v $tool > /dev/null || fail "the rescue system lacks $tool"; done
+    wipe "$1"
+    printf '%s\n' 'label: gpt' ',1M,21686148-6449-6E6F-744E-656564454649' ',256M,U' ',,L' | sfdisk -q -W always --no-reread --no-tell-kernel "$1"
+    partx -u "$1"
+    system=$(part "$1" 3)
+    mkfs.ext4 -qF "$system"
+    mkdir -p $root
+    mount "$system" $root
+    # shellcheck disable=SC2016 # APT's own variable
+    mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' 2> /dev/null | head -n 1)
+    debootstrap --variant=minbase --include=ca-certificates "$RELEASE" $root ${mirror:+"$mirror"}
+    for place in dev proc sys; do mount --rbind /$place $root/$place; mount --make-rslave $root/$place; done
+    sed -i 's/^deb \([^ ]*debian\)\/* \([a-z]*\) main$/&\ndeb \1-security \2-security main/' $root/etc/apt/sources.list
+    [ ! -e /run/systemd/resolve/resolv.conf ] || cp /run/systemd/resolve/resolv.conf $root/etc/resolv.conf
+    identity=$(blkid -po value -s UUID "$system") architecture=$(chroot $root dpkg --print-architecture) grub=grub-pc
+    echo "UUID=$identity / ext4 defaults 0 1" > $root/etc/fstab
+    if [ -d /sys/firmware/efi ]; then
+        grub=grub-efi-$architecture efi=$(part "$1" 2)
+        mkfs.vfat "$efi"
+        mkdir -p $root/boot/efi
+        mount "$efi" $root/boot/efi
+        echo "UUID=$(blkid -po value -s UUID "$efi") /boot/efi vfat umask=0077 0 2" >> $root/etc/fstab
+    fi
+    # Without this link GRUB names the disk as the rescue system does.
+    mkdir -p /dev/disk/by-uuid
+    ln -sf "$system" "/dev/disk/by-uuid/$identity"
+    # A mirror may lack the security updates.
+    chroot $root apt-get -q update || { echo 'add a source of security updates to /etc/apt/sources.list' >&2; sed -i /-security/d $root/etc/apt/sources.list; }
+    chroot $root apt-get -qy install --no-install-recommends systemd-sysv dbus udev openssh-server iproute2 e2fsprogs zstd "linux-image-$architecture" "$grub"
+    # The firmware's order of booting stays, and with it the way to the rescue system. Without udev GRUB does not see that there are partitions.
+    if [ "$grub" = grub-pc ]; then chroot $root grub-install --modules=part_gpt "$1"; else chroot $root grub-install --modules=part_gpt --removable --no-nvram; fi
+    [ "$grub" != grub-pc ] || echo "grub-pc grub-pc/install_devices multiselect $1" | chroot $root debconf-set-selections
+    chroot $root update-grub
+    echo "$NAME" > $root/etc/hostname
+    echo '127.0.0.1 localhost' > $root/etc/hosts
+    printf '[Match]\nPermanentMACAddress=%s\n[Network]\nAddress=%s\n[Route]\nGateway=%s\nGatewayOnLink=yes\n' "$hardware" \
+        "$(ip -4 -o address show dev "$card" | awk 'NR == 1 { print $4 ($4 ~ "/" ? "" : "/32") }')" \
+        "$(ip -4 -o route show default | sed -n '1s/.*via \([^ ]*\).*/\1/p')" > $root/etc/systemd/network/10-public.network
+    chroot $root systemctl enable systemd-networkd
+    chroot $root sh -e < /root/post-install
+    umount -R $root
+}
+
+# Prints what runs in the new system. It keeps the rescue system's host keys, so that nobody compares fingerprints twice.
+finishing() {
+    printf '#!/bin/sh\nset -e\nmkdir -p -m 700 /root/.ssh\n'
+    echo "echo $(cat "$(getent passwd "${SUDO_USER:-root}" | cut -d: -f6)/.ssh/authorized_keys" | base64 -w0) | base64 -d > /root/.ssh/authorized_keys"
+    echo "rm -f /etc/ssh/ssh_host_*; echo $(cd / && tar ch etc/ssh/ssh_host_* | base64 -w0) | base64 -d | tar x -C /"
+    # The card has another name there.
+    [ -z "$VLAN" ] || cat << SCRIPT
+cat > /usr/local/sbin/trivet-vlan << 'END'
+#!/bin/sh -e
+until card=\$(ip -o link show up | awk -F': ' '/$hardware/ { sub(/@.*/, "", \$2); print \$2; exit }') && [ -n "\$card" ]; do sleep 1; done
+ip link show vlan$VLAN > /dev/null 2>&1 || ip link add link "\$card" name vlan$VLAN type vlan id $VLAN
+ip link set vlan$VLAN mtu $MTU up
+ip address replace $ADDRESS dev vlan$VLAN
+END
+chmod +x /usr/local/sbin/trivet-vlan
+printf '%s\n' '[Unit]' 'Description=Private network' 'After=network.target' 'Before=network-online.target' '[Service]' 'Type=oneshot' 'RemainAfterExit=yes' \\
+    'TimeoutStartSec=60' 'ExecStart=/usr/local/sbin/trivet-vlan' '[Install]' 'WantedBy=multi-user.target' > /etc/systemd/system/trivet-vlan.service
+systemctl enable trivet-vlan
+SCRIPT
+    echo "touch $installed"
+}
