@@ -43,6 +43,7 @@ enum EndToEnd {
     @Suite struct OneHost {}
     @Suite struct Leaving {}
     @Suite struct Workers {}
+    @Suite(.drill) struct Servers {}
     @Suite(.drill) struct Growing {}
     @Suite(.drill) struct OlderDebian {}
     @Suite(.drill) struct Upgrading {}
