@@ -134,7 +134,7 @@ package struct Balance: Sendable {
                 from: from,
                 to: to,
                 way: way,
-                outage: service.startsFirst || service.hosts.count > 1 ? 0 : 4
+                outage: service.hosts.count > 1 ? 0 : !service.startsFirst ? 4 : service.isReplaceable ? 0 : 1
             )
         }
         guard service.hosts.count > 1 else {
