@@ -81,6 +81,10 @@ package enum CephSettings {
         // 10 to 15 s.
         CephGoal.Setting("global", "objecter_timeout", "1.5"),
         CephGoal.Setting("global", "objecter_tick_interval", "0.5"),
+        CephGoal.Setting(CephNames.fenceUser, "objecter_timeout", "0.2"),
+        CephGoal.Setting(CephNames.fenceUser, "objecter_tick_interval", "0.1"),
+        // The successor of a lost OSD serves once that one's lease for reads has run out: 3.2 s, as a share of the grace, and not 6.4.
+        CephGoal.Setting("global", "osd_pool_default_read_lease_ratio", "0.4"),
         CephGoal.Setting("global", "mds_beacon_interval", "2"),
         CephGoal.Setting("global", "mds_beacon_grace", "8"),
         CephGoal.Setting("mon", "mon_mgr_beacon_grace", "12"),
