@@ -84,7 +84,8 @@ let package = Package(
         module(
             "Commands",
             [
-                "Lab", "Agent", "Console", "Converge", "Router", "Platform", "Systems", "Trust", "Hosts", "Engines",
+                "Lab", "Moving", "Agent", "Console", "Converge", "Router", "Platform", "Systems", "Trust", "Hosts",
+                "Engines",
                 "Planning",
                 "Estate",
                 argumentParser,
@@ -94,6 +95,11 @@ let package = Package(
             "Lab",
             ["Platform", "Systems", "Hosts", "Planning", "Estate"],
             files: ["Base/plain.sh", "Base/prepared.sh", "Boot/entry.sh"]
+        ),
+        module(
+            "Moving",
+            ["Systems", "Engines", "Planning", "Estate", crypto],
+            files: ["Scripts/inventory.sh", "Scripts/move.sh", "Scripts/old.sh"]
         ),
         module(
             "Agent",
@@ -178,6 +184,7 @@ let package = Package(
             exclude: ["Golden"]
         ),
         tests("Router", ["RouterProtocol", nioCore, nioEmbedded, nioPosix, logging]),
+        tests("Moving", ["Engines", "Planning", "Estate"]),
         tests("Lab", ["Hosts", "Estate"], exclude: ["Golden"]),
         tests(
             "Commands",

@@ -37,6 +37,7 @@ package struct TrivetCommand: AsyncParsableCommand {
                 ]
             ),
             CommandGroup(name: "Backups", subcommands: [BackupCommand.self, RestoreCommand.self, RecoverCommand.self]),
+            CommandGroup(name: "Moving in", subcommands: [AdoptCommand.self, MoveCommand.self]),
             CommandGroup(name: "Rehearsal", subcommands: [LabCommand.self]),
             CommandGroup(
                 name: "On hosts",

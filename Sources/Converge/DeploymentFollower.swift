@@ -45,7 +45,8 @@ package struct DeploymentFollower: Sendable {
             if stopping() { break }
         }
         guard failures.isEmpty, let host = hosts.reachable.first else { return failures }
-        let names = Set(changed.flatMap(\.routes).map(\.hostName))
+        // What is still to move in is paused.
+        let names = Set(changed.filter { $0.from == nil }.flatMap(\.routes).map(\.hostName))
         let follower = RouteFollower(asking: host, of: hosts, time: time)
         for problem in await follower.problems(at: names, stopping: stopping, report: report) {
             await report("note: \(problem)")

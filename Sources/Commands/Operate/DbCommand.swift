@@ -15,7 +15,8 @@ struct DbCommand: AsyncParsableCommand {
             """,
         subcommands: [
             DbStatusCommand.self, DbTopCommand.self, DbShellCommand.self, DbUsersCommand.self, DbDumpCommand.self,
-            DbLoadCommand.self, DbReplaceCommand.self, DbDropCommand.self, DbRestartCommand.self,
+            DbLoadCommand.self, DbCheckCommand.self, DbFollowCommand.self, DbReplaceCommand.self, DbDropCommand.self,
+            DbRestartCommand.self,
             DbRecoverCommand.self, DbUpgradeCommand.self,
         ]
     )

@@ -12,7 +12,7 @@ struct VolumeCopyCommand: AsyncParsableCommand {
         discussion: """
             Owners, modes, times, links, access lists and extended attributes stay as they are. What is there and equal is
             not sent again, so a copy that was interrupted goes on where it stopped. At the end all contents are compared
-            by checksum. Files that only the volume has stay. While it runs no container gets the volume; one that
+            by checksum. Files that only the volume has stay, unless you add --exact. While it runs no container gets the volume; one that
             containers use is refused. A volume that the estate has and no host yet is made.
 
             EXAMPLES
@@ -31,13 +31,20 @@ struct VolumeCopyCommand: AsyncParsableCommand {
         help: ArgumentHelp("Of several with the name, the one on this host.", valueName: "name"),
         completion: .estate(.hosts)
     ) var host: String?
+    @Flag(help: "Also delete the files that only the volume has.") var exact = false
+    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
 
     func run() async throws {
         guard VolumeName.isValid(name) else { throw Failure(.invalid, "`\(name)` cannot name a volume") }
         let view = try VolumeView(estate)
         let source = try await source(view)
         let target = try await target(view, for: source)
-        try await VolumeCopying(view: view, volume: name, source: source, target: target).run()
+        try Terminal.agree(
+            "Delete all files of \(name) that \(source.text) lacks?",
+            otherwise: "nothing was copied",
+            isSaid: yes || !exact
+        )
+        try await VolumeCopying(view: view, volume: name, source: source, target: target, isExact: exact).run()
     }
 
     private func source(_ view: VolumeView) async throws -> CopySource {

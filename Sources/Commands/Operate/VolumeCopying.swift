@@ -10,6 +10,7 @@ struct VolumeCopying: Sendable {
     let volume: String
     let source: CopySource
     let target: Host
+    var isExact = false
 
     private var connector: Connector { view.workspace.connector }
 
@@ -20,7 +21,8 @@ struct VolumeCopying: Sendable {
         do {
             let isNew = try await perform(VolumeTransfer.firstFile(in: path), what: "looking into \(volume) failed")
                 .isEmpty
-            let place = CopyTarget(place: path, isNew: isNew)
+            var place = CopyTarget(place: path, isNew: isNew || isExact)
+            place.isExact = isExact
             try await send(to: place, report, stopping: { interrupts.stopping })
             try await perform(
                 VolumeTransfer.tidy(path),
@@ -144,13 +146,31 @@ struct VolumeCopying: Sendable {
         case .local(let path) where target.ssh == .local:
             return within(place, path, isCheck)
         case .local(let path):
-            let sender = VolumeTransfer.sender(path, isCheck: isCheck, isNew: place.isNew, asRoot: false)
+            let sender = VolumeTransfer.sender(
+                path,
+                isCheck: isCheck,
+                isNew: place.isNew,
+                isExact: isExact,
+                asRoot: false
+            )
             return between(Command("sh", ["-c", sender]), place)
         case .host(let host, let path):
-            let sender = VolumeTransfer.sender(path, isCheck: isCheck, isNew: place.isNew, asRoot: false)
+            let sender = VolumeTransfer.sender(
+                path,
+                isCheck: isCheck,
+                isNew: place.isNew,
+                isExact: isExact,
+                asRoot: false
+            )
             return between(connector.command(for: host, script: sender), place)
         case .elsewhere(let login, let path):
-            let sender = VolumeTransfer.sender(path, isCheck: isCheck, isNew: place.isNew, asRoot: true)
+            let sender = VolumeTransfer.sender(
+                path,
+                isCheck: isCheck,
+                isNew: place.isNew,
+                isExact: isExact,
+                asRoot: true
+            )
             return between(connector.command(login: login, script: sender), place)
         }
     }

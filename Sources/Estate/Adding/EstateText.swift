@@ -1,30 +1,41 @@
-/// Writes a stack into an estate file, and leaves all else as it stands.
+/// Writes into an estate file, and leaves all else as it stands.
 package enum EstateText {
     /// Nil for a file whose form has no place for it.
     package static func adding(_ spec: StackSpec, to text: String) -> String? {
+        adding(value(of: spec), at: ["stacks", spec.name], to: text)
+    }
+
+    /// - Parameter path: its last key must be new.
+    package static func adding(_ value: YAMLValue, at path: [String], to text: String) -> String? {
         guard let root = YAMLNode.read(text), root.position == root.entries.first?.position else { return nil }
+        var (parent, rest) = (YAMLNode.Entry?.none, path[...])
+        while let next = (parent?.value ?? root).entries.first(where: { $0.key == rest.first }) {
+            (parent, rest) = (next, rest.dropFirst())
+        }
+        guard !rest.isEmpty else { return nil }
+        var new = YAMLValue.mapping([])
+        new.set(Array(rest), to: value)
         let end = text.contains("\r\n") ? "\r\n" : "\n"
         func block(at column: Int) -> String {
-            lines(of: spec).map { String(repeating: " ", count: column - 1) + $0 + end }.joined()
+            new.block.split(separator: "\n").map { String(repeating: " ", count: column - 1) + $0 + end }.joined()
         }
         var text = text.last?.isNewline == true ? text : text + end
-        let margin = String(repeating: " ", count: root.position.column - 1)
-        guard let stacks = root.entries.first(where: { $0.key == "stacks" }) else {
-            return "\(text)\(end)\(margin)stacks:\(end)\(block(at: margin.count + 3))"
-        }
-        if let brace = TextPlaces.index(of: stacks.value.position, in: text), text[brace] == "{" {
-            let entry =
-                " \(YAMLWriter.scalar(spec.name)): \(value(of: spec).flow)\(stacks.value.entries.isEmpty ? " " : ",")"
-            text.insert(contentsOf: entry, at: text.index(after: brace))
+        guard let parent else { return text + end + block(at: root.position.column) }
+        if let brace = TextPlaces.index(of: parent.value.position, in: text), text[brace] == "{" {
+            text.insert(
+                contentsOf: new.flow.dropFirst().dropLast(2) + (parent.value.entries.isEmpty ? " " : ","),
+                at: text.index(after: brace)
+            )
         } else {
             let next =
-                TextPlaces.index(of: Position(line: stacks.position.line + 1, column: 1), in: text) ?? text.endIndex
+                TextPlaces.index(of: Position(line: parent.position.line + 1, column: 1), in: text) ?? text.endIndex
             text.insert(
-                contentsOf: block(at: stacks.value.entries.first?.position.column ?? margin.count + 3),
+                contentsOf: block(at: parent.value.entries.first?.position.column ?? parent.position.column + 2),
                 at: next
             )
         }
-        return YAMLNode.read(text)?["stacks"]?.entries.count == stacks.value.entries.count + 1 ? text : nil
+        let now = path.dropLast(rest.count).reduce(YAMLNode.read(text)) { $0?[$1] }
+        return now?.entries.count == parent.value.entries.count + 1 ? text : nil
     }
 
     package static func lines(of spec: StackSpec) -> [String] {
@@ -37,6 +48,7 @@ package enum EstateText {
         var stack = YAMLValue.mapping([])
         let more = spec.overrides ?? []
         stack["compose"] = more.isEmpty ? .text(spec.compose) : .texts([spec.compose] + more)
+        stack["from"] = spec.from.map(YAMLValue.text)
         for route in spec.routes { stack.set(["routes", route.hostName], to: .text("\(route.service):\(route.port)")) }
         for variable in spec.environment.sorted(by: { $0.name < $1.name }) {
             switch variable.value {

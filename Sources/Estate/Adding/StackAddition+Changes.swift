@@ -94,7 +94,7 @@ extension StackAddition {
     }
 
     /// A route takes the place of a fixed port, and the engines keep theirs.
-    private func dropPorts(of service: ServiceConversion) {
+    func dropPorts(of service: ServiceConversion) {
         guard !service.usedNetworks.contains("host") || service.ports.isEmpty else {
             return changes.set(["services", service.name, "ports"], to: .number("!reset []"))
         }
@@ -134,7 +134,7 @@ extension StackAddition {
     }
 
     /// On one machine services share a volume without a word.
-    private func shareVolumes(_ services: [ServiceConversion]) {
+    func shareVolumes(_ services: [ServiceConversion]) {
         for name in Set(services.flatMap(\.held).map(\.volume)).sorted() {
             let users = services.filter { !$0.isJob && $0.held.contains { $0.volume == name } }
             let isCeph = estate.storage.engine == .ceph

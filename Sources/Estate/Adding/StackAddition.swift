@@ -69,6 +69,16 @@ package final class StackAddition {
         faults += last
     }
 
+    /// For a stack that has its values already.
+    package init(fitting spec: StackSpec, secrets: [String: Secret], to estate: Estate, from source: FileSource) {
+        (self.spec, self.secrets, self.estate, self.source, answers) = (spec, secrets, estate, source, Answers())
+        findRoutes(convert().services)
+        let services = convert().services
+        services.forEach(dropPorts)
+        shareVolumes(services)
+        _ = convert()
+    }
+
     func beside(_ path: String) -> String { Paths.join(Paths.directory(of: spec.compose), path) }
 
     func fault(_ problem: String, _ remedy: String) {

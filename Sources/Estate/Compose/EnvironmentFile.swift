@@ -234,3 +234,12 @@ extension EnvironmentFile {
         return String(output)
     }
 }
+
+extension FileText {
+    /// The variables of a file such as `.env`, as far as they can be read.
+    package static func variables(in text: String) -> [String: String] {
+        var values: [String: String] = [:]
+        EnvironmentFile.read(text, into: &values, faults: FaultList(file: "")) { _ in nil }
+        return values
+    }
+}

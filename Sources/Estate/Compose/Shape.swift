@@ -151,7 +151,7 @@ extension MappingCursor {
 }
 
 extension Array where Element: Equatable {
-    var unique: Self {
+    package var unique: Self {
         var result: Self = []
         for value in self where !result.contains(value) { result.append(value) }
         return result

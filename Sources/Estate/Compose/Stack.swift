@@ -19,6 +19,8 @@ package struct Stack: Codable, Sendable, Equatable {
     package var networks: [String] = []
     /// What the plan says of it, such as what became of each path beside the Compose file.
     package var remarks: [String] = []
+    /// It has yet to move in: its new services are made paused.
+    package var beginsPaused = false
     /// Seconds for which a deployment waits for each job.
     package var timeout = 300
     /// Docker's `config.json` with the logins of the estate's registries.

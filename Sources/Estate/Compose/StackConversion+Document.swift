@@ -39,7 +39,10 @@ extension StackConversion {
         inspect(converted)
         var stack = StackRendering(stack: self, parts: parts, services: converted).render()
         stack.externalUses = externalUses(converted)
-        stack.remarks = parts.remarks.sorted()
+        stack.beginsPaused = spec.from != nil
+        stack.remarks =
+            parts.remarks.sorted()
+            + (stack.beginsPaused ? ["new services are paused until `trivet move \(spec.name)`"] : [])
         return stack
     }
 

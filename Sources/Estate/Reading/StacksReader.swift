@@ -1,5 +1,5 @@
 enum StacksReader {
-    private static let keys = ["compose", "routes", "update", "env", "volumes", "metrics"]
+    private static let keys = ["compose", "routes", "update", "env", "volumes", "metrics", "from"]
 
     static func read(_ cursor: Cursor) -> [StackSpec] {
         let stacks = (cursor.mapping("`site: { compose: stacks/site.yaml }`")?.entries ?? []).compactMap(stack)
@@ -36,6 +36,11 @@ enum StacksReader {
             metrics: (mapping["metrics"].map(metrics) ?? []).sorted { $0.service < $1.service }
         )
         stack.updateRule = update?.rule ?? UpdateRule()
+        stack.from = mapping["from"]?.text(
+            "the old server, such as `from: root@old.example`",
+            where: { SSHTarget(login: $0) != nil },
+            { "`\($0)` is no SSH login" }
+        )
         return stack
     }
 

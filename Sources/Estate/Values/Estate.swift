@@ -198,6 +198,8 @@ package struct StackSpec: Sendable, Equatable {
     package var routes: [Route]
     package var update: UpdatePolicy
     package var updateRule = UpdateRule()
+    /// The login of the old server that it moves in from. Its services are made paused.
+    package var from: String?
     /// Values for `${…}` in the Compose file, over its `.env`; sorted by name.
     package var environment: [EnvironmentValue]
     /// Sorted by name; a volume that only the Compose file names is not here.

@@ -12,7 +12,7 @@ package enum Names {
     }
 
     /// Labels joined by dots; `localhost` and single names too. An address is not a name.
-    static func isHostName(_ text: String) -> Bool {
+    package static func isHostName(_ text: String) -> Bool {
         let labels = text.split(separator: ".", omittingEmptySubsequences: false)
         return text.utf8.count <= 253 && labels.allSatisfy { isLabel(String($0)) } && AddressRange.address(text) == nil
     }
@@ -71,7 +71,7 @@ package enum Names {
         return text.utf8.count <= 64 && !own.contains(text.lowercased()) && text.utf8.allSatisfy(isNameByte)
     }
 
-    static func isVariable(_ text: String) -> Bool {
+    package static func isVariable(_ text: String) -> Bool {
         guard let first = text.utf8.first, !isDigit(first) else { return false }
         return text.utf8.allSatisfy { isAlphanumeric($0) || $0 == underscore }
     }

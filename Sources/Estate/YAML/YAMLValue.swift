@@ -1,8 +1,8 @@
 /// A value to be written as YAML.
-indirect enum YAMLValue: Sendable, Equatable {
-    struct Entry: Sendable, Equatable {
-        var key: String
-        var value: YAMLValue
+package indirect enum YAMLValue: Sendable, Equatable {
+    package struct Entry: Sendable, Equatable {
+        package var key: String
+        package var value: YAMLValue
     }
 
     case text(String)
@@ -13,15 +13,15 @@ indirect enum YAMLValue: Sendable, Equatable {
     /// Written in this order.
     case mapping([Entry])
 
-    static func texts(_ texts: [String]) -> YAMLValue { .list(texts.map(YAMLValue.text)) }
+    package static func texts(_ texts: [String]) -> YAMLValue { .list(texts.map(YAMLValue.text)) }
 
     /// Sorted by key.
-    static func texts(_ texts: [String: String]) -> YAMLValue {
+    package static func texts(_ texts: [String: String]) -> YAMLValue {
         .mapping(texts.sorted { $0.key < $1.key }.map { Entry(key: $0.key, value: .text($0.value)) })
     }
 
     /// A key of a mapping; nil removes it. Anything else becomes a mapping when a key is set.
-    subscript(key: String) -> YAMLValue? {
+    package subscript(key: String) -> YAMLValue? {
         get { entries.first { $0.key == key }?.value }
         set {
             var entries = entries
@@ -37,7 +37,7 @@ indirect enum YAMLValue: Sendable, Equatable {
     }
 
     /// Sets a value below several keys, making the mappings on the way.
-    mutating func set(_ path: [String], to value: YAMLValue) {
+    package mutating func set(_ path: [String], to value: YAMLValue) {
         guard let key = path.first else { return self = value }
         var below = self[key] ?? .mapping([])
         below.set(Array(path.dropFirst()), to: value)
@@ -45,7 +45,7 @@ indirect enum YAMLValue: Sendable, Equatable {
     }
 
     /// In one line.
-    var flow: String {
+    package var flow: String {
         switch self {
         case .mapping(let entries):
             "{ \(entries.map { "\(YAMLWriter.scalar($0.key)): \($0.value.flow)" }.joined(separator: ", ")) }"
@@ -54,22 +54,25 @@ indirect enum YAMLValue: Sendable, Equatable {
         }
     }
 
-    var entries: [Entry] {
+    /// As a file.
+    package var block: String { YAMLWriter.write(self, doublingDollars: false) }
+
+    package var entries: [Entry] {
         if case .mapping(let entries) = self { entries } else { [] }
     }
 
-    var items: [YAMLValue] {
+    package var items: [YAMLValue] {
         if case .list(let items) = self { items } else { [] }
     }
 
-    var text: String? {
+    package var text: String? {
         switch self {
         case .text(let text), .number(let text): text
         default: nil
         }
     }
 
-    var isEmpty: Bool {
+    package var isEmpty: Bool {
         switch self {
         case .list(let items): items.isEmpty
         case .mapping(let entries): entries.isEmpty
@@ -78,7 +81,7 @@ indirect enum YAMLValue: Sendable, Equatable {
     }
 
     /// Sets a key that is not there yet.
-    mutating func setDefault(_ key: String, _ value: YAMLValue) {
+    package mutating func setDefault(_ key: String, _ value: YAMLValue) {
         if self[key] == nil { self[key] = value }
     }
 }

@@ -67,6 +67,11 @@ extension Stack {
         }
     }
 
+    func isPaused(_ service: Service, among running: [Observed.Service]) -> Bool {
+        // A job that was left out has no service, and follows the others.
+        running.first { $0.name == service.name }?.isPaused ?? (beginsPaused && running.allSatisfy(\.isPaused))
+    }
+
     /// The stack's file with the images of the plan, and with none of the paused services running.
     func document(images: [String: String], over running: [Observed.Service], forDocker version: String) throws
         -> StackDocument
@@ -90,7 +95,7 @@ extension Stack {
                 isIdle: there.runningTasks == 0
             )
         }
-        for service in services where running.contains(where: { $0.name == service.name && $0.isPaused }) {
+        for service in services where isPaused(service, among: running) {
             if let replicas = service.replicas { document.pause(service.name, replicas: replicas) }
         }
         return document

@@ -12,7 +12,7 @@ extension Stack {
     ) async throws {
         let docker = Docker.Client()
         for round in rounds {
-            if let job = round.first, job.isJob, !running.contains(where: { $0.name == job.name && $0.isPaused }) {
+            if let job = round.first, job.isJob, !isPaused(job, among: running) {
                 try await awaitNeeds(of: job, docker, report)
                 let run =
                     try await unfinishedRun(of: job, image: images[job.name], docker)

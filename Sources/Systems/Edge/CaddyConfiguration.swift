@@ -96,7 +96,7 @@ package enum CaddyConfiguration {
         let routes = table.routes.flatMap { route in
             route.isPaused == true
                 ? [paused(route)]
-                : [true, false].map { Self.route(route, resolver, isRead: $0, isBehindTunnel: wayIn.hasTunnel) }
+                : [true, false].map { Self.route(route, resolver, isRead: $0) }
         }
         return pages(wayIn.consoleName) + routes + [unknownName]
     }
@@ -121,8 +121,7 @@ package enum CaddyConfiguration {
     private static func route(
         _ route: RoutingTable.Route,
         _ resolver: Resolver,
-        isRead: Bool,
-        isBehindTunnel: Bool
+        isRead: Bool
     ) -> Route {
         let handler = Handler(
             handler: "reverse_proxy",
@@ -153,8 +152,8 @@ package enum CaddyConfiguration {
                 protocol: "http",
                 resolver: resolver
             ),
-            // The connector alone comes from there, and says truly who asked, and how.
-            trustedProxies: isBehindTunnel ? ["127.0.0.0/8"] : nil
+            // The connector and an old server that forwards come from there, and say truly who asked, and how.
+            trustedProxies: ["127.0.0.0/8"]
         )
         return Route(
             handle: [handler],

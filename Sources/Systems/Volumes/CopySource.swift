@@ -86,6 +86,7 @@ package struct CopyProgress: Sendable, Equatable {
 package enum CopyChange {
     /// Whether something was not as it is at the source; nil for any other line. Directories get new times by the copy itself.
     package static func isChange(_ line: String) -> Bool? {
+        if line.hasPrefix("*deleting ") { return true }
         let word = line.prefix { $0 != " " }
         guard word.count == 11, line.count > 12, let what = word.first, let kind = word.dropFirst().first,
             "<>ch.".contains(what), "fdLDS".contains(kind)

@@ -18,12 +18,14 @@ package enum VolumeTransfer {
 
     /// - Parameters:
     ///   - isCheck: compare contents, not sizes and times.
+    ///   - isExact: delete what only the volume has.
     ///   - isNew: send the source's own directory too, not only what ``contents(of:)`` lists.
-    private static func options(isCheck: Bool, isNew: Bool) -> [String] {
+    private static func options(isCheck: Bool, isNew: Bool, isExact: Bool) -> [String] {
         [
             isCheck ? "-aHAXSc" : "-aHAXS", "--numeric-ids", "--no-human-readable", "--outbuf=L", "--info=progress2",
             "--out-format=%i %n", "--partial-dir=\(partial)", "--temp-dir=\(scratch)", "--exclude=/\(scratch)",
-        ] + (isNew ? [] : ["--recursive", "--files-from=-", "--from0", "--no-relative", "--ignore-missing-args"])
+        ] + (isExact ? ["--delete"] : [])
+            + (isNew ? [] : ["--recursive", "--files-from=-", "--from0", "--no-relative", "--ignore-missing-args"])
     }
 
     /// Names one file or directory of a volume, and nothing where it is still new. What a copy that was killed has left does
@@ -36,7 +38,7 @@ package enum VolumeTransfer {
 
     /// From a directory of the very host that has the volume; as root there.
     package static func within(_ target: CopyTarget, from source: String, isCheck: Bool) -> String {
-        let words = options(isCheck: isCheck, isNew: target.isNew) + [directory(source), "./"]
+        let words = options(isCheck: isCheck, isNew: target.isNew, isExact: target.isExact) + [directory(source), "./"]
         return file.script("within", [directory(source)] + words, values: values(of: target))
     }
 
@@ -45,13 +47,15 @@ package enum VolumeTransfer {
     /// - Parameters:
     ///   - isNew: the volume's own directory becomes as the source is.
     ///   - asRoot: by sudo where that asks nothing, else as the login.
-    package static func sender(_ source: String, isCheck: Bool, isNew: Bool, asRoot: Bool) -> String {
+    package static func sender(_ source: String, isCheck: Bool, isNew: Bool, isExact: Bool = false, asRoot: Bool)
+        -> String
+    {
         // The first line says how rsync wants to be called at the other end. When that ends, so does the channel: rsync
         // waits for it, and closes its own end only afterwards.
         let channel =
             #"shift; echo "$*" >&4; exec 5<&0 2>/dev/null; cat <&5 >&4 & exec 4>&- 5<&-; cat <&3; kill $!"#
         let words =
-            options(isCheck: isCheck, isNew: isNew) + [
+            options(isCheck: isCheck, isNew: isNew, isExact: isExact) + [
                 "-e", "sh -c '\(channel)' trivet", directory(source), "there:\(name)",
             ]
         let inner = file.script("send", [directory(source)] + words, values: ["NEW": isNew ? "yes" : ""])
@@ -87,6 +91,7 @@ package enum VolumeTransfer {
         [
             "NEW": target.isNew ? "yes" : "", "PLACE": target.place, "LOCK": target.lock, "LEASE": target.lease,
             "PATIENCE": "\(target.patience)", "TRACE": target.trace, "HELD": target.held,
+            "EXACT": target.isExact ? "yes" : "",
         ]
     }
 }
@@ -102,6 +107,8 @@ package struct CopyTarget: Sendable, Equatable {
     package var place: String
     /// Whether the volume has no files yet: its own directory then becomes as the source is, else it stays as it is.
     package var isNew: Bool
+    /// Whether files that only the volume has are deleted.
+    package var isExact = false
     /// Tells this pass from others.
     package var token: String
     /// Where the agent remembers what is held.

@@ -43,6 +43,7 @@ take() {
     for word in $words; do
         case $word in
             rsync) ;;
+            --delete) [ -n "$EXACT" ] || bad=$word; set -- "$@" "$word" ;;
             trivet-target/) set -- "$@" ./ ;;
             .|--server|--numeric-ids|--log-format=%i|--partial-dir|.trivet-partial|--temp-dir|.trivet-copy) set -- "$@" "$word" ;;
             -[!-]*e.*)

@@ -1,0 +1,71 @@
+internal import ArgumentParser
+internal import Estate
+internal import Hosts
+internal import Moving
+internal import Planning
+internal import Trust
+
+/// `trivet adopt`
+struct AdoptCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "adopt",
+        abstract: "Read an old server, and make stacks of what runs there.",
+        discussion: """
+            Reads containers, Compose projects, a Swarm's stacks, sites of Apache and nginx, databases and cron, and changes nothing there.
+            Writes stacks, databases, jobs and secrets into the estate, and MOVING.md with what you must decide. Stacks that it has made
+            before stay as they are.
+
+            EXAMPLES
+              trivet adopt root@old.example
+            """
+    )
+
+    @OptionGroup var estate: EstateOption
+    @Argument(help: "The old server, as USER@HOST[:PORT]: root, or a user with sudo.") var login: String
+    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+
+    func run() async throws {
+        let workspace = try estate.workspace()
+        _ = try await workspace.intent()
+        let link = try await OldLink(login, workspace)
+        Terminal.say("reading \(login), and the sizes of its directories")
+        let adoption = try await Adoption(
+            link.read("everything"),
+            login: login,
+            estate: link.estate,
+            text: workspace.text(),
+            source: workspace.files,
+            secrets: workspace.store.load()
+        )
+        if !adoption.secrets.isEmpty {
+            try await workspace.store.update { $0.merge(adoption.secrets) { old, _ in old } }
+        }
+        // The estate file comes last: until then the same command can be run again.
+        for (name, text) in adoption.files.map({ ($0, $1) }) + [
+            ("MOVING.md", adoption.report), (workspace.file, adoption.estateText),
+        ] {
+            let path = HostFile.followed("\(workspace.directory)/\(name)")
+            try HostFile.write(
+                path,
+                FileText.bytes(of: text),
+                mode: FileStatus(path)?.mode ?? "0644",
+                owner: nil,
+                group: nil
+            )
+        }
+        try Listing.print(adoption.entries, as: format)
+        Terminal.say("next: read MOVING.md, `trivet apply`, then `trivet move NAME` for each")
+    }
+}
+
+extension Adoption.Entry: Listable {
+    static let columns = ["APPLICATION", "ROUTES", "DATA", "OUTAGE", "STATE"]
+
+    var cells: [String] {
+        [
+            name, routes.joined(separator: ", "), ByteCount.text(bytes), Age.text(outage),
+            obstacles.first.map { "not added: \($0)" }
+                ?? (decisions.isEmpty ? "ready" : "\(decisions.count) to decide"),
+        ]
+    }
+}

@@ -1,0 +1,151 @@
+internal import Estate
+internal import Hosts
+internal import Moving
+internal import Planning
+internal import Synchronization
+
+/// An old server, as the operator reaches it and as the estate's first host does.
+struct OldLink: Sendable {
+    let workspace: Workspace
+    let estate: Estate
+    let login: String
+    /// The stack, or another name for a database alone.
+    var app = "all"
+    var plan = MovePlan()
+    var isBack = false
+    var timeout = 120
+    /// What the operator's SSH makes of the login.
+    private var settings: [String: String] = [:]
+
+    init(_ login: String, _ workspace: Workspace) async throws {
+        (self.login, self.workspace, estate) = (login, workspace, try workspace.estate())
+        let found = try await Shell.run(
+            Command(
+                "ssh",
+                (workspace.connector.configuration.map { ["-F", $0] } ?? []) + ["-G", "--", "ssh://\(login)"]
+            )
+        )
+        guard found.succeeded else {
+            throw Failure(
+                .invalid,
+                "`\(login)` is no SSH login",
+                next: "write root@old.example, or with a port root@old.example:2222"
+            )
+        }
+        for line in found.lines {
+            settings[String(line.prefix { $0 != " " })] = String(line.drop { $0 != " " }.dropFirst())
+        }
+    }
+
+    /// As root there.
+    @discardableResult
+    func run(_ script: String, input: String? = nil) async throws -> String {
+        var command = workspace.connector.command(
+            login: "ssh://\(login)",
+            script: "exec \(settings["user"] == "root" ? "" : "sudo -n ")sh -c \(Command.quoted(script))"
+        )
+        (command.input, command.timeout) = (input, 86_400)
+        let result = try await Shell.run(command)
+        guard !result.succeeded else { return result.output }
+        throw Failure(
+            result.status == 255 ? .unreachable : .refused,
+            "\(login) \(result.status == 255 ? "cannot be reached" : "refuses it")",
+            words: Failure.tail(result.errors),
+            next: "`ssh \(login)` must work without a question, as root or with sudo; then run the same command again"
+        )
+    }
+
+    func read(_ function: String) async throws -> OldServer {
+        guard let old = OldServer(try await run(MovePlan.reading(function))) else {
+            throw Failure(.failed, "\(login) was not read to the end", next: "run the same command again")
+        }
+        return old
+    }
+
+    /// Checks its databases, asks for what the old server has to suffer first, and lets the estate's first host in.
+    func open(isSaid: Bool) async throws {
+        let host = estate.hosts[0].name
+        var changes =
+            try await run("grep -s ' trivet-moving$' .ssh/authorized_keys || true").isEmpty
+            ? ["+ \(login): a key by which \(host) is root there, until `trivet move --finish`"] : []
+        if !plan.databases.isEmpty, !isBack {
+            let databases = try await read("only_databases").databases
+            try check(databases)
+            if !databases.logsChanges {
+                changes.append("↻ \(login): MariaDB restarts once, for its binary log; all that use it wait meanwhile")
+            }
+        }
+        for change in changes { Terminal.say("  \(change)") }
+        try Terminal.agree(
+            "Prepare the old server?",
+            otherwise: "nothing was changed",
+            isSaid: isSaid || changes.isEmpty
+        )
+        let key = try await perform("key", isQuiet: true).last ?? ""
+        let (file, script) = (
+            "/etc/trivet-moving/\(app).sh",
+            plan.oldScript(of: app, names: estate.stack(named: app)?.routes.map(\.hostName) ?? [])
+        )
+        let keys = try await run(
+            "mkdir -p -m 700 /etc/trivet-moving && cat > \(file).$$ && mv \(file).$$ \(file) && sh \(file) admit \(Command.quoted(key))",
+            input: script
+        )
+        try await perform("link", settings["user"] ?? "", settings["hostname"] ?? "", settings["port"] ?? "22", keys)
+    }
+
+    private func check(_ databases: OldDatabases) throws {
+        for name in plan.databases {
+            guard databases.version?.contains("MariaDB") == true, databases.sizes[name] != nil else {
+                throw Failure(
+                    .refused,
+                    "\(login) has no MariaDB with the database \(name)",
+                    next:
+                        "from MySQL: stop the application, `trivet db load \(name) --from …`, and take the database out of its \(MovePlan.file)"
+                )
+            }
+            let faults = databases.findings(of: [name]).filter { $0.statement != nil }.map {
+                "\($0.object): \($0.problem)"
+            }
+            guard faults.isEmpty else {
+                throw Failure(
+                    .refused,
+                    "the database \(name) cannot move as it is",
+                    words: faults.joined(separator: "\n"),
+                    next: "trivet db check \(login):\(name) --fix"
+                )
+            }
+        }
+    }
+
+    /// A step on the estate's first host, whose lines are shown as they come.
+    @discardableResult
+    func perform(_ words: String..., isQuiet: Bool = false) async throws -> [String] {
+        let old = (
+            name: (settings["hostname"] ?? "").filter { $0.isLetter || $0.isNumber || ".-".contains($0) },
+            isRoot: settings["user"] == "root"
+        )
+        let script = Mutex<[UInt8]?>(
+            Array(
+                "{\n\(plan.hostScript(words, of: app, in: estate, old: old, isBack: isBack, timeout: timeout))\n} < /dev/null"
+                    .utf8
+            )
+        )
+        let lines = Mutex<[String]>([])
+        // The braces keep half a script from running, and `setsid` a Ctrl-C on the host itself from ending it.
+        let command = workspace.connector.command(for: estate.hosts[0], script: "exec setsid --wait bash -s >&2")
+        let status = try await Shell.feed(command, pieces: { script.withLock { $0.take() } }) { line in
+            lines.withLock { $0 = $0.suffix(20) + [line] }
+            if !isQuiet, !line.hasPrefix("next: "), !line.hasPrefix("place: ") { Terminal.say(line) }
+        }
+        let said = lines.withLock { $0 }
+        guard status != 0 else { return said }
+        throw Failure(
+            .failed,
+            "the move has stopped",
+            host: estate.hosts[0].name,
+            words: isQuiet ? said.joined(separator: "\n") : nil,
+            next: said.last { $0.hasPrefix("next: ") }.map { String($0.dropFirst(6)) }
+                ?? "run the same command again: it goes on from what it finds"
+        )
+    }
+}

@@ -1,0 +1,115 @@
+internal import Estate
+
+/// A site that the web server serves itself becomes an image with the old server's own Apache and PHP. Its files stay as they are, so they can go back.
+extension Application {
+    init(_ name: String, site: OldSite, root: String, of old: OldServer, in estate: Estate) {
+        self.init(name)
+        origin = "the site \(site.names[0]) of \(site.server)"
+        let top = old.size(of: root) == nil ? Paths.directory(of: root) : root
+        if old.size(of: top) == nil { obstacles.append("its root \(root) is no directory") }
+        logins = old.databases.logins(in: old.files.filter { $0.key.hasPrefix(top + "/") }.map(\.value) + site.lines)
+        let image = "\(estate.registry?.server ?? "")/\(name):1"
+        var service = YAMLValue.texts(["image": image])
+        service["environment"] = .texts([
+            "DATABASE": estate.network.service, "TZ": old.lines("host", "zone").first ?? "UTC",
+        ])
+        service["volumes"] = .texts([
+            "\(volume(for: top, called: "files")):\(top)", "./site.conf:/etc/apache2/sites-enabled/site.conf:ro",
+        ])
+        let isApache = site.server == "apache2"
+        let dropped = [
+            "ssl", "errorlog", "customlog", "transferlog", "include", "sethandler \"proxy:", "sethandler proxy:",
+        ]
+        var rules =
+            isApache
+            ? site.lines.filter { !dropped.contains(where: $0.lowercased().hasPrefix) } : ["DocumentRoot \(root)"]
+        for (index, words) in rules.map({ $0.split(separator: " ", maxSplits: 2).map(String.init) }).enumerated()
+        where words.count == 3 && words[0].lowercased() == "setenv" && Self.isSecret(words[1], words[2]) {
+            service["environment"]?[words[1]] = .text(
+                "${\(variable(words[1], holding: words[2].filter { $0 != "\"" }))}"
+            )
+            rules[index] = "PassEnv \(words[1])"
+        }
+        var document = YAMLValue.mapping([])
+        document.set(["services", "web"], to: service)
+        document.set(["volumes", "files"], to: .mapping([]))
+        files = [
+            "compose.yaml": document.block, "Dockerfile": Self.dockerfile(old), "with-database": Self.starter,
+            "site.conf": Self.settings(root: root, rules),
+        ]
+        plan.build = image
+        route(site, to: "web", port: 80, keepsRules: isApache)
+        if !isApache, site.has("location", "rewrite", "fastcgi") {
+            plan.decisions.append("Apache serves it here: write its rules of nginx into site.conf")
+        }
+        for line in site.lines
+        where isApache && !line.contains(top) && !line.contains("letsencrypt") && !line.contains("trivet-moving")
+            && ["include", "alias", "scriptalias", "authuserfile", "proxypass ", "assignuserid", "wsgi"].contains(
+                where: line.lowercased().hasPrefix
+            )
+        {
+            plan.decisions.append("`\(line)` names what does not move with it")
+        }
+        if isApache, old.lines("host", "ports").contains(where: { $0.hasSuffix(" 25") }) {
+            plan.decisions.append("if it sends mail by the old server, give it a relay")
+        }
+        for line in CronLine.all(of: old) where line.command.contains(top + "/") || line.command.contains(top + " ") {
+            add(line, to: "web", as: ["with-database", "runuser", "-u", line.user, "--", "sh", "-c", line.command])
+            if !["root", "www-data"].contains(line.user) {
+                plan.decisions.append("a job runs as \(line.user): add that user in the Dockerfile")
+            }
+        }
+    }
+
+    private static func dockerfile(_ old: OldServer) -> String {
+        let isPlain = { (word: String) in
+            word.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ".+-_:".contains($0)) }
+        }
+        let packages = old.lines("web", "packages").filter { isPlain($0) && $0 != "phpmyadmin" }.map {
+            $0.hasSuffix("-fpm") ? "libapache2-mod-\($0.dropLast(4))" : $0
+        }
+        let modules = old.lines("web", "modules").filter { name in
+            isPlain(name) && !["mpm_", "ssl", "http2", "status"].contains(where: name.hasPrefix)
+        }
+        return """
+            FROM \(old.lines("host", "release").first(where: isPlain) ?? "debian")
+            RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \\
+                \((["apache2", "ca-certificates", "socat", "tzdata"] + packages).unique.joined(separator: " "))
+            RUN a2dissite 000-default && a2dismod status && a2enmod \((modules + ["remoteip", "rewrite", "headers"]).unique.joined(separator: " "))
+            COPY with-database /usr/local/bin/
+            RUN chmod +x /usr/local/bin/with-database
+            STOPSIGNAL SIGWINCH
+            CMD ["with-database", "sh", "-c", ". /etc/apache2/envvars; mkdir -p $APACHE_RUN_DIR; exec apache2 -D FOREGROUND"]
+
+            """
+    }
+
+    private static let starter = """
+        #!/bin/sh
+        # Runs a command for which localhost is still the database.
+        mkdir -p /run/mysqld
+        socat TCP-LISTEN:3306,bind=127.0.0.1,fork,backlog=128,nodelay "TCP:$DATABASE:3306,nodelay" &
+        socat UNIX-LISTEN:/run/mysqld/mysqld.sock,mode=777,fork,backlog=128 "TCP:$DATABASE:3306,nodelay" &
+        until [ -S /run/mysqld/mysqld.sock ]; do sleep 0.02; done
+        exec "$@"
+
+        """
+
+    private static func settings(root: String, _ rules: [String]) -> String {
+        """
+        ErrorLog /dev/stderr
+        RemoteIPHeader X-Forwarded-For
+        RemoteIPInternalProxy 10.0.0.0/8 127.0.0.0/8 172.16.0.0/12 192.168.0.0/16
+        SetEnvIf X-Forwarded-Proto https HTTPS=on
+        <Directory \(root)>
+            Options FollowSymLinks
+            AllowOverride All
+            Require all granted
+        </Directory>
+        <VirtualHost *:80>
+            CustomLog /dev/stdout combined
+        \(rules.map { "    \($0)\n" }.joined())</VirtualHost>
+
+        """
+    }
+}

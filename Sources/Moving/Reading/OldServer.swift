@@ -1,0 +1,41 @@
+internal import Engines
+internal import Estate
+internal import FoundationEssentials
+
+/// What was read on an old server. It holds passwords, and is never written down.
+package struct OldServer: Sendable {
+    /// By kind and name.
+    var found: [String: [String: String]] = [:]
+
+    func lines(_ kind: String, _ name: String) -> [String] {
+        (found[kind]?[name] ?? "").split(whereSeparator: \.isNewline).map(String.init)
+    }
+
+    func docker(_ kind: String) -> [JSONValue] {
+        (try? JSONDecoder().decode([JSONValue].self, from: Data((found["docker"]?[kind] ?? "").utf8))) ?? []
+    }
+
+    var files: [String: String] { found["file"] ?? [:] }
+
+    /// Nil for what is no directory.
+    func size(of path: String) -> (bytes: Int, files: Int)? {
+        let numbers =
+            lines("directory", path).first?.split(separator: " ").compactMap { Int($0) }.filter((0..<1 << 40).contains)
+            ?? []
+        return numbers.count == 2 ? (numbers[0] << 10, numbers[1]) : nil
+    }
+
+    package var databases: OldDatabases { OldDatabases(lines("sql", "all")) }
+}
+
+extension OldServer {
+    /// Nil where the script did not come to its end.
+    package init?(_ output: String) {
+        for line in output.split(separator: "\n") {
+            let parts = line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init)
+            guard parts.count == 3, let data = Data(base64Encoded: parts[2]) else { continue }
+            found[parts[0], default: [:]][parts[1]] = FileText.text(of: Array(data))
+        }
+        guard found["end"] != nil else { return nil }
+    }
+}

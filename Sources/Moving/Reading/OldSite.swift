@@ -1,0 +1,76 @@
+internal import Estate
+
+/// A virtual host of Apache, or a server of nginx.
+struct OldSite: Equatable {
+    /// `apache2` or `nginx`.
+    var server: String
+    /// Within its block, without comments.
+    var lines: [String]
+
+    static func all(of old: OldServer) -> [OldSite] {
+        var (sites, open, depth) = ([OldSite](), OldSite?.none, 0)
+        for line in old.lines("web", "apache").map({ String($0.drop(while: \.isWhitespace)) })
+        where !line.isEmpty && !line.hasPrefix("#") {
+            if line.lowercased().hasPrefix("</virtualhost"), let site = open.take() { sites.append(site) }
+            open?.lines.append(line)
+            if line.lowercased().hasPrefix("<virtualhost") { open = OldSite(server: "apache2", lines: []) }
+        }
+        let text = old.lines("web", "nginx").map { $0.prefix { $0 != "#" } }.joined(separator: " ").replacing(
+            "{",
+            with: " {;"
+        ).replacing("}", with: ";};")
+        for line in text.split(separator: ";").map({ $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") })
+        {
+            depth += line.hasSuffix("{") ? 1 : line == "}" ? -1 : 0
+            if depth == 0, let site = open.take() { sites.append(site) }
+            open?.lines.append(line)
+            if line == "server {" { (open, depth) = (OldSite(server: "nginx", lines: []), 1) }
+        }
+        // Of a site's two blocks the one with the certificate serves.
+        let serving = sites.filter { !$0.names.isEmpty && ($0.root != nil || !$0.ports.isEmpty) }
+        return (serving.filter { $0.has("ssl") } + serving).reduce(into: []) { all, site in
+            if all.allSatisfy({ Set($0.names).isDisjoint(with: site.names) }) { all.append(site) }
+        }
+    }
+
+    var names: [String] {
+        values("servername", "serveralias", "server_name").map { $0.prefix { $0 != ":" }.lowercased() }.filter {
+            Names.isHostName($0) && $0.contains(".")
+        }.unique
+    }
+
+    var root: String? { values("documentroot", "root").first.map { $0.hasSuffix("/") ? String($0.dropLast()) : $0 } }
+
+    /// Of this machine, to which it passes requests on.
+    var ports: [Int] {
+        values("proxypass", "proxy_pass").compactMap { address in
+            let parts = address.split { ":/".contains($0) }
+            return parts.count > 2 && ["127.0.0.1", "localhost"].contains(parts[1]) ? Int(parts[2]) : nil
+        }.unique
+    }
+
+    /// Whether it lets only some visitors in.
+    var restricts: Bool {
+        has(
+            "authtype",
+            "require ip",
+            "require host",
+            "require local",
+            "deny ",
+            "auth_basic",
+            "auth_request",
+            "sslverifyclient",
+            "ssl_verify_client"
+        )
+    }
+
+    func has(_ beginnings: String...) -> Bool {
+        lines.contains { beginnings.contains(where: $0.lowercased().hasPrefix) }
+    }
+
+    private func values(_ directives: String...) -> [String] {
+        lines.map { $0.split { $0.isWhitespace || $0 == "\"" } }.filter {
+            directives.contains($0.first?.lowercased() ?? "")
+        }.flatMap { $0.dropFirst().map(String.init) }
+    }
+}

@@ -1,0 +1,351 @@
+# shellcheck shell=bash
+# Moves one application between an old server (`there`) and this host of the estate (`here`), as root. FROM and TO are the two, so the way back is
+# the same. Names in capitals are given by the caller; lists have an entry a line. A line that begins with `next: ` is what to do about a failure.
+set -eEuo pipefail
+shopt -s inherit_errexit
+home=/var/lib/trivet/moving/$OLD unit=trivet-moving-$OLD
+# shellcheck disable=SC2153
+port=$((20000 + $(cksum <<< "$OLD" | cut -d' ' -f1) % 9000))
+
+say() { echo "$*" 2> /dev/null || true; }
+fail() { say "$1"; say "next: $2"; exit 1; } >&2
+now() { date +%s%3N; }
+# step WORDS COMMAND…
+step() {
+    local words=$1 begin; shift
+    begin=$(now)
+    "$@"
+    begin=$(($(now) - begin))
+    say "$(printf '%4d.%d s  %s' $((begin / 1000)) $((begin % 1000 / 100)) "$words")"
+}
+
+# shellcheck disable=SC2029
+there() { ssh -F "$home/config" old "$SUDO sh /etc/trivet-moving/$APP.sh ${*@Q}"; }
+here() {
+    local login=(--no-defaults --user=root "--socket=$SOCKET" --max-allowed-packet=256M)
+    case $1 in
+        sql) mariadb "${login[@]}" --batch --skip-column-names --binary-mode --default-character-set=utf8mb4 --init-command='SET wsrep_sync_wait = 1' "${@:2}" ;;
+        dump) mariadb-dump "${login[@]}" "${@:2}" ;;
+        run) "${@:2}" ;;
+    esac
+}
+
+key() {
+    install -d -m 700 "$home"
+    [ -e "$home/key" ] || ssh-keygen -q -t ed25519 -N '' -C trivet-moving -f "$home/key"
+    cat "$home/key.pub"
+}
+
+# link USER HOST PORT HOST-KEYS: one lasting connection carries forwarded visitors and the changes of databases, so no port is opened.
+link() {
+    echo "$4" > "$home/known_hosts"
+    printf '%s\n' "User $1" "HostName $2" "Port $3" "IdentityFile $home/key" "UserKnownHostsFile $home/known_hosts" 'HostKeyAlias old' 'StrictHostKeyChecking yes' \
+        'BatchMode yes' 'ConnectTimeout 8' 'ServerAliveInterval 3' 'ServerAliveCountMax 4' 'LogLevel ERROR' 'ControlMaster auto' 'ControlPersist 60' \
+        'ControlPath /run/trivet/moving-%C' > "$home/config"
+    there run true || fail "this host cannot log in at $2" "let it reach port $3 there"
+    ! systemctl is-active -q "$unit" || return 0
+    local socket
+    socket=$(there sql -e 'SELECT @@socket' 2> /dev/null) || socket=/run/mysqld/mysqld.sock
+    [[ $socket =~ ^[-/._a-zA-Z0-9]+$ ]]
+    printf '%s\n' '[Unit]' "Description=Link to $OLD" 'StartLimitIntervalSec=0' '[Service]' 'Restart=always' 'RestartSec=2' \
+        "ExecStart=ssh -F $home/config -N -S none -o ExitOnForwardFailure=yes -R 127.0.0.1:9780:127.0.0.1:$EDGE -R 127.0.0.1:9781:$SOCKET -L 127.0.0.1:$port:$socket old" \
+        '[Install]' 'WantedBy=multi-user.target' > "/etc/systemd/system/$unit.service"
+    systemctl daemon-reload
+    systemctl enable -q --now "$unit"
+}
+
+unlink() {
+    [ -z "$(find /etc/mysql -name '99-trivet-follow-*' 2> /dev/null)" ] || fail 'a database still follows' 'finish its move, or `trivet db follow … --stop`'
+    # shellcheck disable=SC2029
+    ssh -F "$home/config" old "sed -i '/ trivet-moving$/d' .ssh/authorized_keys" || say "$OLD does not answer: remove the key trivet-moving there, if it returns"
+    systemctl disable -q --now "$unit" || true
+    rm -rf "$home" "/etc/systemd/system/$unit.service"
+}
+
+lock() {
+    exec 9> /run/trivet/moving.lock
+    flock -n 9 || fail 'another move is under way' 'wait for its end, then run the same command again'
+}
+
+await_link() {
+    for _ in {1..30}; do
+        ! there run bash -c 'exec 3<> /dev/tcp/127.0.0.1/9780 && printf "GET / HTTP/1.0\r\n\r\n" >&3 && read -t 2 <&3' 2> /dev/null || return 0
+        sleep 1
+    done
+    fail "$OLD does not reach the estate through SSH" "allow TCP forwarding in its sshd; see journalctl -u $unit"
+}
+
+## Databases
+
+# slave SIDE DATABASE FIELD
+slave() { { "$1" sql --column-names --vertical -e "SHOW SLAVE '$2' STATUS" 2> /dev/null || true; } | sed -nE "s/^ *$3: (.)/\1/p"; }
+
+# unfollow DATABASE SIDE…
+unfollow() {
+    for side in "${@:2}"; do
+        [ -z "$(slave "$side" "$1" Master_Host)" ] || "$side" sql -e "STOP SLAVE '$1'; RESET SLAVE '$1' ALL"
+        "$side" run rm -f "/etc/mysql/mariadb.conf.d/99-trivet-follow-$1.cnf"
+    done
+}
+
+# TO gets a dump, and from then on all changes.
+follow() {
+    local name=$1 password owner place
+    # Else the new dump would come back, and drop its own source.
+    unfollow "$name" "$FROM"
+    [ "$(slave "$TO" "$name" Slave_SQL_Running)" != Yes ] || [ "$(slave "$TO" "$name" Slave_IO_Running)" = No ] || return 0
+    unfollow "$name" "$TO"
+    # A server has one connection to another.
+    place=$("$TO" sql -e 'SHOW ALL SLAVES STATUS' | cut -f1)
+    [ -z "$place" ] || fail "the database $place is followed already" "finish its move, or \`trivet db follow $OLD:$place --stop\`"
+    [ "$FROM" = here ] || there log_changes
+    password=$(od -An -N15 -tx1 /dev/urandom | tr -d ' \n')
+    "$FROM" sql <<< "CREATE OR REPLACE USER 'follow_$name'@localhost IDENTIFIED BY '$password'; GRANT REPLICATION SLAVE ON *.* TO 'follow_$name'@localhost"
+    owner=$("$TO" sql -e "SELECT CONCAT('\`', user, '\`@\`', host, '\`') FROM mysql.db WHERE '$name' LIKE db AND create_priv = 'Y' ORDER BY user <> '$name' LIMIT 1" | tr -cd '`@%._a-zA-Z0-9-')
+    "$FROM" dump --single-transaction --master-data=2 --skip-add-locks --skip-disable-keys --routines --events --hex-blob --add-drop-database --databases "$name" |
+        LC_ALL=C sed -E -e '1{/sandbox/d}' -e "/^-- CHANGE MASTER TO MASTER_LOG_FILE/w $home/position" \
+            -e "/^(\/\*!5|CREATE DEFINER)/s/DEFINER=\`[^\`]*\`@\`[^\`]*\`/DEFINER=${owner:-CURRENT_USER}/" | "$TO" sql
+    place=$(grep -om 1 "MASTER_LOG_FILE='[^']*', MASTER_LOG_POS=[0-9]*" "$home/position")
+    # A server that restarts follows on, and must not forget that it is this database alone.
+    printf '[mysqld]\n%s.replicate_wild_do_table=%s.%%\n' "$name" "$name" | "$TO" run tee "/etc/mysql/mariadb.conf.d/99-trivet-follow-$name.cnf" > /dev/null
+    "$TO" sql <<< "CHANGE MASTER '$name' TO MASTER_HOST='127.0.0.1', MASTER_PORT=$([ "$TO" = here ] && echo $port || echo 9781), MASTER_USER='follow_$name',
+        MASTER_PASSWORD='$password', MASTER_SSL=0, MASTER_SSL_VERIFY_SERVER_CERT=0, MASTER_CONNECT_RETRY=2, MASTER_USE_GTID=no, $place;
+        SET default_master_connection = '$name'; SET GLOBAL replicate_wild_do_table = '$name.%'; START SLAVE '$name'"
+}
+
+# catch_up DATABASE SECONDS
+catch_up() {
+    local file position
+    read -r file position _ < <("$FROM" sql -e 'SELECT 1 FROM mysql.db LIMIT 0; SHOW MASTER STATUS')
+    [[ $file$position =~ ^[-._a-zA-Z0-9]+$ ]]
+    [[ $("$TO" sql -e "SELECT MASTER_POS_WAIT('$file', $position, $2, '$1')") =~ ^[0-9] ]] ||
+        fail "the database $1 does not catch up: $(slave "$TO" "$1" 'Last_[A-Z]*_Error')" 'fix that, then run the same command again'
+}
+
+# sums SIDE DATABASE
+sums() {
+    "$1" sql -e "SELECT CONCAT('CHECKSUM TABLE \`', REPLACE(table_name, '\`', '\`\`'), '\`;') FROM information_schema.tables WHERE table_schema = '$2' AND table_type = 'BASE TABLE'" |
+        "$1" sql "$2" | sort > "$home/sums-$1"
+}
+
+# Prints the tables whose checksums differ.
+differing() {
+    sums here "$1" &
+    sums there "$1"
+    wait $!
+    sort "$home/sums-here" "$home/sums-there" | uniq -u | cut -f1 | uniq | cut -d. -f2-
+}
+
+# Versions may store equal rows differently, and then the rows themselves are compared.
+compare_rows() {
+    local tables table query one other
+    tables=$(differing "$1")
+    while IFS= read -r -u 3 table; do
+        [ -n "$table" ] || continue
+        query="SET time_zone = '+00:00'; SELECT * FROM \`${table//\`/\`\`}\`"
+        one=$(here sql --quick "$1" -e "$query" | LC_ALL=C sort | sha256sum) && other=$(there sql --quick "$1" -e "$query" | LC_ALL=C sort | sha256sum) && [ "$one" = "$other" ] && continue
+        unfollow "$1" "$TO"
+        fail "the table $1.$table differs" 'stop what else writes to it, then run the same command again'
+    done 3<<< "$tables"
+}
+
+## Files
+
+# volume fill|filled NAME: between the two no container gets it.
+volume() {
+    local answer
+    [ "$TO" = here ] || return 0
+    answer=$(curl -sS --unix-socket /run/trivet/agent.sock -d "{\"volume\":\"$2\",\"who\":\"trivet move\"}" "http://agent/v1/volumes/$1")
+    [[ $answer != *'"failure"'* ]] || fail "$(sed -E 's/.*"what":"([^"]*)".*/\1/' <<< "$answer")" "trivet volume show $2"
+}
+
+# copy VOLUME PATH OPTIONS…: the agent sees a volume as used while it is mounted.
+copy() {
+    local place=/srv/trivet/volumes/$1 ends
+    if [ "$TO" = here ]; then ends=("old:$2/" "$place/"); else ends=("$place/" "old:$2/"); fi
+    # shellcheck disable=SC2016
+    unshare -m sh -c '[ "$1" = there ] || mount --bind "$0" "$0" && shift && exec rsync "$@"' "$place" "$TO" -aHAXSs --numeric-ids --delete --modify-window=-1 \
+        -e "ssh -F $home/config" --rsync-path="$SUDO rsync" "${@:3}" "${ends[@]}"
+}
+
+# folders FUNCTION: with each volume, its path there, and `-c` for the files of a database, which change without their times.
+folders() {
+    local name option path
+    while read -r -u 4 name option path; do [ -z "$name" ] || "$1" "$name" "$path" "$option"; done 4<<< "$FOLDERS"
+}
+
+# Files may go while it runs.
+roughly() { copy "$@" || [ $? = 24 ]; }
+reserve() { volume fill "$1"; }
+release() { volume filled "$1"; }
+first_pass() { reserve "$1"; step "$1: copied" roughly "$1" "$2"; step "$1: compared by checksums" roughly "$1" "$2" -c; release "$1"; }
+# Attributes cost a question to Ceph for each file.
+changes() { copy "$1" "$2" -nO --no-A --no-X --out-format=%n; }
+rehearse() { reserve "$1"; roughly "$@"; changes "$@" > /dev/null || true; release "$1"; }
+
+last_pass() {
+    local changes
+    roughly "$@"
+    changes=$(changes "$@")
+    [ -z "$changes" ] || fail "$2/${changes%%$'\n'*} still changes" 'stop what writes to it, then run the same command again'
+}
+
+## The application here
+
+# Each service with the replicas that it has, or has again when it is resumed, and `paused` or `runs`.
+services() {
+    docker service ls -q --filter "label=com.docker.stack.namespace=$APP" | xargs -r docker service inspect --format \
+        '{{if not (index .Spec.Labels "trivet.run")}}{{.Spec.Name}} {{with index .Spec.Labels "trivet.paused"}}{{.}} paused{{else}}{{.Spec.Mode.Replicated.Replicas}} runs{{end}}{{end}}' | grep .
+}
+
+# tasks PATTERN: how many are in such a state.
+tasks() { docker stack ps "$APP" --format '{{.CurrentState}}' 2> /dev/null | grep -cE "^($1)" || true; }
+
+pause() {
+    services | while read -r name count _; do docker service update -qd --label-add "trivet.paused=$count" --replicas 0 "$name" > /dev/null; done
+    local end=$((SECONDS + 660))
+    # Swarm forgets a task only once its container has ended.
+    until [ "$(tasks 'Running|Starting|Preparing')" = 0 ]; do
+        [ $SECONDS -lt $end ] || fail "$APP does not stop here" "trivet ps $APP"
+        sleep 0.1
+    done
+}
+
+resume() { services | while read -r name count _; do docker service update -qd --label-rm trivet.paused --replicas "$count" "$name" > /dev/null; done; }
+
+# Until all tasks run, and no front page is an error that it was not before.
+await_pages() {
+    local end=$((SECONDS + TIMEOUT)) wanted code
+    wanted=$(services | awk '{ n += $2 } END { print n }')
+    until [ "$(tasks Running)" -ge "$wanted" ]; do
+        [ $SECONDS -lt $end ] || fail "$APP does not start here: $(docker stack ps "$APP" --no-trunc --format '{{.Error}}' | grep -m 1 .)" "fix its stack, \`trivet deploy $APP\`, then run the same command again"
+        sleep 0.1
+    done
+    for name in $NAMES; do
+        until code=$(curl -s --noproxy '*' -m 20 -o /dev/null -w '%{http_code}' -H "Host: $name" "http://127.0.0.1:$EDGE/") &&
+            [[ $code == [23]* || $code == "${before[$name]:-}" || $code == 4* && -z ${before[$name]:-} ]]; do
+            [ $SECONDS -lt $end ] || fail "$name answers $code here, and ${before[$name]:-otherwise} there" "fix its stack, \`trivet deploy $APP\`, then run the same command again"
+            sleep 0.1
+        done
+    done
+}
+declare -A before
+
+## The steps
+
+# Finishes or undoes a cut-over that was cut off, and sets `place` to where the application runs.
+locate() {
+    local state all again
+    all=$(services) || fail "the stack $APP is not on the hosts yet" 'trivet apply'
+    state=$(there state)
+    case $state/$(grep -c 'runs$' <<< "$all" || true) in
+        /0) place=there ;;
+        /*) fail "$APP runs here and there, with different data" "to give up what it has here: \`trivet service pause\` for each of its services, then the same command" ;;
+        stopping/0) say "a move was cut off: $APP starts again at $OLD"; there start; place=there ;;
+        stopping/*) say "a move was cut off after all data had come"; resume; await_pages; there switch; place=here ;;
+        *)
+            again=$(there running)
+            [ -z "$again" ] || say "started again at $OLD, and stopped now: ${again//$'\n'/, }. What it wrote there is not here."
+            grep -q 'runs$' <<< "$all" || say "$APP is paused here; \`trivet service resume\` starts its services"
+            there stop; there switch; place=here ;;
+    esac
+}
+
+# room KILOBYTES PATH
+room() {
+    local free
+    free=$("$TO" run df -Pk "$2" | awk 'NR == 2 { print $4 + 0 }')
+    [ "$free" -gt "$1" ] || fail "$2 has $((free / 1024)) MB free, and $APP needs $(($1 / 1024)) MB; nothing was copied" 'add disks, or delete what is not needed'
+}
+kilobytes() { "$1" run du -sxk "$2/" 2> /dev/null | awk '{ printf "%d", $1 }' || true; }
+weigh() {
+    local old new
+    old=$(kilobytes there "$2") new=$(kilobytes here "/srv/trivet/volumes/$1")
+    if [ "$TO" = here ]; then need=$((need + old - new)); else room $((new - old)) "$2"; fi
+}
+
+# Prints where it runs.
+look() {
+    lock; locate
+    if [ $place != "$TO" ]; then
+        need=0
+        folders weigh
+        [ "$TO" = there ] || room $((need * 11 / 10)) /srv/trivet
+        # With its binary log.
+        [ -z "$DATABASES" ] || room "$("$FROM" sql -e "SELECT SUM(data_length + index_length) DIV 400 FROM information_schema.tables WHERE table_schema IN ('${DATABASES//$'\n'/"','"}')" | awk '{ printf "%d", $1 }')" /var/lib/mysql
+    fi
+    echo "place: $place"
+}
+
+begin() {
+    lock; locate
+    [ $place = "$FROM" ] || fail "$APP has moved meanwhile" 'run the same command again'
+    await_link
+}
+
+fetch_image() {
+    docker manifest inspect "$2" > /dev/null 2>&1 && return
+    docker tag "$1" "$2" 2> /dev/null || docker tag "$(there run docker save "$1" | docker load -q | sed 's/^Loaded image[^:]*: //')" "$2"
+    docker push -q "$2" > /dev/null
+}
+
+fetch_images() {
+    while read -r -u 3 id name; do [ -z "$id" ] || step "$name: copied" fetch_image "$id" "$name"; done 3<<< "$IMAGES"
+}
+
+# All that can be done while it runs.
+warm() {
+    begin
+    there hook
+    folders first_pass
+    for name in $DATABASES; do step "$name: loaded" follow "$name"; catch_up "$name" 3600; done
+    say 'The outage is the stop, the start, and:'
+    step 'last pass over the files' folders rehearse
+    for name in $DATABASES; do step "$name: last rows, comparison" differing "$name" | tail -n 1; done
+}
+
+last_rows() { for name in $DATABASES; do catch_up "$name" 30; compare_rows "$name"; unfollow "$name" "$TO"; done; }
+finish_copy() {
+    local files status=0
+    { folders last_pass; "$TO" run sync -f "$([ "$TO" = here ] && echo /srv/trivet || echo /)"; folders release; } &
+    files=$!
+    last_rows &
+    wait $! || status=1
+    wait $files
+    return $status
+}
+
+undo() {
+    trap - EXIT
+    (folders release) || true
+    if [ "$FROM" = here ]; then resume; else pause; there start || fail "$APP runs nowhere; $OLD has all its data" "run the same command again when $OLD answers"; fi
+    say "undone: $APP runs where it ran, with all its data"
+    exit 1
+}
+
+# It goes on to its end, or is undone, whatever becomes of the operator's connection.
+cut_over() {
+    trap '' HUP PIPE
+    begin
+    folders reserve
+    folders roughly
+    for name in $NAMES; do before[$name]=$(there page "$name"); done
+    trap undo EXIT
+    if [ "$FROM" = here ]; then step stopped pause; else step stopped there stop; fi
+    step 'last files and rows, compared and equal' finish_copy
+    [ -z "$(there running)" ] || fail "somebody has started $APP at $OLD" 'run the same command again'
+    if [ "$TO" = here ]; then resume; step 'started, and its pages answer' await_pages; fi
+    # Visitors write at the new place from here on.
+    trap - EXIT
+    if [ "$TO" = here ]; then step 'forwarded' there switch; else step started there start; fi
+    for name in $DATABASES; do "$FROM" sql -e "DROP USER IF EXISTS 'follow_$name'@localhost"; done
+}
+
+follow_alone() { lock; await_link; step "$DATABASES: loaded" follow "$DATABASES"; step "$DATABASES: caught up" catch_up "$DATABASES" 3600; }
+stop_following() {
+    lock
+    [ -n "$(slave "$TO" "$DATABASES" Master_Host)" ] || fail "$DATABASES follows nothing in this direction" 'add --back, or leave it out'
+    trap 'unfollow "$DATABASES" "$TO"; say "$DATABASES follows no more"' EXIT
+    step 'last rows, compared and equal' last_rows
+    "$FROM" sql -e "DROP USER IF EXISTS 'follow_$DATABASES'@localhost"
+}
