@@ -79,14 +79,14 @@ package enum DatabaseSettings {
             """
     }
 
-    /// For one network: a silent member is lost after 1.5 s instead of 5, on hosts that are never busy after half a second.
+    /// For one network: a silent member is lost after 1.2 s instead of 5, on hosts that are never busy after half a second.
     private static func provider(_ host: Host, _ spec: DatabaseSpec, memory: Int) -> String {
         let times =
             switch spec.detection {
             case .usual:
                 [
-                    "evs.keepalive_period=PT0.3S", "evs.inactive_check_period=PT0.1S", "evs.suspect_timeout=PT1.5S",
-                    "evs.inactive_timeout=PT3S", "evs.install_timeout=PT3S", "evs.join_retrans_period=PT0.3S",
+                    "evs.keepalive_period=PT0.1S", "evs.inactive_check_period=PT0.05S", "evs.suspect_timeout=PT1.2S",
+                    "evs.inactive_timeout=PT3S", "evs.install_timeout=PT3S", "evs.join_retrans_period=PT0.1S",
                     "gmcast.peer_timeout=PT1S",
                 ]
             case .fast:
