@@ -68,8 +68,8 @@ struct UpdateRunner: Sendable {
         {
             step = .failed("its tasks did not start in time", isSure: false)
         }
-        // Until all tasks run, errors are those of the outage, or of the image that goes.
-        if step == .serving, let since = timing.serving,
+        // Until all tasks run, errors are those of the outage, or of the image that goes. A paused route answers 503.
+        if step == .serving, tasks.contains(where: \.isServing), let since = timing.serving,
             timing.visited.map({ .now - $0 > .seconds(timing.errors > 0 ? 1 : 5) }) ?? true
         {
             await errors.visit(run.probed)
