@@ -77,7 +77,7 @@ struct ImagesPart: AgentPart {
 
     func addConsoleRoutes(to router: Router<BasicRequestContext>) {
         router.post("v1/hooks/update/:token") { request, _ in
-            let hooks = HostFile.text(UpdatesSystem.token).map(UpdatesSystem.hooks)
+            let hooks = HostFile.text(UpdatesSystem.token).map(EdgeSystem.hooks)
             let isAsked = { (path: String?) in Digest.sha256("/v1\(path ?? "")") == Digest.sha256(request.uri.path) }
             guard isAsked(hooks?.registry) || isAsked(hooks?.outside) else {
                 return Answers.text("there is no such hook\n", status: .notFound)

@@ -43,13 +43,13 @@ struct RouteErrors: Sendable {
 
     private func own(_ routes: [String], within seconds: Double) async -> Int {
         let since = Date().timeIntervalSince1970 - seconds
-        guard let changed = FileStatus(UpdatesSystem.errorLog)?.modified, changed >= since - 1 else { return 0 }
+        guard let changed = FileStatus(EdgeSystem.errorLog)?.modified, changed >= since - 1 else { return 0 }
         let result = try? await Shell.run(Self.counting(routes, since: since))
         return result?.lines.first.flatMap { Int($0) } ?? 0
     }
 
     /// The log and the one before it have up to 8 MB, which the agent need not hold.
-    static func counting(_ routes: [String], since: Double, in log: String = UpdatesSystem.errorLog) -> Command {
+    static func counting(_ routes: [String], since: Double, in log: String = EdgeSystem.errorLog) -> Command {
         let program = #"""
             /"status":5/ && match($0, /"ts":[0-9.]+/) && substr($0, RSTART + 5, RLENGTH - 5) + 0 >= since + 0 && match($0, /"host":"[^":]+/) {
                 if (index(routes, "," tolower(substr($0, RSTART + 8, RLENGTH - 8)) ",")) count++

@@ -74,7 +74,7 @@ package enum CaddyConfiguration {
             include: ["http.log.access"],
             level: "ERROR",
             writer: [
-                "output": "file", "filename": .string(UpdatesSystem.errorLog), "roll_size_mb": 4, "roll_keep": 1,
+                "output": "file", "filename": .string(EdgeSystem.errorLog), "roll_size_mb": 4, "roll_keep": 1,
                 "roll_gzip": false,
             ],
             encoder: [
@@ -86,7 +86,7 @@ package enum CaddyConfiguration {
 
     /// At every name: no application has a path with this token.
     private static func hooks(_ token: String?) -> [Route] {
-        guard let paths = token.map(UpdatesSystem.hooks) else { return [] }
+        guard let paths = token.map(EdgeSystem.hooks) else { return [] }
         return [Route(handle: [console], match: [.init(path: [paths.outside, paths.registry])], terminal: true)]
     }
 

@@ -10,8 +10,6 @@ package enum UpdatesSystem: System {
     package static let directory = "/etc/trivet/updates"
     package static let logins = "\(directory)/logins"
     package static let token = "\(directory)/token"
-    /// Where Caddy notes the answers that are errors.
-    package static let errorLog = "/run/caddy/errors.log"
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {
         guard design.estate.hasUpdates else { return [] }
@@ -39,11 +37,6 @@ package enum UpdatesSystem: System {
 
     package static func token(in design: Design) -> String {
         String(Digest.sha256("\(design.certificates.console.reveal())/updates").prefix(32))
-    }
-
-    /// The paths that say "look now". The registry's is no secret, and has that registry alone asked.
-    package static func hooks(_ token: String) -> (outside: String, registry: String) {
-        ("/hooks/update/\(token)", "/hooks/update/\(Digest.sha256(token).prefix(16))")
     }
 }
 

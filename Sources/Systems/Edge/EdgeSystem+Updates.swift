@@ -1,0 +1,12 @@
+internal import Planning
+
+/// What the edge does for updates.
+extension EdgeSystem {
+    /// Where Caddy notes the answers that are errors.
+    package static let errorLog = "/run/caddy/errors.log"
+
+    /// The paths that say "look now". The registry's is no secret, and has that registry alone asked.
+    package static func hooks(_ token: String) -> (outside: String, registry: String) {
+        ("/hooks/update/\(token)", "/hooks/update/\(Digest.sha256(token).prefix(16))")
+    }
+}
