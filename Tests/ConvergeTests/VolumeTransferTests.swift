@@ -70,6 +70,13 @@ import Testing
         #expect((result.output + result.errors).contains("No space left on device"), "\(result)")
     }
 
+    @Test(arguments: Way.allCases) func `an exact copy deletes what only the volume has`(way: Way) async throws {
+        let place = try await Place()
+        defer { place.remove() }
+        try await Shell.check(place.command(way, isNew: true, isExact: true))
+        #expect(try await place.run("ls volume/").lines == ["sub"])
+    }
+
     @Test(arguments: Way.allCases) func `a source that is not there says so`(way: Way) async throws {
         let place = try await Place()
         defer { place.remove() }
@@ -191,16 +198,24 @@ private struct Place {
         try await Shell.check(VolumeTransfer.firstFile(in: volume)).output.isEmpty
     }
 
-    func command(_ way: VolumeTransferTests.Way, isCheck: Bool = false, isNew: Bool = false) -> Command {
+    func command(_ way: VolumeTransferTests.Way, isCheck: Bool = false, isNew: Bool = false, isExact: Bool = false)
+        -> Command
+    {
         let source = "\(root)/source"
         var target = target
-        target.isNew = isNew
+        (target.isNew, target.isExact) = (isNew, isExact)
         return switch way {
         case .within:
             Command("sh", ["-c", VolumeTransfer.within(target, from: source, isCheck: isCheck)])
         case .between:
             VolumeTransfer.between(
-                Command("sh", ["-c", VolumeTransfer.sender(source, isCheck: isCheck, isNew: isNew, asRoot: true)]),
+                Command(
+                    "sh",
+                    [
+                        "-c",
+                        VolumeTransfer.sender(source, isCheck: isCheck, isNew: isNew, isExact: isExact, asRoot: true),
+                    ]
+                ),
                 Command("sh", ["-c", VolumeTransfer.receiver(target)])
             )
         }

@@ -44,6 +44,7 @@ enum EndToEnd {
     @Suite struct Leaving {}
     @Suite struct Workers {}
     @Suite(.drill) struct Servers {}
+    @Suite(.drill) struct MovingIn {}
     @Suite(.drill) struct Growing {}
     @Suite(.drill) struct OlderDebian {}
     @Suite(.drill) struct Upgrading {}
