@@ -49,7 +49,8 @@ final class ShelfWorld: DiskProbe {
                 return .json(
                     Self.list(state.containers.map { #"{"Id":"c-\#($0)","ImageID":"\#($0)","State":"exited"}"# })
                 )
-            case "services":
+            case "configs" where state.isManager: return .json("[]")
+            case "services", "configs":
                 guard state.isManager else {
                     return .json(#"{"message":"This node is not a swarm manager."}"#, status: 503)
                 }

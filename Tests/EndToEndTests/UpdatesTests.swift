@@ -86,20 +86,30 @@ extension EndToEnd.Updates {
     {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
-            let settings =
-                "{ version: 0.1, storage: { filesystem: { rootdirectory: /srv/trivet/other } }, http: { addr: '127.0.0.1:5001' } }"
+            let place = "/srv/trivet/other"
+            try await lab.on(
+                lab.names[0],
+                """
+                mkdir -p \(place) && cd \(place) && openssl req -x509 -noenc -keyout key -out ca.crt -subj /CN=other -addext subjectAltName=DNS:other.example
+                echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $PWD } }," > settings
+                echo "  http: { addr: '127.0.0.1:5001', tls: { key: $PWD/key, certificate: $PWD/ca.crt } } }" >> settings
+                """
+            ).expect(0)
             try await lab.onAll(
-                "echo \"\(settings)\" > /tmp/other.yml; systemctl stop other; systemd-run -q --collect -u other docker-registry serve /tmp/other.yml"
+                """
+                echo 127.0.0.1 other.example >> /etc/hosts; install -Dt /etc/docker/certs.d/other.example:5001 \(place)/ca.crt
+                systemctl stop other; systemd-run -q --collect -u other docker-registry serve \(place)/settings
+                """
             )
-            try await lab.pushShop("one", to: "127.0.0.1:5001/shop:1.0")
+            try await lab.pushShop("one", to: "other.example:5001/shop:1.0")
             try lab.write(
                 "stacks/shop.yaml",
-                "services:\n  web: { image: '127.0.0.1:5001/shop:1.0', deploy: { replicas: 3 }, \(Self.check) }\n"
+                "services:\n  web: { image: 'other.example:5001/shop:1.0', deploy: { replicas: 3 }, \(Self.check) }\n"
             )
             try await Self.addShop("update: { when: auto, tags: 1.x, trial: 3s }", to: lab)
             try await lab.on(lab.names[0], "rm -r /srv/trivet/other/docker/registry/v2/repositories/shop/_manifests")
                 .expect(0)
-            for tag in ["1.1", "2.0"] { try await lab.pushShop(tag, to: "127.0.0.1:5001/shop:\(tag)") }
+            for tag in ["1.1", "2.0"] { try await lab.pushShop(tag, to: "other.example:5001/shop:\(tag)") }
             let hook = try await lab.trivet("update", "hook").expect(0).lines[0]
             #expect(
                 try await lab.visit(hook, at: lab.hosts[1].outside, root: lab.publicRoot(), ["-X", "POST"]).code == 200
@@ -112,7 +122,7 @@ extension EndToEnd.Updates {
             try await lab.on(lab.names[0], "docker service ls | grep shop_web").says("trivet-copy")
             try await lab.trivet("plan", "--exit-code").expect(0)
             try await lab.onAll(
-                "systemctl stop other; docker container prune -f; docker images -q '127.0.0.1:5001/shop' | xargs -r docker rmi -f; true"
+                "systemctl stop other; docker container prune -f; docker images -q 'other.example:5001/shop' | xargs -r docker rmi -f; true"
             )
             try await lab.trivet("update", "back", "shop").expect(0)
             #expect(try await lab.shop() == "one")

@@ -195,7 +195,7 @@ struct MonitoringFilesTests {
     @Test func `ntfy takes the longest message that there can be`() async throws {
         let names = [
             (".truncatedAlerts", "9999999"), (".alerts", ".Alerts"), (".status", ".Status"),
-            (".annotations", ".Annotations"),
+            (".annotations", ".Annotations"), (".commonLabels", ".CommonLabels"),
         ]
         let template = names.reduce(AlertmanagerFile.ntfyMessage) { $0.replacing($1.0, with: $1.1) }
         let words = String(repeating: "😀", count: 400)

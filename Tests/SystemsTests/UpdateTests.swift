@@ -159,7 +159,7 @@ struct UpdateTests {
                 RegistryPause(.limited(seconds: nil), of: "a", after: pauses.last, now: pauses.last?.until ?? .zero)
             )
         }
-        #expect(pauses.map { $0.until / Duration.seconds(3600) } == [1, 3, 7, 15, 31, 47, 63])
+        #expect(pauses.map { $0.until.components.seconds / 3600 } == [1, 3, 7, 15, 31, 47, 63])
         #expect(pauses.map(\.isNews) == [false, false, false, false, false, true, false])
     }
 
