@@ -232,6 +232,19 @@ struct PagesTests {
         isPossible: Bool
     ) { #expect(action.isPossible(subject, answer, Self.snapshot) == isPossible) }
 
+    @Test func `a service has the buttons of an update only while they can do something`() {
+        var snapshot = Self.snapshot
+        let name = snapshot.status.services[0].name
+        func buttons() -> [ConsoleAction] { [.update, .skip, .back].filter { $0.isPossible(name, "", snapshot) } }
+        snapshot.status.services[0].images = .init()
+        #expect(buttons() == [])
+        snapshot.status.services[0].images?.new = "1.0 → 1.1"
+        #expect(buttons() == [.update, .skip])
+        snapshot.status.services[0].images?.refusal = "it crashed"
+        snapshot.status.services[0].images?.canGoBack = true
+        #expect(buttons() == [.back])
+    }
+
     @Test func `a restore is agreed to after its plan`() {
         let words = [false, true].map { ConsoleAction.restore.words("db/forum", "2026-12-20T14:03", isAgreed: $0) }
         #expect(
