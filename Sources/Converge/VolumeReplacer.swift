@@ -58,7 +58,8 @@ package struct VolumeReplacer: Sendable {
                 next: "take its stack or service away first"
             )
         }
-        let users = try await changer.users(of: name)
+        // No jobs: a migration would run again, on the data that was put back.
+        let users = try await changer.users(of: [name], stacks: [])
         let wasThere = has(name, all)
         var stopped: [ServiceChange.Service] = []
         var failures: [Failure] = []
