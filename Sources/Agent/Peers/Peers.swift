@@ -96,10 +96,6 @@ struct Peers: Sendable {
         try await wire(to: peer, .milliseconds(700)).open(path)
     }
 
-    func isThere(_ peer: Peer) async -> Bool {
-        (try? await wire(to: peer, .milliseconds(700)).send(.get, "/healthz"))?.status == 200
-    }
-
     /// Whether not even its kernel answers: an agent that hangs or restarts does not make a host gone.
     func isGone(_ peer: Peer) async -> Bool {
         guard let port = peer.base.split(separator: ":").last.flatMap({ Int($0) }) else { return false }

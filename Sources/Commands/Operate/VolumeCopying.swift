@@ -140,38 +140,20 @@ struct VolumeCopying: Sendable {
     }
 
     private func command(to place: CopyTarget, isCheck: Bool) -> Command {
+        func sender(_ path: String, asRoot: Bool = false) -> String {
+            VolumeTransfer.sender(path, isCheck: isCheck, isNew: place.isNew, isExact: isExact, asRoot: asRoot)
+        }
         switch source {
         case .host(let host, let path) where host.name == target.name:
             return within(place, path, isCheck)
         case .local(let path) where target.ssh == .local:
             return within(place, path, isCheck)
         case .local(let path):
-            let sender = VolumeTransfer.sender(
-                path,
-                isCheck: isCheck,
-                isNew: place.isNew,
-                isExact: isExact,
-                asRoot: false
-            )
-            return between(Command("sh", ["-c", sender]), place)
+            return between(Command("sh", ["-c", sender(path)]), place)
         case .host(let host, let path):
-            let sender = VolumeTransfer.sender(
-                path,
-                isCheck: isCheck,
-                isNew: place.isNew,
-                isExact: isExact,
-                asRoot: false
-            )
-            return between(connector.command(for: host, script: sender), place)
+            return between(connector.command(for: host, script: sender(path)), place)
         case .elsewhere(let login, let path):
-            let sender = VolumeTransfer.sender(
-                path,
-                isCheck: isCheck,
-                isNew: place.isNew,
-                isExact: isExact,
-                asRoot: true
-            )
-            return between(connector.command(login: login, script: sender), place)
+            return between(connector.command(login: login, script: sender(path, asRoot: true)), place)
         }
     }
 
