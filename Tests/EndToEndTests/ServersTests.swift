@@ -18,11 +18,12 @@ extension EndToEnd.Servers {
         )
         let lab = try await Labs.up("test-cloud", "--estate", source, "--plain", "--mtu", "1450")
         let cloud = try StandIn("hetzner", [UnderTest.binary, lab.name])
+        let account = ["HCLOUD_ENDPOINT": "http://\(cloud.server)/v1"]
         @discardableResult
         func trivet(_ words: String..., status: Int32 = 0) async throws -> CommandResult {
             let start = ContinuousClock.now
             let result = try await Shell.run(
-                lab.command(words, environment: ["HCLOUD_ENDPOINT": "http://\(cloud.server)/v1"], timeout: 900)
+                lab.command(words, environment: account, timeout: 900)
             )
             print("trivet \(words.joined(separator: " ")): \(Int((.now - start) / .seconds(1))) s")
             try #require(result.status == status, "\(result.words.suffix(3000))")
@@ -72,7 +73,10 @@ extension EndToEnd.Servers {
         try await lab.lab("kill", "merlin")
         try await trivet("status", status: 1).says("cx43 is sold out in fsn1", "`type: cx53`")
         try lab.edit("trivet.yaml", "merlin: { server: hetzner", "merlin: { server: { hetzner: { type: cx53 } }")
-        try await Task.sleep(for: .seconds(15))
+        try await eventually("the estate misses merlin, and asks", within: .seconds(90), every: .seconds(1)) {
+            try await Shell.run(lab.command(["host", "replace", "merlin", "--new"], environment: account, timeout: 60))
+                .status == 4
+        }
         try await trivet("host", "replace", "merlin", "--new", "--yes").says("merlin is replaced")
         try await eventually("any host can fail", within: .seconds(240), every: .seconds(3)) {
             try await lab.trivet("status").words.contains("any one host can fail")

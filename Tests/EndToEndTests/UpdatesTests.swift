@@ -64,7 +64,7 @@ extension EndToEnd.Updates {
             try await lab.update(of: "shop", "begins") { $0.last?.outcome == nil }
             let leader = try await lab.leader()
             try await lab.lab("kill", leader)
-            try await Task.sleep(for: .seconds(10))
+            try await eventually("another host leads", within: .seconds(60)) { try await lab.leader() != leader }
             try await lab.lab("start", leader)
             try await lab.becomesWell(within: .seconds(180))
             try await lab.update(of: "shop", "serves", within: 240) {
