@@ -145,6 +145,26 @@ import Testing
         #expect(MarkRows().takeRowOfACopy() != MarkRows().takeRowOfACopy())
     }
 
+    @Test func `a session that inherits a row never puts the mark that is in it already`() async throws {
+        let member = try await FakeMember("a", on: RouterStage.group, report: { Self.report(1) }) {
+            Self.answer($0, "a", isThere: true, lacksTable: false)
+        }
+        var settings = RouterStage.settings([member], host: "a")
+        settings.users[0].exactlyOnce = "d"
+        let stage = try RouterStage(settings)
+        try await stage.run {
+            for _ in 0..<20 {
+                let client = try await stage.client()
+                _ = try await client.ask("INSERT INTO t VALUES (1)")
+                try await client.quit()
+            }
+        }
+        let marks = member.statements.filter { $0.hasPrefix("INSERT INTO `d`.trivet_writes") }
+        #expect(Set(marks).count == 20)
+        #expect(Set(marks.map { $0.split(separator: ",")[1] }).count < 20)
+        await member.die()
+    }
+
     // MARK: The stage
 
     /// Members `a`, which writes go to and which dies of a statement, and `b`.

@@ -5,6 +5,7 @@ struct MarkRows {
     /// No other event loop's, and none's of a router that ran before: who asks for a mark must not find a stranger's.
     private var next = UInt64.random(in: 1..<(1 << 44)) << 20
     private var free: [UInt64] = []
+    private var number: UInt64 = 0
     private var missing: Set<String> = []
     private var made: [String: NIODeadline] = [:]
     private var tidied: [String: NIODeadline] = [:]
@@ -13,6 +14,12 @@ struct MarkRows {
         if let row = free.popLast() { return row }
         next += 1
         return next
+    }
+
+    /// Not counted by each session: a row that was given back still holds its last number, which would pass for the next session's.
+    mutating func nextNumber() -> UInt64 {
+        number += 1
+        return number
     }
 
     mutating func giveBack(_ row: UInt64) { free.append(row) }

@@ -41,8 +41,7 @@ extension Session {
         guard let database = user?.exactlyOnce else { return nil }
         let row = markRow ?? worker.marks.takeRow()
         markRow = row
-        marks += 1
-        return WriteMark(database: database, row: row, number: marks)
+        return WriteMark(database: database, row: row, number: worker.marks.nextNumber())
     }
 
     /// The transaction around it was to be opened.
