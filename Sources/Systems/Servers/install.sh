@@ -83,7 +83,9 @@ by_debootstrap() {
     if command -v apt-get > /dev/null; then apt-get -qq update; apt-get -qqy install --no-install-recommends debootstrap debian-archive-keyring fdisk e2fsprogs dosfstools wget; fi
     for tool in debootstrap sfdisk mkfs.ext4; do command -v $tool > /dev/null || fail "the rescue system lacks $tool"; done
     wipe "$1"
-    printf '%s\n' 'label: gpt' ',1M,21686148-6449-6E6F-744E-656564454649' ',256M,U' ',,L' | sfdisk -q -W always --no-reread --no-tell-kernel "$1"
+    # systemd mounts a partition of EFI's type by itself, and fails at an empty one.
+    if [ -d /sys/firmware/efi ]; then boot=U; else boot=L; fi
+    printf '%s\n' 'label: gpt' ',1M,21686148-6449-6E6F-744E-656564454649' ",256M,$boot" ',,L' | sfdisk -q -W always --no-reread --no-tell-kernel "$1"
     partx -u "$1"
     system=$(part "$1" 3)
     mkfs.ext4 -qF "$system"
