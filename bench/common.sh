@@ -50,11 +50,13 @@ first_host() { hosts | head -n 1 | cut -d' ' -f1; }
 on() { local host=$1; shift; "$trivet" host shell "$host" -- "$@" < /dev/null; }
 # inside HOST COMMAND…: a program of this machine on the network of a lab host, so that it is no load on that host's system
 # and may ask where the firewall lets only hosts ask.
-inside() {
+inside() { (inside_instead "$@"); }
+# In place of this shell, so that a job can be ended.
+inside_instead() {
   local host=$1 number
   shift
   number=$(sed -nE 's/.*"number" *: *([0-9]+).*/\1/p' "$(dirname "$estate")/lab.json")
-  ip netns exec "tl$number-$host" "$@"
+  exec ip netns exec "tl$number-$host" "$@"
 }
 # others HOST…: the estate's hosts without these.
 others() { hosts | cut -d' ' -f1 | grep -vxF "$(printf '%s\n' "$@")"; }
@@ -102,6 +104,8 @@ as_before() {
 messages() {
   curl -s "http://$address:8081/control" | python3 -c 'import json, sys; print(sum(sys.argv[1] in m["text"] for m in json.load(sys.stdin)))' "$1"
 }
+# How often a host was marked as lost.
+marks() { "$trivet" events --limit 10000 | grep -c 'host lost' || true; }
 machine() {
   printf '%s, %s cores, %s GB, kernel %s, %s\n' "$(sed -n 's/^model name[^:]*: //p' /proc/cpuinfo | head -n 1)" \
     "$(nproc)" "$(awk '/MemTotal/ { printf "%.0f", $2 / 1e6 }' /proc/meminfo)" "$(uname -r)" "$(date +%Y-%m-%d)"

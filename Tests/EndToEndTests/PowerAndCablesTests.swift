@@ -1,3 +1,4 @@
+import Hosts
 import Planning
 import Testing
 
@@ -31,6 +32,23 @@ extension EndToEnd.PowerAndCables {
         try await lab.restoring {
             try await Self.fail(try await lab.leader(), of: lab, within: .seconds(150))
             try await lab.trivet("events", "--limit", "100").says("election called")
+        }
+    }
+
+    @Test(.drill) func `each host loses power in turn, and neither a reading nor a row is lost or doubled`()
+        async throws
+    {
+        let lab = try await Labs.shared.weather()
+        try await lab.restoring {
+            for name in ["failover", "database"] {
+                let bench = Command(
+                    "\(UnderTest.project)/bench/\(name)",
+                    ["each", "3"],
+                    environment: TestLab.surroundings(lab.name),
+                    timeout: 900
+                )
+                print(try await Shell.run(bench).expect(0).says(" 0 lost, 0 doubled").words)
+            }
         }
     }
 
