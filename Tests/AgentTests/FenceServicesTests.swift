@@ -188,25 +188,29 @@ struct FenceServicesTests {
         known.put(FilesStatus(.working, client: "10.78.0.3:0/77", osds: [2]), of: "h3")
         let reporter = Self.reporter(fixture, tools, neighbours, known)
         var lost = LostHosts()
-        for _ in 0..<4 {
-            await fixture.keeper.refresh()
-            await reporter.pass(&lost)
-        }
+        for _ in 0..<4 { await reporter.pass(&lost) }
         let year = CephFenceActions.forGood
         #expect(
-            Set(tools.said) == [
-                "trivet-fence: osd blocklist add 10.78.0.3:0/77 \(year)", "trivet-fence: osd down 2",
-                "admin: mds fail h3", "trivet-fence: osd blocklist add 10.78.0.3:0/2506239467 \(year)",
+            tools.said == [
+                "trivet-fence: osd blocklist add 10.78.0.3:0/2506239467 \(year)",
                 "trivet-fence: tell mds.0 client evict id=4283",
             ]
         )
-        #expect(tools.said.count == 5)
+        #expect(
+            tools.told.withLock { $0 } == [
+                CephOrder("osd down", ["ids": .list(["2"])]), .block("10.78.0.3:0/77", seconds: year),
+                CephOrder("mds fail", ["role_or_gid": .text("h3")]),
+            ]
+        )
         #expect(try await fixture.journal.entries().first?.subject == "h3")
     }
 
-    @Test(arguments: [true, false])
-    func `Ceph hears of a host before the Swarm has noticed only when all miss it`(isMissedByOthers: Bool) async throws
-    {
+    @Test(arguments: [(true, 1, false), (false, 1, false), (true, 2, false), (true, 1, true)])
+    func `the leading monitor's host tells Ceph before the Swarm has noticed, if all miss a host and it stays away`(
+        isMissedByOthers: Bool,
+        leader: Int,
+        thaws: Bool
+    ) async throws {
         let docker = Self.docker(["h1": "ready", "h2": "ready", "h3": "ready"])
         let peer = StubServer { _ in .json(isMissedByOthers ? #"{"silent":["h3"]}"# : #"{"silent":[]}"#) }
         let fixture = try WatcherTests.Fixture(Docker.Client.patient(docker.path))
@@ -215,8 +219,10 @@ struct FenceServicesTests {
             peer.stop()
             JournalTests.remove(fixture.path)
         }
-        let tools = CephCommands(settledAfter: 1)
         let neighbours = Self.neighbours(docker, peer: peer)
+        let tools = CephCommands(settledAfter: 1, leader: leader) {
+            if thaws { _ = neighbours.suspects.set("10.78.0.3", isSuspect: true) }
+        }
         _ = neighbours.suspects.set("10.78.0.3", isSuspect: true, isGone: true)
         if isMissedByOthers { neighbours.suspects.lost.put(["h3"]) }
         let known = KnownFiles()
@@ -224,7 +230,7 @@ struct FenceServicesTests {
         let reporter = Self.reporter(fixture, tools, neighbours, known)
         var lost = LostHosts()
         for _ in 0..<3 { await reporter.pass(&lost) }
-        #expect(tools.said.count == (isMissedByOthers ? 5 : 0))
+        #expect(tools.told.withLock { $0.count } == (isMissedByOthers && leader == 1 && !thaws ? 3 : 0))
     }
 
     static func reporter(
@@ -236,10 +242,9 @@ struct FenceServicesTests {
         LossReporter(
             settings: settings,
             ceph: tools.client("trivet-fence"),
-            admin: tools.client("admin"),
-            keeper: fixture.keeper,
+            tell: { tools.hear($0) },
+            monitor: { tools.monitor },
             neighbours: neighbours,
-            suspects: neighbours.suspects,
             known: known,
             isWanted: { true },
             journal: fixture.journal,
@@ -253,24 +258,39 @@ struct FenceServicesTests {
         private let changes = Mutex<[String]>([])
         /// So often they are asked before they have agreed to go on without h3's monitor.
         private let unsettled: Mutex<Int>
+        let told = Mutex<[CephOrder]>([])
         var said: [String] { changes.withLock { $0 } }
 
-        init(settledAfter times: Int = 0) { unsettled = Mutex(times) }
+        private let leader: Int
+        private let meanwhile: @Sendable () -> Void
 
-        private var monitors: String {
+        init(settledAfter times: Int, leader: Int = 1, meanwhile: @escaping @Sendable () -> Void = {}) {
+            unsettled = Mutex(times)
+            self.leader = leader
+            self.meanwhile = meanwhile
+        }
+
+        var monitor: Ceph.Monitor? {
             let isSettled = unsettled.withLock { left in
                 left -= 1
                 return left < 0
             }
-            let all = #""mons":[{"rank":0,"name":"h1"},{"rank":1,"name":"h2"},{"rank":2,"name":"h3"}]"#
-            return #"{\#(all),"quorum":\#(isSettled ? "[0,1]" : "[0,1,2]")}"#
+            let all =
+                #""mons":[{"rank":0,"name":"h\#(leader)"},{"rank":1,"name":"h\#(3 - leader)"},{"rank":2,"name":"h3"}]"#
+            let json = #"{"monmap":{\#(all)},"quorum":\#(isSettled ? "[0,1]" : "[0,1,2]")}"#
+            meanwhile()
+            return try? JSONDecoder().decode(Ceph.Monitor.self, from: Data(json.utf8))
+        }
+
+        func hear(_ orders: [CephOrder]) -> [CephAnswer] {
+            told.withLock { $0 += orders }
+            return orders.map { _ in CephAnswer() }
         }
 
         func client(_ user: String) -> Ceph.Client {
             Ceph.Client(user: user) { _, arguments, _ in
                 let words = arguments.dropFirst(6).joined(separator: " ")
                 switch words {
-                case "mon dump": return Ceph.Output(status: 0, output: self.monitors)
                 case "tell mds.0 client ls": return Ceph.Output(status: 0, output: CephSamples.sessions)
                 default:
                     self.changes.withLock { $0.append("\(user): \(words)") }

@@ -88,11 +88,27 @@ struct HeartbeatsTests {
         )
         #expect(await watch.missedNow(peers.all[0], before: before) == missed)
         #expect(suspects.current == (missed >= 2 ? ["10.0.0.0"] : []))
-        // Whose connection ended may have lost no more than its agent.
-        if case .beginning = answer {
-        } else {
-        }
         if case .beginning = answer { #expect(known["peer0"]?.client == "10.0.0.2:0/7") }
+    }
+
+    @Test func `a host whose agent went first is gone too, for as long as its kernel is silent`() async throws {
+        let stub = StubServer { _ in .json("{}", status: 404) }
+        defer { stub.stop() }
+        let fixture = try WatcherTests.Fixture(VolumeFixture.client(stub))
+        let (peers, suspects) = (PeersTests.peers([stub]), Suspects())
+        let silences = Mutex([true, true, false, true, true, true, true, false])
+        let watch = PeerWatch(
+            peers: peers,
+            suspects: suspects,
+            keeper: fixture.keeper,
+            refusal: QuickRefusal { _ in nil },
+            known: KnownFiles(),
+            knock: { _ in silences.withLock { $0.removeFirst() } }
+        )
+        for isGone in [false, true, true, false] {
+            _ = await watch.missedNow(peers.all[0], before: 2)
+            #expect(suspects.gone.value.isEmpty != isGone && suspects.current == ["10.0.0.0"])
+        }
     }
 }
 

@@ -38,11 +38,10 @@ struct IsolationKeeperTests {
             run: { command in
                 scripts.withLock { $0.append(command.input ?? "") }
                 return CommandResult(status: 0)
-            },
-            isGone: { $0.name == "h1" }
+            }
         )
         var isolation = Isolation()
-        _ = suspects.set("10.78.0.1", isSuspect: true)
+        _ = suspects.set("10.78.0.1", isSuspect: true, isGone: true)
         for _ in 1...3 { await keeper.pass(&isolation) }
         #expect(suspects.current == ["10.78.0.1", "10.78.0.2"] && suspects.silent == ["10.78.0.1"])
         #expect(peer.requests.filter { $0.target == "/v1/isolation" }.last?.body == #"{"host":"h3","unseen":"h1"}"#)
@@ -60,6 +59,7 @@ struct IsolationKeeperTests {
         for address in ["10.78.0.1", "10.78.0.2"] { _ = suspects.set(address, isSuspect: true, isGone: true) }
         #expect(await keeper.keepSilent(wasDeaf: false))
         #expect(scripts.withLock { $0.last }?.contains("tcp sport != { 22, 9740 } drop") == true)
+        _ = suspects.set("10.78.0.2", isSuspect: true)
         #expect(await !keeper.keepSilent(wasDeaf: true))
         #expect(scripts.withLock { $0.last }?.contains("drop") == false)
     }

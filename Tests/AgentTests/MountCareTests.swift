@@ -119,19 +119,22 @@ struct MountCareTests {
         }
     }
 
-    @Test(arguments: [true, false])
-    func `files that hang are remounted when Ceph has blocklisted their client, though it does not know`(
-        isBlocklisted: Bool
-    ) async throws {
+    @Test(arguments: [true, false], [MountTouch.hangs, .fails("it is no directory")])
+    func
+        `files that hang or fail are remounted at once when Ceph has blocklisted their client, though it does not know`(
+            isBlocklisted: Bool,
+            touch: MountTouch
+        ) async throws
+    {
         let fixture = try Fixture()
         defer { JournalTests.remove(fixture.path) }
         var memory = MountCare.Memory()
         await fixture.care.pass(&memory)
         fixture.mount.change {
-            $0.touch = .hangs
+            $0.touch = touch
             $0.blocklisted = isBlocklisted ? ["10.0.0.1:0/1"] : []
         }
-        for _ in 0..<2 { await fixture.care.pass(&memory) }
+        await fixture.care.pass(&memory)
         #expect(fixture.mount.steps == (isBlocklisted ? ["stop", "start"] : []))
     }
 

@@ -92,13 +92,10 @@ struct CephTests {
         #expect(try await Self.saying("\n[][]").client.blocklist().isEmpty)
     }
 
-    @Test func `a client is blocklisted and an OSD is called down`() async throws {
+    @Test func `a client is blocklisted`() async throws {
         let tools = Self.saying("")
         try await tools.client.block("10.0.0.2:0/1", seconds: 60)
-        try await tools.client.markDown(osds: [0, 4])
-        try await tools.client.markDown(osds: [])
-        try await tools.client.fail(mds: "h3")
-        #expect(tools.words == ["osd blocklist add 10.0.0.2:0/1 60", "osd down 0 4", "mds fail h3"])
+        #expect(tools.words == ["osd blocklist add 10.0.0.2:0/1 60"])
     }
 }
 
@@ -177,7 +174,7 @@ extension CephTests {
             Error EPERM: Permission denied.
             """
         let failure = await #expect(throws: Ceph.Failure.self) {
-            try await Tools { _ in Ceph.Output(status: 1, errors: errors) }.client.fail(mds: "0")
+            try await Tools { _ in Ceph.Output(status: 1, errors: errors) }.client.block("10.0.0.2:0/1", seconds: 60)
         }
         #expect(failure?.message == "Error EPERM: Permission denied." && failure?.code == .denied)
     }

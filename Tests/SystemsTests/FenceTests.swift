@@ -116,38 +116,32 @@ import Testing
 }
 
 @Suite struct LostHostsTests {
-    @Test func `the leader tells of a loss once`() {
+    @Test func `a loss is told once`() {
         var lost = LostHosts()
-        #expect(lost.next(isLeader: true, absences: ["a": .gone]) == ["a"])
-        #expect(lost.next(isLeader: true, absences: ["a": .gone]) == [])
-        #expect(lost.next(isLeader: true, absences: ["a": .gone, "b": .gone]) == ["b"])
-    }
-
-    @Test func `others do not tell, but who comes to lead does`() {
-        var lost = LostHosts()
-        #expect(lost.next(isLeader: false, absences: ["a": .gone]) == [])
-        #expect(lost.next(isLeader: true, absences: ["a": .gone]) == ["a"])
+        #expect(lost.next(["a": .gone]) == ["a"])
+        #expect(lost.next(["a": .gone]) == [])
+        #expect(lost.next(["a": .gone, "b": .gone]) == ["b"])
     }
 
     @Test func `a host that is not certainly gone is not told of`() {
         var lost = LostHosts()
-        #expect(lost.next(isLeader: true, absences: ["a": .unclear, "b": .present]) == [])
+        #expect(lost.next(["a": .unclear, "b": .present]) == [])
     }
 
     @Test(arguments: [[:], ["a": Absence.present]]) func `a host that came back may be lost again`(
         meanwhile: [String: Absence]
     ) {
         var lost = LostHosts()
-        #expect(lost.next(isLeader: true, absences: ["a": .gone]) == ["a"])
-        _ = lost.next(isLeader: true, absences: meanwhile)
-        #expect(lost.next(isLeader: true, absences: ["a": .gone]) == ["a"])
+        #expect(lost.next(["a": .gone]) == ["a"])
+        _ = lost.next(meanwhile)
+        #expect(lost.next(["a": .gone]) == ["a"])
     }
 
     @Test func `a host of which nobody can say anything for a while is not lost twice`() {
         var lost = LostHosts()
-        #expect(lost.next(isLeader: true, absences: ["a": .gone]) == ["a"])
-        #expect(lost.next(isLeader: true, absences: ["a": .unclear]) == [])
-        #expect(lost.next(isLeader: true, absences: ["a": .gone]) == [])
+        #expect(lost.next(["a": .gone]) == ["a"])
+        #expect(lost.next(["a": .unclear]) == [])
+        #expect(lost.next(["a": .gone]) == [])
     }
 
     @Test func `a host is lost only when all others miss its kernel, and they are a majority`() {
@@ -168,8 +162,8 @@ import Testing
 
     @Test func `what did not work is tried again`() {
         var lost = LostHosts()
-        #expect(lost.next(isLeader: true, absences: ["a": .gone]) == ["a"])
+        #expect(lost.next(["a": .gone]) == ["a"])
         lost.failed("a")
-        #expect(lost.next(isLeader: true, absences: ["a": .gone]) == ["a"])
+        #expect(lost.next(["a": .gone]) == ["a"])
     }
 }

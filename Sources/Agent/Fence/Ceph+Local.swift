@@ -3,6 +3,16 @@ internal import Hosts
 internal import Planning
 internal import Systems
 
+extension CephOrder {
+    /// Ceph takes no whole number of seconds there.
+    static func block(_ client: String, seconds: Int) -> CephOrder {
+        CephOrder(
+            "osd blocklist",
+            ["blocklistop": .text("add"), "addr": .text(client), "expire": .decimal(Double(seconds) + 0.5)]
+        )
+    }
+}
+
 extension Ceph.Client {
     /// With the tools on this host.
     ///
@@ -27,18 +37,10 @@ extension Ceph.Client {
         if words == ["status"] || words == ["osd", "blocklist", "ls"] {
             return CephOrder(words.joined(separator: " "), ["format": .text("json")])
         }
-        if words.starts(with: ["osd", "down"]) { return CephOrder("osd down", ["ids": .list(Array(words[2...]))]) }
-        if words.count == 3, words.starts(with: ["mds", "fail"]) {
-            return CephOrder("mds fail", ["role_or_gid": .text(words[2])])
-        }
-        guard words.count == 5, words.starts(with: ["osd", "blocklist", "add"]), let seconds = Double(words[4]) else {
+        guard words.count == 5, words.starts(with: ["osd", "blocklist", "add"]), let seconds = Int(words[4]) else {
             return nil
         }
-        // Ceph takes no whole number there.
-        return CephOrder(
-            "osd blocklist",
-            ["blocklistop": .text("add"), "addr": .text(words[3]), "expire": .decimal(seconds + 0.5)]
-        )
+        return .block(words[3], seconds: seconds)
     }
 
     private static func speak(_ order: CephOrder, as user: String, within seconds: Double) async throws -> Ceph.Output {

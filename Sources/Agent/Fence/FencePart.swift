@@ -58,6 +58,7 @@ struct Fence: Sendable {
         let isWanted: @Sendable () -> Bool = { (try? config())?.engine == .ceph }
         let users = VolumeUsers(docker: docker)
         let quick = ceph.within(.seconds(5))
+        let monitor = "/run/ceph/ceph-mon.\(settings.host).asok"
         return [
             MountCare(
                 watch: watch,
@@ -80,23 +81,15 @@ struct Fence: Sendable {
                 config: config,
                 journal: journal
             ),
-            IsolationKeeper(
-                settings: settings,
-                peers: neighbours.peers,
-                suspects: suspects,
-                journal: journal,
-                isGone: { await neighbours.peers.isGone($0) }
-            ),
+            IsolationKeeper(settings: settings, peers: neighbours.peers, suspects: suspects, journal: journal),
             MonitorCare(settings: settings, journal: journal),
             LossReporter(
                 settings: settings,
                 ceph: ceph,
-                admin: .local(CephNames.admin),
-                keeper: context.table,
+                monitor: { Ceph.AdminSocket(monitor).monitor() },
                 neighbours: neighbours,
-                suspects: suspects,
                 known: known,
-                isWanted: isWanted,
+                isWanted: { FileManager.default.fileExists(atPath: monitor) },
                 journal: journal,
                 logger: logger
             ),

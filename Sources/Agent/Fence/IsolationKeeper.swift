@@ -17,7 +17,6 @@ struct IsolationKeeper: Service {
     let suspects: Suspects
     let journal: Journal
     var run: @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }
-    var isGone: @Sendable (Peers.Peer) async -> Bool
 
     func run() async throws {
         // Two hosts have no third that could see both.
@@ -26,9 +25,7 @@ struct IsolationKeeper: Service {
             var isolation = Isolation()
             var isDeaf = false
             let (_, signal) = suspects.gone.enrol()
-            while (try? await isolation.cause == nil && suspects.gone.value.isEmpty
-                ? Beat.wait(for: signal) : Beat.wait()) != nil
-            {
+            while (try? await Beat.wait(for: signal)) != nil {
                 await pass(&isolation)
                 if isolation.cause == nil { isDeaf = await keepSilent(wasDeaf: isDeaf) }
             }
@@ -60,15 +57,7 @@ struct IsolationKeeper: Service {
     /// A host that hears nobody may still be heard, and would call elections of Ceph and the Swarm without end. Agents still reach each
     /// other both ways, so that hosts which all did this find together again.
     func keepSilent(wasDeaf: Bool) async -> Bool {
-        var isDeaf = suspects.gone.value.count == peers.all.count
-        if isDeaf, wasDeaf {
-            isDeaf = await withTaskGroup(of: Bool.self) { group in
-                for peer in peers.all { group.addTask { await isGone(peer) } }
-                return await group.allSatisfy(\.self)
-            }
-            // Its agent may be down, and must not be waited for.
-            if !isDeaf { suspects.gone.put([]) }
-        }
+        let isDeaf = suspects.gone.value.count == peers.all.count
         if isDeaf { await leave(isAnswering: true) } else if wasDeaf { await join() }
         return isDeaf
     }
@@ -81,27 +70,18 @@ struct IsolationKeeper: Service {
         )
     }
 
-    /// Both questions at once: a look takes less than a beat.
     private func seen() async -> Isolation.Seen {
-        let silent = peers.all.filter { suspects.silent.contains($0.address) }
-        let earlier = silent.filter { $0.name < settings.host }
-        guard !earlier.isEmpty, silent.count < peers.all.count else {
+        let unseen = peers.all.filter { suspects.gone.value.contains($0.address) && $0.name < settings.host }
+        let answering = peers.without(suspects.silent)
+        guard !unseen.isEmpty, !answering.all.isEmpty else {
             return Isolation.Seen(unseen: [], others: [:], hosts: peers.all.count + 1)
         }
-        let answering = Peers(
-            all: peers.all.filter { peer in !silent.contains { $0.name == peer.name } },
-            http: peers.http,
-            deadline: peers.deadline
+        let answers: [(peer: Peers.Peer, answer: Result<Neighbourhood, Peers.Failure>)] = await answering.ask(
+            "/v1/silent"
         )
-        async let answers: [(peer: Peers.Peer, answer: Result<Neighbourhood, Peers.Failure>)] =
-            answering.ask("/v1/silent")
-        let unseen = await withTaskGroup(of: String?.self) { group in
-            for peer in earlier { group.addTask { await isGone(peer) ? peer.name : nil } }
-            return await group.reduce(into: Set<String>()) { names, name in if let name { names.insert(name) } }
-        }
-        let others = await answers.compactMap { peer, answer in (try? answer.get()).map { (peer.name, $0) } }
+        let others = answers.compactMap { peer, answer in (try? answer.get()).map { (peer.name, $0) } }
         return Isolation.Seen(
-            unseen: unseen,
+            unseen: Set(unseen.map(\.name)),
             others: Dictionary(uniqueKeysWithValues: others),
             hosts: peers.all.count + 1
         )

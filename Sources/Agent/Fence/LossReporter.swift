@@ -1,5 +1,7 @@
 internal import Engines
+internal import Hosts
 internal import Logging
+internal import Planning
 internal import ServiceLifecycle
 internal import Systems
 
@@ -12,11 +14,13 @@ internal import Systems
 struct LossReporter: Service {
     let settings: AgentSettings
     let ceph: Ceph.Client
-    /// May replace a metadata server; its key lies on hosts with a monitor only.
-    let admin: Ceph.Client
-    let keeper: TableKeeper
+    /// As `client.admin`, whose key lies on hosts with a monitor. One program for all, since its start takes longer than they do.
+    var tell: @Sendable ([CephOrder]) async throws -> [CephAnswer]? = {
+        CephSpeaker.answers(try await Shell.run(CephSpeaker.command($0)))
+    }
+    /// This host's. The host of the leading monitor tells.
+    let monitor: @Sendable () -> Ceph.Monitor?
     let neighbours: Neighbours
-    let suspects: Suspects
     let known: KnownFiles
     let isWanted: @Sendable () -> Bool
     let journal: Journal
@@ -28,25 +32,25 @@ struct LossReporter: Service {
         guard !settings.peers.isEmpty else { return try await gracefulShutdown() }
         await cancelWhenGracefulShutdown {
             var lost = LostHosts()
-            let (_, signal) = suspects.lost.enrol()
+            let (_, signal) = neighbours.suspects.lost.enrol()
             while (try? await Beat.wait(for: signal)) != nil {
-                if isWanted() { await pass(&lost) }
+                if neighbours.silent.isEmpty || isWanted() { await pass(&lost) }
             }
         }
     }
 
     func pass(_ lost: inout LostHosts) async {
-        let silent = suspects.current
-        // The estate's own verdict needs no leader of the Swarm.
-        let isFirst = settings.peers.allSatisfy { silent.contains($0.address) || settings.host < $0.name }
-        let isLeader = suspects.lost.value.isEmpty ? await keeper.isLeader(settings.address) : isFirst
         var absences: [String: Absence] = [:]
-        for peer in settings.peers where silent.contains(peer.address) {
-            absences[peer.name] = isLeader ? await neighbours.judge(peer.name) : .unclear
-        }
-        for host in lost.next(isLeader: isLeader, absences: absences) {
+        for host in neighbours.silent { absences[host] = await neighbours.judge(host) }
+        for host in lost.next(absences) {
             do {
-                try await report(host)
+                guard let leads = try await leads(without: host), neighbours.silent.contains(host),
+                    await neighbours.judge(host) == .gone
+                else {
+                    lost.failed(host)
+                    continue
+                }
+                if leads { try await report(host) }
             } catch {
                 logger.warning("Ceph is not told of a lost host", metadata: ["host": "\(host)", "problem": "\(error)"])
                 lost.failed(host)
@@ -54,43 +58,36 @@ struct LossReporter: Service {
         }
     }
 
-    /// Whether the monitors have agreed to go on without the host's. A change that is proposed earlier waits for the lost
-    /// one's word, and makes the others see later that it is lost.
-    private func isSettled(without host: String) async throws -> Bool {
-        if let own = Ceph.AdminSocket("/run/ceph/ceph-mon.\(settings.host).asok").monitor() {
-            return !own.quorum.isEmpty && !own.monmap.mons.contains { $0.name == host && own.quorum.contains($0.rank) }
-        }
-        let monitors = try await ceph.within(.seconds(4)).monitors()
-        guard let rank = monitors.all.first(where: { $0.name == host })?.rank else { return true }
-        return !(monitors.quorum ?? []).contains(rank)
-    }
-
-    private func settle(without host: String) async throws {
-        let end = ContinuousClock.now + .seconds(12)
-        while .now < end {
-            guard (try? await isSettled(without: host)) != true else { return }
+    /// Waits up to 12 s until the monitors go on without the host's; nil without a quorum. A change that is proposed earlier waits for the
+    /// lost one's word, and makes the others see later that it is lost.
+    private func leads(without host: String) async throws -> Bool? {
+        var quorum: [String] = []
+        for _ in 0..<240 where neighbours.silent.contains(host) {
+            guard let own = monitor() else { return nil }
+            quorum = own.quorum.sorted().compactMap { rank in own.monmap.mons.first { $0.rank == rank }?.name }
+            if !quorum.isEmpty, !quorum.contains(host) { break }
             try await clock.sleep(for: .milliseconds(50))
         }
+        return quorum.first { $0 != host }.map { $0 == settings.host }
     }
 
-    /// All at once.
+    /// The next metadata server would wait for a client that is not blocklisted yet.
     private func report(_ host: String) async throws {
-        try await settle(without: host)
-        // It was only frozen.
-        guard neighbours.silent.contains(host) else { return }
         let files = known[host]
-        let patient = ceph.within(.seconds(20))
-        async let downs: Void? = try? patient.markDown(osds: files?.osds ?? [])
-        async let server: Void? = try? admin.within(.seconds(20)).fail(mds: host)
+        let osds = (files?.osds ?? []).map(String.init)
+        let down = osds.isEmpty ? [] : [CephOrder("osd down", ["ids": .list(osds)])]
+        let block = (files?.client).map { [CephOrder.block($0, seconds: CephFenceActions.forGood)] } ?? []
+        let answers = try await tell(down + block + [CephOrder("mds fail", ["role_or_gid": .text(host)])])
+        guard let answers, block.isEmpty || answers.dropLast().last?.status == 0 else {
+            throw Failure(.refused, answers?.map(\.words).joined(separator: "; ") ?? "Ceph's monitors do not answer")
+        }
         if let client = files?.client {
-            try await patient.block(client, seconds: CephFenceActions.forGood)
             await journal.note(
                 what: JournalEntry.What.hostBlocklisted,
                 subject: host,
                 detail: "it is lost: Ceph takes nothing more from its files' client \(client)"
             )
         }
-        _ = await (downs, server)
         try await blocklistOthers(of: host)
     }
 
@@ -99,8 +96,9 @@ struct LossReporter: Service {
         let address = settings.address(of: host) ?? host
         for attempt in 1...5 {
             do {
+                // A host that is back may have a new client by now.
                 for session in try await ceph.within(.seconds(2)).sessions()
-                where session.address.hasPrefix("\(address):") {
+                where session.address.hasPrefix("\(address):") && neighbours.silent.contains(host) {
                     try await ceph.block(session.address, seconds: CephFenceActions.forGood)
                     try await ceph.within(.seconds(2)).evict(session: session.id)
                 }

@@ -13,8 +13,6 @@ struct MountCare: Service {
     private static let patience = 5
     /// While another metadata server takes over, files do not answer either.
     private static let hangPatience = 8
-    /// In every so many looks in which they hang Ceph is asked about its client.
-    private static let doubt = 2
 
     let watch: MountWatch
     let gate: CephGate
@@ -56,13 +54,13 @@ struct MountCare: Service {
         case .working: await settle(&memory)
         case .blocklisted: await repair(because: Self.blocklisted, &memory)
         case .broken where memory.broken >= Self.patience: await repair(because: status.words ?? "", &memory)
-        case .hung:
-            if memory.hung % Self.doubt == 0, let client = status.client, await isBlocklisted(client) {
+        case .hung, .broken:
+            if let client = status.client, await isBlocklisted(client) {
                 await repair(because: Self.blocklisted, &memory)
             } else if memory.hung == Self.hangPatience {
                 await journal.note(what: JournalEntry.What.mountHung, subject: VolumeConfig.root)
             }
-        case .broken, .missing: break
+        case .missing: break
         }
     }
 

@@ -37,7 +37,7 @@ struct Neighbours: Sendable {
     /// Asked only of a host that did not answer just now, so that this host itself misses it. A manager with a quorum
     /// knows what the Swarm says; only where that is nothing the others are asked.
     func judge(_ host: String) async -> Absence {
-        if suspects.lost.value.contains(host), silent.contains(host) { return .gone }
+        if suspects.lost.value.contains(host), missed.gone?.contains(host) == true { return .gone }
         var own = await seen()
         own.silent.insert(host)
         let alone = Absence.judge(host, own: own, others: [], hosts: peers.all.count + 1)
@@ -49,10 +49,7 @@ struct Neighbours: Sendable {
     }
 
     /// Those that are worth asking: nobody waits for a host that is known to be silent.
-    var answering: Peers {
-        let silent = suspects.current
-        return Peers(all: peers.all.filter { !silent.contains($0.address) }, http: peers.http, deadline: peers.deadline)
-    }
+    var answering: Peers { peers.without(suspects.current) }
 
     /// As this host tells others.
     func seen() async -> Neighbourhood { Neighbourhood(silent: silent, states: await states()) }
@@ -72,12 +69,7 @@ struct Neighbours: Sendable {
 
     /// Only a manager with a quorum says anything.
     private func states() async -> [String: String]? {
-        let docker = docker
-        let nodes = try? await withDeadline(seconds: patience) {
-            try await docker.nodes()
-        } onExpiry: {
-            Planning.Failure(.timeout, "Docker does not answer")
-        }
+        let nodes = await answer(within: patience) { try await docker.nodes() }
         guard let all = nodes?.map({ $0.status(settings) }), all.contains(where: \.leader) else { return nil }
         let names = Dictionary(peers.all.map { ($0.address, $0.name) }) { first, _ in first }
         // A host that joined again is there twice: the better word counts.

@@ -4,7 +4,7 @@ internal import Synchronization
 internal import Systems
 
 /// Hears from each peer every second. One that falls silent is a suspect, and so is one whose agent cannot be reached
-/// twice in a row.
+/// twice in a row. A suspect is gone for as long as its kernel answers no knock.
 struct PeerWatch: Service {
     let peers: Peers
     let suspects: Suspects
@@ -16,6 +16,8 @@ struct PeerWatch: Service {
     var routing: @Sendable (RoutingNews?, _ peer: String) async -> Void = { _, _ in }
     /// Hears that a host is gone, not just its agent.
     var lost: @Sendable (Peers.Peer) async -> Void = { _ in }
+    /// In place of ``Peers/isGone(_:)``.
+    var knock: (@Sendable (Peers.Peer) async -> Bool)?
     var clock: any Clock<Duration> = ContinuousClock()
 
     func run() async throws {
@@ -31,16 +33,22 @@ struct PeerWatch: Service {
 
     private func watch(_ peer: Peers.Peer) async {
         var missed = 0
-        repeat { missed = await missedNow(peer, before: missed) } while await pause(missed)
-    }
-
-    /// An agent that is just being restarted is back within the first of these.
-    private func pause(_ missed: Int) async -> Bool {
-        (try? await clock.sleep(for: missed == 0 ? .milliseconds(500) : .seconds(1))) != nil
+        while !Task.isCancelled {
+            missed = await missedNow(peer, before: missed)
+            // An agent that is just being restarted is back within the first of these. Knocks take their own time.
+            if !suspects.gone.value.contains(peer.address) {
+                try? await clock.sleep(for: missed == 0 ? .milliseconds(500) : .seconds(1))
+            }
+        }
     }
 
     /// Returns when nothing more is heard from the peer.
     func missedNow(_ peer: Peers.Peer, before: Int) async -> Int {
+        if before >= 2 {
+            let isGone = await isGone(peer, suspects.gone.value.contains(peer.address) ? 1 : 3)
+            await judge(peer, missed: before + 1, isGone: isGone)
+            if isGone { return before + 1 }
+        }
         let end = await HeartbeatListener(peers: peers).listen(to: peer) { sign in
             if let files = sign.files { known.put(files, of: peer.name) }
             if let news = sign.routing { await routing(news, peer.name) }
@@ -57,6 +65,12 @@ struct PeerWatch: Service {
             }
         if end != .ended { await judge(peer, missed: missed, isGone: end == .gone) }
         return missed
+    }
+
+    /// Three rounds of knocks take 2 s.
+    private func isGone(_ peer: Peers.Peer, _ rounds: Int) async -> Bool {
+        for _ in 0..<rounds where await !(knock ?? peers.isGone)(peer) { return false }
+        return true
     }
 
     private func judge(_ peer: Peers.Peer, missed: Int, isGone: Bool = false) async {

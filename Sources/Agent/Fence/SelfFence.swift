@@ -86,12 +86,6 @@ struct SelfFence: Service {
     }
 
     private func hasQuorum() async -> Bool {
-        let docker = docker
-        let nodes = try? await withDeadline(seconds: 1.5) {
-            try await docker.nodes()
-        } onExpiry: {
-            Planning.Failure(.timeout, "Docker does not answer")
-        }
-        return Self.isQuorum(nodes ?? [])
+        Self.isQuorum(await answer(within: 1.5) { try await docker.nodes() } ?? [])
     }
 }

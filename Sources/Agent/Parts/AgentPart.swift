@@ -44,7 +44,7 @@ extension AgentPart {
 /// Nil for an answer that is late.
 func answer<Value: Sendable>(
     within seconds: Double,
-    _ question: @escaping @Sendable () async -> Value
+    _ question: @escaping @Sendable () async throws -> Value
 ) async -> Value? {
     try? await withDeadline(seconds: seconds, question) { Failure(.timeout, "no answer in time") }
 }

@@ -42,6 +42,10 @@ struct Peers: Sendable {
         self.init(all: peers, http: http)
     }
 
+    func without(_ addresses: Set<String>) -> Peers {
+        Peers(all: all.filter { !addresses.contains($0.address) }, http: http, deadline: deadline)
+    }
+
     /// What every peer says, in parallel; each has the same time to answer.
     func ask<Value: Decodable & Sendable>(_ path: String) async -> [(peer: Peer, answer: Result<Value, Failure>)] {
         await withTaskGroup(of: (Int, Result<Value, Failure>).self) { group in

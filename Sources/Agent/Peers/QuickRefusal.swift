@@ -6,6 +6,7 @@ internal import Planning
 /// Docker starts no container on an overlay network that is new to its host before it has asked every other member of
 /// it for what it knows, and it gives a dead one 10 s to answer: an outage three times as long as it need be. The rules
 /// stand in a table of their own and end by themselves when nobody renews them.
+/// Its own questions are refused too: it would wait 30 s for an answer that cannot leave this host.
 /// Price: a host whose agent alone is dead hears later of new networks, by UDP.
 struct QuickRefusal: Sendable {
     private static let table = "inet trivet_agent"
@@ -18,6 +19,10 @@ struct QuickRefusal: Sendable {
         \tchain output {
         \t\ttype filter hook output priority filter - 5; policy accept;
         \t\tip daddr @silent tcp dport \(gossipPort) tcp flags & (syn | ack) == syn reject with tcp reset
+        \t}
+        \tchain input {
+        \t\ttype filter hook input priority filter - 5; policy accept;
+        \t\tip saddr @silent tcp dport \(gossipPort) tcp flags & (syn | ack) == syn reject with tcp reset
         \t}
         }
 

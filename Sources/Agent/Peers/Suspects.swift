@@ -20,10 +20,10 @@ final class Suspects: Sendable {
     /// True when that is news.
     func set(_ address: String, isSuspect: Bool, isGone: Bool = false) -> Bool {
         addresses.withLock { addresses in
-            if isGone || !isSuspect {
-                gone.put(isGone ? gone.value.union([address]) : gone.value.subtracting([address]))
-            }
-            return isSuspect ? addresses.insert(address).inserted : addresses.remove(address) != nil
+            let before = gone.value
+            gone.put(isGone ? before.union([address]) : before.subtracting([address]))
+            let isNews = isSuspect ? addresses.insert(address).inserted : addresses.remove(address) != nil
+            return isNews || gone.value != before
         }
     }
 }

@@ -29,15 +29,13 @@ struct VolumeUsers: Sendable {
     func endStrays(besides device: String) -> Int { processes.end { _, mounted in mounted != device } }
 
     private func endContainers(_ volumes: @Sendable (String) -> Bool) async -> [String] {
-        let docker = docker
-        let all = try? await withDeadline(seconds: patience) {
-            try await docker.containers()
-        } onExpiry: {
-            Failure(.timeout, "Docker does not answer")
-        }
+        let all = await answer(within: patience) { try await docker.containers() }
         let users = (all ?? []).filter { $0.isAlive && $0.trivetVolumes.contains(where: volumes) }
+        // Docker answers when the container has ended, and one that waits for the files cannot.
         await withDiscardingTaskGroup { group in
-            for user in users { group.addTask { try? await docker.kill(container: user.id) } }
+            for user in users {
+                group.addTask { _ = await answer(within: patience) { try await docker.kill(container: user.id) } }
+            }
         }
         return users.map { String(($0.names?.first ?? $0.id).drop { $0 == "/" }) }.sorted()
     }

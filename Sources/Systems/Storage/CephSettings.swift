@@ -65,13 +65,13 @@ package enum CephSettings {
         CephGoal.Setting("mon", "mon_osd_adjust_heartbeat_grace", "false"),
         // In milliseconds; by default a twentieth of the grace, which is meant for one of 20 s.
         CephGoal.Setting("global", "mon_warn_on_slow_ping_time", "1000"),
-        // A lost monitor is missed after 2 s, and the others go on 1 s later. A false alarm costs them 10 ms. What they watch
+        // A lost monitor is missed after 2 s, and the others go on 0.5 s later, or 1 s when their calls cross. A false alarm costs them 10 ms. What they watch
         // is looked at every 2 s.
         CephGoal.Setting("mon", "mon_lease", "1"),
-        CephGoal.Setting("mon", "mon_election_timeout", "1"),
+        CephGoal.Setting("mon", "mon_election_timeout", "0.5"),
         CephGoal.Setting("mon", "mon_tick_interval", "2"),
         // Changes are few here; by default each waits up to a second for others to go with it.
-        CephGoal.Setting("mon", "paxos_propose_interval", "0.2"),
+        CephGoal.Setting("mon", "paxos_propose_interval", "0.05"),
         // Whoever spoke with a lost host's monitor finds another after 3 s, when the others have gone on without it. By default
         // that takes half a minute, in which it hears of no new map: the next metadata server hung for 20 s.
         CephGoal.Setting("global", "mon_client_ping_interval", "1"),

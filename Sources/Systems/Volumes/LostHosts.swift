@@ -1,6 +1,6 @@
 /// Which hosts Ceph is to be told of, so that nobody waits until Ceph finds out by itself. Pure.
 ///
-/// Only one agent tells, and once for each loss: an OSD that is called down five times in ten
+/// Once for each loss: an OSD that is called down five times in ten
 /// minutes although it lives would give up.
 package struct LostHosts: Sendable, Equatable {
     private var told: Set<String> = []
@@ -8,10 +8,9 @@ package struct LostHosts: Sendable, Equatable {
     package init() {}
 
     /// - Parameter absences: of the hosts whose agents do not answer.
-    package mutating func next(isLeader: Bool, absences: [String: Absence]) -> [String] {
+    package mutating func next(_ absences: [String: Absence]) -> [String] {
         // Who answers again, or is called ready again, may be lost again.
         told = told.filter { absences[$0] != nil && absences[$0] != .present }
-        guard isLeader else { return [] }
         let due = absences.filter { $0.value == .gone && !told.contains($0.key) }.keys.sorted()
         told.formUnion(due)
         return due

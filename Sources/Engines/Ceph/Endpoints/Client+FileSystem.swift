@@ -11,7 +11,4 @@ extension Ceph.Client {
     package func evict(session id: Int, rank: Int = 0) async throws {
         try await ceph(["tell", "mds.\(rank)", "client", "evict", "id=\(id)"])
     }
-
-    /// `ceph mds fail`: a standby takes over at once. One that lives after all becomes a standby.
-    package func fail(mds name: String) async throws { try await ceph(["mds", "fail", name]) }
 }

@@ -10,12 +10,6 @@ extension Ceph.Client {
         try await ask(["osd", "dump"] + (change.map { ["\($0)"] } ?? []))
     }
 
-    /// `ceph osd down`: one that lives after all notices it and is up again within two seconds.
-    package func markDown(osds: [Int]) async throws {
-        guard !osds.isEmpty else { return }
-        try await ceph(["osd", "down"] + osds.map(String.init))
-    }
-
     /// `ceph osd blocklist ls`
     package func blocklist() async throws -> [Ceph.Blocked] { try await ask(["osd", "blocklist", "ls"]) }
 
