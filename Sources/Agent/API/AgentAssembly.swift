@@ -3,6 +3,7 @@ internal import Engines
 internal import FoundationEssentials
 internal import Logging
 internal import HummingbirdTLS
+internal import Platform
 internal import ServiceLifecycle
 internal import Systems
 
@@ -122,6 +123,7 @@ struct AgentAssembly {
                 journal: journal,
                 host: settings.host,
                 isLeader: { await keeper.isLeader(settings.address) },
+                nodes: { await keeper.lastReading()?.nodes.filter { !suspects.current.contains($0.address) } ?? [] },
                 pause: { try await keeper.doze(.seconds(20)) }
             ),
             Listener(place: .socket(paths.socket), router: { api.router(isForPeers: false) }, logger: logger),

@@ -1,9 +1,9 @@
 internal import Hosts
 internal import Planning
 internal import ServiceLifecycle
-internal import Systems
+internal import Platform
 
-/// Restarts this host's Docker when it leads the Swarm in name alone.
+/// Restarts this host's Docker when it leads the Swarm in name alone, and makes hosts register again that the leader has overlooked.
 ///
 /// A manager that loses the lead while it takes it can stop half way. Raft may make it the leader again, but then nobody hands out
 /// tasks or hears of hosts until its Docker is restarted (moby issue 42314): nothing is deployed, moved or restarted any more.
@@ -11,6 +11,8 @@ struct LeaderCare: Service {
     let journal: Journal
     let host: String
     var isLeader: @Sendable () async -> Bool
+    /// Those whose agents answer.
+    var nodes: @Sendable () async -> [HostStatus.Node]
     var run: @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }
     var pause: @Sendable () async throws -> Void = { try await Beat.wait(.seconds(20)) }
 
@@ -21,7 +23,22 @@ struct LeaderCare: Service {
             while (try? await pause()) != nil {
                 looks = await isLeader() ? looks + 1 : 0
                 if looks > 3 { await pass() }
+                await recall()
             }
+        }
+    }
+
+    /// A node that registers in the moment in which it is given up stays down for as long as its session lasts. That may pass through any manager.
+    func recall() async {
+        let all = await nodes()
+        for node in all where all.allSatisfy({ $0.address != node.address || $0.state == "down" }) {
+            let end = Command("ss", ["--kill", "-Htn", "dst", node.address, "sport", ":2377"], timeout: 5)
+            guard await run(end)?.lines.isEmpty == false else { continue }
+            await journal.note(
+                what: "connections ended",
+                subject: node.name,
+                detail: "the Swarm called it down while it was connected"
+            )
         }
     }
 
