@@ -78,10 +78,10 @@ struct FailoverPart: AgentPart, Service {
                 } else if .now - changed < .seconds(2) {
                     pause = .milliseconds(50)
                 }
-            } else if !returned.isEmpty, .now - changed < .seconds(30), await rank(without: returned) == 0,
-                await nodes(within: 3) == nil
+            } else if !returned.isEmpty, .now - changed < .seconds(30), let rank = await rank(without: returned),
+                await nodes(within: 2 + 1.5 * Double(rank), until: { $0.contains(where: \.leader) }) == nil
             {
-                // A manager that returns with a higher term unseats the leader, and cannot win itself.
+                // A manager that returns with a higher term unseats the leader, and cannot win itself. The others may not notice for 10 s.
                 await elect()
             }
             // A host that was only frozen takes some seconds to find that it is blocklisted.
