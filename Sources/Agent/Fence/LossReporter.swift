@@ -91,22 +91,17 @@ struct LossReporter: Service {
         try await blocklistOthers(of: host)
     }
 
-    /// Whatever else of the host has the files mounted; asked of the metadata server, which may just be taking over.
+    /// Whatever else of the host has the files mounted; asked of the metadata server, which may just be taking over. Ceph's command line
+    /// takes much of the processor, which the new containers need first.
     private func blocklistOthers(of host: String) async throws {
         let address = settings.address(of: host) ?? host
-        for attempt in 1...5 {
-            do {
-                // A host that is back may have a new client by now.
-                for session in try await ceph.within(.seconds(2)).sessions()
-                where session.address.hasPrefix("\(address):") && neighbours.silent.contains(host) {
-                    try await ceph.block(session.address, seconds: CephFenceActions.forGood)
-                    try await ceph.within(.seconds(2)).evict(session: session.id)
-                }
-                return
-            } catch {
-                guard attempt < 5 else { throw error }
-                try await clock.sleep(for: .seconds(1))
-            }
+        let patient = ceph.within(.seconds(10))
+        try await clock.sleep(for: .seconds(2))
+        // A host that is back may have a new client by now.
+        for session in try await patient.sessions()
+        where session.address.hasPrefix("\(address):") && neighbours.silent.contains(host) {
+            try await patient.block(session.address, seconds: CephFenceActions.forGood)
+            try await patient.evict(session: session.id)
         }
     }
 }
