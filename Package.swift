@@ -17,14 +17,12 @@ let settings: [SwiftSetting] = [
 /// A module: its name, and the modules and libraries below it.
 ///
 /// - Parameter files: what becomes a part of the program, each as `PackageResources.name_ending`.
-func module(_ name: String, _ dependencies: [Target.Dependency] = [], files: [String] = [], flags: [SwiftSetting] = [])
-    -> Target
-{
+func module(_ name: String, _ dependencies: [Target.Dependency] = [], files: [String] = []) -> Target {
     .target(
         name: name,
         dependencies: dependencies,
         resources: files.map { .embedInCode($0) },
-        swiftSettings: settings + flags
+        swiftSettings: settings
     )
 }
 
@@ -127,9 +125,7 @@ let package = Package(
             [
                 "RouterProtocol", "Systemd", "CZlib", nioCore, nioHTTP, nioPosix, nioSSL, system, crypto, logging,
                 lifecycle, unixSignals,
-            ],
-            // The check for simultaneous access takes a fifth of a statement's instructions. The tests run with it.
-            flags: [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
+            ]
         ),
         .systemLibrary(name: "CLinux"),
         .systemLibrary(name: "CSQLite", providers: [.apt(["libsqlite3-dev"])]),
