@@ -80,9 +80,9 @@ import Testing
     @Test func `the metrics page adds up`() {
         var counts = Counts()
         var other = Counts()
-        counts.statements[0, default: Histogram()].note(200_000)
-        other.statements[0, default: Histogram()].note(3_000_000_000)
-        other.kept[.transaction] = 3
+        counts.statements[0].note(200_000)
+        other.statements[0].note(3_000_000_000)
+        other.kept[Route.Reason.transaction.rawValue] = 3
         counts.add(other)
         var view = FleetView([.init(name: "kestrel", address: "10.0.0.1", port: 3306)])
         view.set(.usable, of: 0)

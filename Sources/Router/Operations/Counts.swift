@@ -5,15 +5,15 @@ struct Counts: Sendable, Equatable {
     /// Logins refused.
     var refused = 0
     /// Statements by member, and how long they took.
-    var statements: [Int: Histogram] = [:]
+    var statements = Tally(Histogram())
     /// Of these, reads that a reader answered.
-    var reads: [Int: Int] = [:]
+    var reads = Tally(0)
     /// Reads that the writer answered because the reader had not the session's own write yet.
     var ahead = 0
     /// Times that a member was asked whether it has all that was written.
     var probes = 0
-    /// Reads that might have gone anywhere but went to the writer, by why.
-    var kept: [Route.Reason: Int] = [:]
+    /// Reads that might have gone anywhere but went to the writer, by their ``Route/Reason``.
+    var kept = Tally(0)
     /// Sessions that went on at another member.
     var moves = 0
     /// Connections that an idle session lent to another.
@@ -41,10 +41,30 @@ struct Counts: Sendable, Equatable {
         rolledBack += other.rolledBack
         inDoubt += other.inDoubt
         slow += other.slow
-        for (member, histogram) in other.statements { statements[member, default: Histogram()].add(histogram) }
-        reads.merge(other.reads, uniquingKeysWith: +)
-        kept.merge(other.kept, uniquingKeysWith: +)
+        statements.merge(other.statements) { $0.add($1) }
+        reads.merge(other.reads, by: +=)
+        kept.merge(other.kept, by: +=)
         told.merge(other.told, uniquingKeysWith: +)
         ended.merge(other.ended, uniquingKeysWith: +)
+    }
+}
+
+/// Values by small numbers, for what each statement counts: a dictionary would hash the number each time.
+struct Tally<Value: Sendable & Equatable>: Sendable, Equatable {
+    private let zero: Value
+    private var values: [Value] = []
+
+    init(_ zero: Value) { self.zero = zero }
+
+    subscript(number: Int) -> Value {
+        get { number < values.count ? values[number] : zero }
+        _modify {
+            while values.count <= number { values.append(zero) }
+            yield &values[number]
+        }
+    }
+
+    mutating func merge(_ other: Tally, by add: (inout Value, Value) -> Void) {
+        for (number, value) in other.values.enumerated() { add(&self[number], value) }
     }
 }

@@ -31,8 +31,8 @@ struct MetricsPage {
         )
         for (outcome, count) in counts.told.sorted(by: { $0.key < $1.key }) { sample([("outcome", outcome)], count) }
         family("trivet_router_kept_reads_total", "counter", "Reads that went to the writer, by why.")
-        for (reason, count) in counts.kept.sorted(by: { $0.key.rawValue < $1.key.rawValue }) {
-            sample([("reason", reason.rawValue)], count)
+        for reason in Route.Reason.allCases where counts.kept[reason.rawValue] > 0 {
+            sample([("reason", reason.words)], counts.kept[reason.rawValue])
         }
         family("trivet_router_ended_total", "counter", "Sessions that ended because what they held was lost.")
         for (held, count) in counts.ended.sorted(by: { $0.key < $1.key }) { sample([("held", held)], count) }
@@ -59,11 +59,9 @@ struct MetricsPage {
 
     private mutating func statements(_ counts: Counts, _ view: FleetView) {
         family("trivet_router_reads_total", "counter", "Reads that a reader answered.")
-        for (index, member) in present(view) { sample([("member", member.name)], counts.reads[index] ?? 0) }
+        for (index, member) in present(view) { sample([("member", member.name)], counts.reads[index]) }
         family("trivet_router_statement_seconds", "histogram", "How long statements took, the router's part included.")
-        for (index, member) in present(view) {
-            histogram(counts.statements[index] ?? Histogram(), member.name)
-        }
+        for (index, member) in present(view) { histogram(counts.statements[index], member.name) }
     }
 
     private mutating func histogram(_ histogram: Histogram, _ member: String) {

@@ -10,9 +10,20 @@ enum Route: Sendable, Equatable {
 
 extension Route {
     /// Why a statement that any member could answer went to the writer.
-    enum Reason: String, Sendable, CaseIterable {
-        case policy, transaction, noAutocommit = "no autocommit", left = "session state", locked = "locked tables"
-        case characteristics, statement
+    enum Reason: Int, Sendable, CaseIterable {
+        case characteristics, locked, noAutocommit, policy, left, statement, transaction
+
+        var words: String {
+            switch self {
+            case .characteristics: "characteristics"
+            case .locked: "locked tables"
+            case .noAutocommit: "no autocommit"
+            case .policy: "policy"
+            case .left: "session state"
+            case .statement: "statement"
+            case .transaction: "transaction"
+            }
+        }
     }
 
     /// Decides for a statement. Pure; whether the reader is there and up to date is seen later.

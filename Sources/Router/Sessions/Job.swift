@@ -28,7 +28,6 @@ final class Job {
     var request: ByteBuffer
     var statement: Statement
     var route: Route
-    var reason: Route.Reason
     let started = NIODeadline.now()
     var attempts = 0
     var backend: BackendConnection?
@@ -51,14 +50,12 @@ final class Job {
         kind: Kind,
         request: ByteBuffer = ByteBuffer(),
         statement: Statement = Statement(),
-        route: Route = .main,
-        reason: Route.Reason = .statement
+        route: Route = .main
     ) {
         self.kind = kind
         self.request = request
         self.statement = statement
         self.route = route
-        self.reason = reason
     }
 
     var isSent: Bool {

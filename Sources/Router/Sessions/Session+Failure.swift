@@ -26,18 +26,16 @@ extension Session {
         let started = job?.started
         if job?.isWaiting == false {
             // The deadline of waiting runs from here.
-            worker.loop.assumeIsolated().scheduleTask(
-                in: .milliseconds(Int64(worker.rules.settings.limits.queue * 1000))
-            ) { [weak self] in
-                guard let self, let job, !job.isSent, job.started == started else { return }
-                giveUpWaiting()
+            later(in: .milliseconds(Int64(worker.rules.settings.limits.queue * 1000))) { session in
+                guard let job = session.job, !job.isSent, job.started == started else { return }
+                session.giveUpWaiting()
             }
             job?.isWaiting = true
         }
-        worker.loop.assumeIsolated().scheduleTask(in: .milliseconds(50)) { [weak self] in
-            guard let self, let job, !job.isSent, job.started == started else { return }
-            run()
-            flush()
+        later(in: .milliseconds(50)) { session in
+            guard let job = session.job, !job.isSent, job.started == started else { return }
+            session.run()
+            session.flush()
         }
     }
 

@@ -40,7 +40,7 @@ extension Session {
             if job.isLong { job.statement.place = .writer }
         default: break
         }
-        (job.route, job.reason) = route(job)
+        job.route = route(job)
         return job
     }
 
@@ -57,16 +57,16 @@ extension Session {
         return statement
     }
 
-    private func route(_ job: Job) -> (Route, Route.Reason) {
-        guard let policy else { return (.main, .policy) }
+    private func route(_ job: Job) -> Route {
+        guard let policy else { return .main }
         switch job.command {
         case .query, .execute, .prepare:
             let decided = Route.decide(job.statement, state: state.routing, policy: policy)
             if job.statement.place == .anywhere, decided.route == .main {
-                worker.counts.kept[decided.reason, default: 0] += 1
+                worker.counts.kept[decided.reason.rawValue] += 1
             }
-            return decided
-        default: return (.main, .statement)
+            return decided.route
+        default: return .main
         }
     }
 

@@ -41,10 +41,9 @@ extension Session {
         guard job?.isWaiting == false else { return }
         job?.isWaiting = true
         let started = job?.started
-        let patience = worker.rules.settings.limits.queue
-        worker.loop.assumeIsolated().scheduleTask(in: .milliseconds(Int64(patience * 1000))) { [weak self] in
-            guard let self, let job, job.isWaiting, job.started == started else { return }
-            giveUpWaiting()
+        later(in: .milliseconds(Int64(worker.rules.settings.limits.queue * 1000))) { session in
+            guard let job = session.job, job.isWaiting, job.started == started else { return }
+            session.giveUpWaiting()
         }
     }
 
@@ -98,7 +97,7 @@ extension Session {
     private func probe(_ job: Job, _ backend: BackendConnection) -> Bool {
         guard !job.isProbing(backend) else { return true }
         job.phase = .probing(ObjectIdentifier(backend))
-        worker.probe(backend.member).ask { [weak self] isReached in self?.probed(job, backend, isReached) }
+        worker.probe(backend.member).ask { [worker, id] in worker.sessions[id]?.probed(job, backend, $0) }
         return true
     }
 
@@ -167,7 +166,7 @@ extension Session {
     private func note(_ job: Job, _ command: Command, _ backend: BackendConnection) {
         last = ObjectIdentifier(backend)
         if backend === main { home = backend.member }
-        if backend === reader { worker.counts.reads[backend.member, default: 0] += 1 }
+        if backend === reader { worker.counts.reads[backend.member] += 1 }
         if command == .query || command == .execute { state.leavings.formUnion(job.statement.leaves) }
         if command == .sendLongData, let number = job.number { prepared[number]?.longAt = ObjectIdentifier(backend) }
     }
@@ -209,7 +208,7 @@ extension Session {
         let now = NIODeadline.now()
         backend.lastUse = now
         let elapsed = (now - job.started).nanoseconds
-        worker.counts.statements[backend.member, default: Histogram()].note(elapsed)
+        worker.counts.statements[backend.member].note(elapsed)
         guard let slow = worker.rules.settings.slow, Double(elapsed) >= slow.after * 1e9 else { return }
         worker.counts.slow += 1
         worker.noteSlow(line, nanoseconds: elapsed)

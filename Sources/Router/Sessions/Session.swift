@@ -112,11 +112,18 @@ final class Session: ChannelDuplexHandler {
     /// A connection that says nothing takes another's place.
     func expectLogin() {
         loginWatch?.cancel()
-        // Not weak: an object that ever had a weak reference counts all others the slow way.
-        loginWatch = worker.loop.assumeIsolated().scheduleTask(in: Self.loginPatience) { [self] in
-            guard phase == .login else { return }
-            worker.counts.refused += 1
-            drop()
+        loginWatch = later(in: Self.loginPatience) { session in
+            guard session.phase == .login else { return }
+            session.worker.counts.refused += 1
+            session.drop()
+        }
+    }
+
+    /// Runs unless the session is over by then. It is found by its number: an object that ever had a weak reference counts all others the slow way.
+    @discardableResult
+    func later(in delay: TimeAmount, _ body: @escaping (Session) -> Void) -> Scheduled<Void> {
+        worker.loop.assumeIsolated().scheduleTask(in: delay) { [worker, id] in
+            if let session = worker.sessions[id] { body(session) }
         }
     }
 
@@ -169,7 +176,7 @@ final class Session: ChannelDuplexHandler {
             worker.counts.refused += 1
             return fail(ErrorAnswer(1040, "08004", "Too many connections"), sequence: 0)
         }
-        worker.loop.assumeIsolated().scheduleTask(in: pause) { [weak self] in self?.admit() }
+        later(in: pause) { $0.admit() }
     }
 
     func channelInactive(context: ChannelHandlerContext) { end() }

@@ -5,7 +5,8 @@ internal import NIOCore
 struct Outlet {
     /// The socket, once nothing stands between it and the handler.
     private var descriptor: Int32 = -1
-    private var unsent = ByteBuffer()
+    /// Nil, not empty: all threads would count references to the one empty buffer.
+    private var unsent: ByteBuffer?
     /// The channel may still have bytes that come first.
     private var isQueued = false
     private var hasBytes = false
@@ -29,12 +30,12 @@ struct Outlet {
     mutating func write(_ bytes: ByteBuffer, _ context: ChannelHandlerContext?) {
         hasBytes = true
         if descriptor >= 0, !isQueued || isEmpty(context) {
-            if unsent.readableBytes == 0 {
+            guard let count = unsent?.readableBytes else {
                 unsent = bytes
                 return
             }
-            if unsent.readableBytes + bytes.readableBytes <= Self.most {
-                unsent.writeImmutableBuffer(bytes)
+            if count + bytes.readableBytes <= Self.most {
+                unsent?.writeImmutableBuffer(bytes)
                 return
             }
         }
@@ -44,9 +45,8 @@ struct Outlet {
     }
 
     private mutating func queue(_ context: ChannelHandlerContext?) {
-        guard unsent.readableBytes > 0 else { return }
-        context?.write(NIOAny(unsent), promise: nil)
-        unsent = ByteBuffer()
+        guard let bytes = unsent.take() else { return }
+        context?.write(NIOAny(bytes), promise: nil)
         isQueued = true
     }
 
@@ -60,7 +60,7 @@ struct Outlet {
     mutating func flush(_ context: ChannelHandlerContext?) {
         guard hasBytes else { return }
         hasBytes = false
-        if unsent.readableBytes > 0 {
+        if unsent != nil {
             // A closed channel's number may be another's by now.
             if !isQueued, let context, context.channel.isActive, sent() { return }
             queue(context)
@@ -69,14 +69,13 @@ struct Outlet {
     }
 
     private mutating func sent() -> Bool {
-        let count = unsafe unsent.withUnsafeReadableBytes {
+        guard var bytes = unsent.take() else { return true }
+        let count = unsafe bytes.withUnsafeReadableBytes {
             unsafe send(descriptor, $0.baseAddress, $0.count, Int32(MSG_DONTWAIT | MSG_NOSIGNAL))
         }
-        if count == unsent.readableBytes {
-            unsent = ByteBuffer()
-            return true
-        }
-        if count > 0 { unsent.moveReaderIndex(forwardBy: count) }
+        if count == bytes.readableBytes { return true }
+        bytes.moveReaderIndex(forwardBy: max(0, count))
+        unsent = bytes
         return false
     }
 }
