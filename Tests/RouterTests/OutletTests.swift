@@ -10,6 +10,10 @@ import Testing
         typealias InboundIn = ByteBuffer
         private var outlet = Outlet()
         private var number: UInt32 = 0
+        /// After each request: whether bytes wait for the reader.
+        private let isBlocked: AsyncStream<Bool>.Continuation
+
+        init(_ isBlocked: AsyncStream<Bool>.Continuation) { self.isBlocked = isBlocked }
 
         func channelActive(context: ChannelHandlerContext) { outlet.open(context) }
 
@@ -22,6 +26,7 @@ import Testing
                 outlet.write(bytes, context)
                 if [1, 3, 0].contains(piece % 10) { outlet.flush(context) }
             }
+            isBlocked.yield(!context.channel.isWritable)
         }
     }
 
@@ -30,16 +35,18 @@ import Testing
         let made = unsafe socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue), 0, &ends)
         try #require(made == 0)
         defer { close(ends[1]) }
-        let channel = try await ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup).channelInitializer {
-            channel in
-            channel.eventLoop.makeCompletedFuture { try channel.pipeline.syncOperations.addHandler(Writer()) }
-        }.withConnectedSocket(ends[0]).get()
+        let (blocked, tell) = AsyncStream.makeStream(of: Bool.self)
+        let channel = try await ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup)
+            .channelOption(.socketOption(.so_sndbuf), value: 1 << 16)
+            .channelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture { try channel.pipeline.syncOperations.addHandler(Writer(tell)) }
+            }.withConnectedSocket(ends[0]).get()
         var patience = timeval(tv_sec: 20, tv_usec: 0)
         _ = unsafe setsockopt(ends[1], SOL_SOCKET, SO_RCVTIMEO, &patience, socklen_t(MemoryLayout<timeval>.size))
         var all: [UInt32] = []
         for count in [10_000, 190_000, 100_000] {
             _ = unsafe write(ends[1], "?", 1)
-            try await Task.sleep(for: .milliseconds(50))
+            #expect(await blocked.first { _ in true } == true)
             var numbers = [UInt32](repeating: 0, count: count)
             _ = unsafe recv(ends[1], &numbers, count * 4, Int32(MSG_WAITALL))
             all += numbers
