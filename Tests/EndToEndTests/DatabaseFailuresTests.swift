@@ -1,6 +1,7 @@
 import FoundationEssentials
 import Hosts
 import Planning
+import Systems
 import Testing
 
 /// Databases on three hosts of their own. Each test leaves all members synced.
@@ -156,6 +157,13 @@ extension EndToEnd.DatabaseFailures {
         try await lab.lab("kill", "kestrel", "osprey")
         try await eventually("merlin knows that it is alone", within: .seconds(60)) {
             try await lab.ask("SHOW STATUS LIKE 'wsrep_cluster_status'", on: "merlin").contains("non-Primary")
+        }
+        // A vote from before its last cluster counts no more, nor one that has expired.
+        let last = try await lab.ask("SHOW STATUS LIKE 'wsrep_last_committed'", on: "merlin")
+        let change = try #require(Int(last.filter(\.isNumber)))
+        for (change, left) in [(change - 1, 600.0), (change, -1)] {
+            let revive = DatabaseCommands.revive(noting: [], at: .init("", change), until: Date() + left)
+            try await lab.on("merlin", "sh -eu", input: revive.arguments.last).expect(1).says("the vote is out of date")
         }
         #expect(try await !lab.write(2, on: "merlin"))
         try await lab.lab("start", "--all")

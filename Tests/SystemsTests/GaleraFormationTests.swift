@@ -1,3 +1,4 @@
+import Estate
 import Planning
 import Systems
 import Testing
@@ -164,6 +165,22 @@ typealias Action = GaleraFormation.Action
         #expect(world.agents() == .act([]))
         world.hosts["c"] = HostDatabase(unit: .starting)
         #expect(world.apply() == .wait("c to be synced with the others"))
+    }
+
+    @Test func `two clusters of one history are a problem in the status, and an old view is none`() {
+        func status(_ views: [String: [String]]) -> DatabaseStatus {
+            let hosts = views.mapValues { members in
+                var host = HostDatabase.synced()
+                host.view = .init(number: 41, members: members, own: members[0])
+                return host
+            }
+            let members = ["a", "b", "c"].map { DatabaseCluster.Member(host: $0, address: "10.0.0.1") }
+            return DatabaseStatus(DatabaseCluster(engine: .galera, members: members), hosts: hosts)
+        }
+        let split = status(["a": ["u1"], "b": ["u2", "u3"], "c": ["u3", "u2"]])
+        #expect(split.problems.first?.hasPrefix("two clusters take writes") == true)
+        #expect(split.decision?.contains("one on a, another on b, c") == true)
+        #expect(status(["a": ["u1"], "b": ["u2", "u1"], "c": ["u3", "u2", "u1"]]).problems.isEmpty)
     }
 
     @Test func `two clusters at once require manual action`() {

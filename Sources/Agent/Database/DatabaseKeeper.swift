@@ -286,12 +286,13 @@ extension DatabaseKeeper {
             )
         }
         let claim = DatabaseVoteRequest(host: host, position: position)
+        let deadline = Date() + Double(VoteKeeper.term / 2)
         if !isForced { try await collectVotes(for: claim) }
         var forks = Array(Set(seen.hosts.values.flatMap(\.forks)))
         let gone = isForced ? seen.hosts.keys.filter { $0 != host } + missing : missing
         if !gone.isEmpty { forks.append(HostDatabase.Fork(from: position, without: Set(gone).sorted())) }
         if own.unit == .running {
-            try await run(DatabaseCommands.revive(noting: forks))
+            try await run(DatabaseCommands.revive(noting: forks, at: position, until: deadline))
         } else {
             if own.unit == .starting { try await run(DatabaseCommands.stop) }
             try await run(DatabaseCommands.recover(noting: forks))

@@ -11,7 +11,16 @@ package enum DatabaseCommands {
     ///
     /// - Parameter forks: of all members, this one's too; every host that goes on notes them.
     package static func recover(noting forks: [HostDatabase.Fork]) -> Command { call("recover", text(forks)) }
-    package static func revive(noting forks: [HostDatabase.Fork]) -> Command { call("revive", text(forks)) }
+    /// Fails when the running member has left `position`, or after `deadline`.
+    package static func revive(
+        noting forks: [HostDatabase.Fork],
+        at position: HostDatabase.Position,
+        until deadline: Date
+    )
+        -> Command
+    {
+        call("revive", text(forks), "\(position.change)", "\(Int(deadline.timeIntervalSince1970))")
+    }
     package static func note(_ forks: [HostDatabase.Fork]) -> Command { call("note_forks", text(forks)) }
 
     /// Does not wait until it has joined.

@@ -115,6 +115,20 @@ extension GaleraFormation {
                 next: "stop MariaDB on the hosts of the one that is not wanted; `trivet apply` sets its data aside"
             )
         }
+        // What a member tells may be a minute old, so only views without any common member prove it.
+        let views = primaries.compactMap { name, host in host.view.map { (name: name, members: Set($0.members)) } }
+            .filter { !$0.members.isEmpty }
+        for view in views {
+            let apart = views.filter { $0.members.isDisjoint(with: view.members) }.map(\.name)
+            guard !apart.isEmpty else { continue }
+            return Failure(
+                .refused,
+                "two clusters take writes: one on \(view.name), another on \(Self.list(apart))",
+                next:
+                    "on the hosts of the one that is not wanted, stop MariaDB and move the files of \(DatabaseNames.data) aside;"
+                    + " then `trivet apply`"
+            )
+        }
         guard primaries.isEmpty else { return nil }
         if let (name, host) = hosts.first(where: { $0.1.unreadable != nil }) {
             return Failure(

@@ -50,10 +50,15 @@ recover() {
     start_cluster
 }
 
-# revive FORKS: from MariaDB 11 on the provider's options are variables of their own.
+# revive FORKS CHANGE UNTIL: only while the member is where it was at the vote, and before the votes expire. A host that stood still since
+# may have been in a cluster that now goes on without it, and each new cluster counts as a change. So the statement itself compares, and
+# the server refuses the other value. From MariaDB 11 on the provider's options are variables of their own.
 revive() {
     note_forks "$1"
-    $client -e "SET GLOBAL wsrep_provider_pc_bootstrap = ON" || $client -e "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'"
+    holds="UNIX_TIMESTAMP() < $3 AND (SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS
+        WHERE VARIABLE_NAME = 'wsrep_last_committed') = '$2'"
+    try() { $client -e "SET GLOBAL wsrep_provider_$1 = IF($holds, '$2', 'the vote is out of date')"; }
+    try pc_bootstrap ON || try options pc.bootstrap=1
 }
 
 # join_cluster DONORS
