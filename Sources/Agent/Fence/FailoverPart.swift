@@ -109,8 +109,7 @@ struct FailoverPart: AgentPart, Service {
             try? await Task.sleep(for: .milliseconds(500))
         }
         guard context.suspects.gone.value.contains(address) else { return }
-        // Not its session with the Swarm: a host that only stood still would have to register again, and might be called down meanwhile.
-        _ = try? await Shell.run(Command("ss", ["--kill", "-tn", "dst", address, "sport", "!=", ":2377"], timeout: 5))
+        _ = try? await Shell.run(Command("ss", ["--kill", "--tcp", "--numeric", "dst", address], timeout: 5))
         await context.table.stir()
         // A task that finds no ready host may be forgotten.
         let ready = await nodes(within: 2) {
