@@ -85,7 +85,9 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
                 decision.map { _ in "; manual action is required, see `trivet db status`" }
                 ?? waiting.map { "; waiting for \($0)" } ?? ""
             problems.insert(how + why, at: 0)
-        } else if canWrite, decision != nil {
+        } else if decision != nil,
+            members.contains(where: { $0.state?.isPrimary == true && $0.state?.isLoose == false })
+        {
             problems.insert("two clusters take writes; manual action is required, see `trivet db status`", at: 0)
         }
         return problems
