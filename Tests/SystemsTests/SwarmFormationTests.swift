@@ -12,7 +12,7 @@ import Testing
         }
     }
 
-    static func member(_ name: String, nodes: [SwarmNode]?, cluster: String? = "one", heartbeat: Int = 2) -> HostSwarm {
+    static func member(_ name: String, nodes: [SwarmNode]?, cluster: String? = "one", heartbeat: Int = 3) -> HostSwarm {
         .member(SwarmMember(node: "id-\(name)", cluster: cluster, manager: true, nodes: nodes, heartbeat: heartbeat))
     }
 
@@ -120,6 +120,11 @@ import Testing
     func `there are as many managers as a quorum needs`(hosts: Int, managers: Int) {
         let goal = ContainersSystem.swarm(of: Fixtures.estate(hosts: hosts))
         #expect(goal.members.filter(\.manager).count == managers)
+    }
+
+    @Test(arguments: [(2, 2), (3, 3)])
+    func `the Swarm is more patient with a host where the agents can judge it`(hosts: Int, seconds: Int) {
+        #expect(ContainersSystem.swarm(of: Fixtures.estate(hosts: hosts)).heartbeat == seconds)
     }
 
     @Test func `what Docker says of its Swarm is read`() {

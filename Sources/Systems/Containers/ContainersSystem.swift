@@ -87,7 +87,9 @@ package enum ContainersSystem: System {
         return SwarmGoal(
             members: estate.hosts.enumerated().map { index, host in
                 SwarmGoal.Member(host: host.name, address: host.address, manager: index < managers)
-            }
+            },
+            // From three hosts on the agents move what may run twice, and Swarm's verdict is left with what may not.
+            heartbeat: estate.hosts.count < 3 ? 2 : 3
         )
     }
 }

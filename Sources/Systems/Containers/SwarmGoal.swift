@@ -13,15 +13,15 @@ package struct SwarmGoal: Sendable, Equatable, Codable {
     }
 
     package var members: [Member]
-    /// Seconds between two heartbeats of a node; three missed ones and it is down.
-    /// Docker's default is 5. With 1 a pause under load would take hosts down.
+    /// Seconds between two heartbeats of a node, ± 0.5; three missed ones and it is down. Docker's default is 5. A host outlasts a pause
+    /// of 3 s with 2, and of 5 s with 3.
     package var heartbeat: Int
     /// Ended tasks of a replica that are kept: after a failed version and its rollback its logs are still there.
     package var taskHistory: Int
     /// Where overlay networks get their ranges; fixed when the Swarm is made.
     package var addressPool: String
 
-    package init(members: [Member], heartbeat: Int = 2, taskHistory: Int = 5, addressPool: String = "10.201.0.0/16") {
+    package init(members: [Member], heartbeat: Int, taskHistory: Int = 5, addressPool: String = "10.201.0.0/16") {
         self.members = members
         self.heartbeat = heartbeat
         self.taskHistory = taskHistory
