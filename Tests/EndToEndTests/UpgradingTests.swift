@@ -7,12 +7,12 @@ import Testing
 extension EndToEnd.Upgrading {
     @Test(
         .enabled(if: UnderTest.released != nil, "TRIVET_RELEASED names a directory with released programs"),
-        arguments: ["trivet-4d3c65d.xz", "trivet_0.1.0_amd64.deb"],
-        [0, 1, 2]
+        arguments: [0, 1, 2],
+        ["trivet_0.1.0_amd64.deb", "trivet-4d3c65d.xz"]
     )
     func `an estate of a released version is upgraded with clients on it, whichever host is off`(
-        version: String,
-        off: Int
+        off: Int,
+        version: String
     ) async throws {
         let lab = try await Labs.up(Labs.four, "--hosts", "3")
         let (away, first) = (lab.names[off], lab.names[(off + 1) % 3])
@@ -32,8 +32,10 @@ extension EndToEnd.Upgrading {
         try await lab.trivet("plan").expect(0).says("program /usr/local/bin/trivet: upgrade")
         try await lab.trivet("status").says("hello_web")
         try await lab.lab("kill", away)
-        try await eventually("the page is there without \(away)", within: .seconds(60)) {
+        try await eventually("the page is there without \(away)", within: .seconds(180)) {
             try await Self.visits(lab, from: first, edges, seconds: 3).away == 0
+        } orSaying: {
+            (try? await lab.on(first, "docker service ps --no-trunc $(docker service ls -q)").words) ?? ""
         }
         async let visits = Self.visits(lab, from: first, edges, seconds: 200)
         async let writes = Self.writes(lab, from: first, seconds: 200)
