@@ -32,7 +32,7 @@ extension EndToEnd.Upgrading {
         try await lab.trivet("plan").expect(0).says("program /usr/local/bin/trivet: upgrade")
         try await lab.trivet("status").says("hello_web")
         try await lab.lab("kill", away)
-        try await eventually("the page is there without \(away)", within: .seconds(180)) {
+        try await eventually("the page is there without \(away)", within: .seconds(60)) {
             try await Self.visits(lab, from: first, edges, seconds: 3).away == 0
         } orSaying: {
             (try? await lab.on(first, "docker service ps --no-trunc $(docker service ls -q)").words) ?? ""
@@ -97,7 +97,7 @@ extension EndToEnd.Upgrading {
         let words = [edges, "hello.example", "--path", "/", "--every", "0.2", "--for", "\(seconds)"]
         let said = try await inside(lab, host, "poll", words, seconds).expect(0).output
         let figures = said.split(whereSeparator: \.isWhitespace).compactMap { Double($0) }
-        return (figures.first ?? 0, figures.last ?? .infinity)
+        return (figures.first ?? 0, figures.dropFirst(2).first ?? .infinity)
     }
 
     /// Each write is a login of its own.
