@@ -13,8 +13,8 @@ package struct SwarmGoal: Sendable, Equatable, Codable {
     }
 
     package var members: [Member]
-    /// Seconds between two heartbeats of a node, ± 0.5; three missed ones and it is down. Docker's default is 5. A host outlasts a pause
-    /// of 3 s with 2, and of 5 s with 3.
+    /// Seconds between two heartbeats of a node, ± 0.5; three missed ones and it is down. Docker's default is 5.
+    /// With 2 a pause of 3 s may take a host down; with 3, one of 5 s.
     package var heartbeat: Int
     /// Ended tasks of a replica that are kept: after a failed version and its rollback its logs are still there.
     package var taskHistory: Int
