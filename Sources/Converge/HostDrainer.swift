@@ -121,7 +121,7 @@ package struct HostDrainer: Sendable {
     private func rest() async -> [String] {
         guard hosts.reachable.contains(host) else { return [] }
         let listing = Command("docker", ["ps", "--format", "{{.Names}}"], timeout: 20)
-        return (try? await hosts.run(listing, on: host).lines) ?? []
+        return ((try? await hosts.run(listing, on: host).lines) ?? []).filter { !$0.hasPrefix(Docker.Anchor.name) }
     }
 
     private func unfinished(_ seen: HostDrain.Seen) async -> Failure {

@@ -88,6 +88,14 @@ extension EndToEnd.Drift {
             try lab.write("trivet.yaml", estate + trial + " } }\n")
             try await lab.trivet("apply", "--yes").expect(0).says("stack trial", "app: settings change")
             try await Self.answers(["trial.example": 200, "second.example": 404], of: lab)
+            let other = try #require(lab.names.first { $0 != host })
+            try await eventually("another host is kept in its network, and forwards nothing", within: .seconds(120)) {
+                let forwards =
+                    "id=$(docker ps -q -f name=trivet-anchor -f network=trial_default) && "
+                    + "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' $id) cat /proc/sys/net/ipv4/ip_forward"
+                return try await lab.on(other, forwards).output == "0\n"
+            }
+            #expect(try await !lab.containers().contains { $0.service.contains("anchor") })
 
             try lab.write("trivet.yaml", estate)
             try await lab.trivet("plan", "--exit-code").expect(3).says("trial", "remove", "it has left the estate")
@@ -96,7 +104,6 @@ extension EndToEnd.Drift {
             try await eventually("its container is gone", within: .seconds(60)) {
                 try await lab.places(of: "trial_app") == []
             }
-            let other = try #require(lab.names.first { $0 != host })
             let note = try await lab.on(other, "cat /srv/trivet/volumes/trial_data/note")
             #expect(note.output == "precious\n")
             try await eventually("nothing holds the volume any more", within: .seconds(60)) {

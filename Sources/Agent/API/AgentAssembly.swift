@@ -118,6 +118,7 @@ struct AgentAssembly {
                 journal: journal,
                 address: settings.address
             ),
+            AnchorKeeper(context: context),
             MemoryTrim(),
             LeaderCare(
                 journal: journal,

@@ -77,6 +77,8 @@ struct SwarmReader: Sendable {
         tasks: [Docker.Task],
         settings: AgentSettings
     ) -> Reading {
+        let listed = Set(services.map(\.id))
+        let tasks = tasks.filter { listed.contains($0.service ?? "") }
         let failed = Dictionary(grouping: tasks.filter(\.hasFailed)) { $0.service ?? "" }
         let up = Set(nodes.filter { $0.status?.state != "down" }.map(\.id))
         let running = tasks.filter { $0.status?.state == "running" && $0.desiredState == "running" }

@@ -1,3 +1,4 @@
+import Engines
 import Estate
 package import Planning
 
@@ -22,6 +23,8 @@ extension Retired: HostResource {
         case Firewall.kind: try await Firewall.retire(name)
         case ServiceAddress.kind: try await ServiceAddress.retire(name)
         case Stack.kind:
+            // It would hold the stack's networks. The leader's agent makes it again afterwards.
+            if let anchor = try await Docker.Client().anchor() { try await Docker.Client().remove(service: anchor.id) }
             try await Shell.check(
                 Command("docker", ["stack", "rm", name], timeout: 120),
                 what: "removing the stack \(name) failed"

@@ -64,7 +64,9 @@ package enum BackupCommands {
 
     /// The operator's directory, and each service's image with its digest.
     package static func saveEstate(_ estate: String) -> Command {
-        let format = "{{with .Spec.TaskTemplate.ContainerSpec}}{{json $.Spec.Name}}: {{json .Image}}{{end}}"
+        let entry = "{{json .Spec.Name}}: {{json .Spec.TaskTemplate.ContainerSpec.Image}}"
+        let format =
+            "{{if and .Spec.TaskTemplate.ContainerSpec (ne .Spec.Name `\(Docker.Anchor.name)`)}}\(entry){{end}}"
         return call("save_estate", [estate, "\(BackupItem(.estate))", BackupsSystem.estate, format])
     }
 

@@ -1,7 +1,9 @@
 extension Docker.Client {
     /// `GET /containers/json`, stopped ones too.
     package func containers(filters: Docker.Filters = [:]) async throws -> [Docker.Container] {
-        try await get("/containers/json", query: [("all", "true")] + self.filters(filters))
+        let query = try [("all", "true")] + self.filters(filters)
+        let all: [Docker.Container] = try await get("/containers/json", query: query)
+        return all.filter { $0.labels?["com.docker.swarm.service.name"] != Docker.Anchor.name }
     }
 
     /// `GET /containers/{id}/json`: an id or a name.

@@ -2,7 +2,10 @@ internal import FoundationEssentials
 
 extension Docker.Client {
     /// `GET /images/json`
-    package func images() async throws -> [Docker.Image] { try await get("/images/json") }
+    package func images() async throws -> [Docker.Image] {
+        let all: [Docker.Image] = try await get("/images/json")
+        return all.filter { $0.tags != [Docker.Anchor.image] }
+    }
 
     /// `DELETE /images/{name}`, never by force: what a container uses stays, and so do images it was built on.
     package func remove(image name: String) async throws {

@@ -1,7 +1,8 @@
 extension Docker.Client {
     /// `GET /services`, with the numbers of running and desired tasks.
     package func services(filters: Docker.Filters = [:]) async throws -> [Docker.Service] {
-        try await get("/services", query: [("status", "true")] + self.filters(filters))
+        let all: [Docker.Service] = try await get("/services", query: [("status", "true")] + self.filters(filters))
+        return all.filter { $0.spec.name != Docker.Anchor.name }
     }
 
     /// `GET /services/{id}`: an id or a name.

@@ -65,11 +65,13 @@ extension Docker {
                 case restart = "RestartPolicy"
                 case placement = "Placement"
                 case resources = "Resources"
+                case networks = "Networks"
             }
             package var containerSpec: ContainerSpec?
             package var restart: RestartPolicy?
             package var placement: Placement?
             package var resources: JSONValue?
+            package var networks: [JSONValue]?
         }
 
         package struct Placement: Decodable, Sendable, Equatable {

@@ -1,0 +1,37 @@
+extension Docker {
+    /// The service whose idle container keeps each host in the stacks' networks. It is none of the operator's: the client's lists of
+    /// services, containers and images leave it out.
+    package enum Anchor {
+        package static let name = "trivet-anchor"
+        /// Each host makes it for itself. Swarm tries to pull it all the same, and this name keeps that try on the host.
+        package static let image = "localhost:1/trivet-anchor:1"
+    }
+
+    package struct Network: Sendable, Equatable {
+        package var id: String
+        /// `10.0.1.0/24`
+        package var subnets: [String]
+
+        package init(id: String, subnets: [String]) {
+            self.id = id
+            self.subnets = subnets
+        }
+    }
+}
+
+extension Docker.Client {
+    /// Nil where there is none.
+    package func anchor() async throws -> Docker.Service? {
+        do {
+            return try await service(Docker.Anchor.name)
+        } catch let failure as Docker.Failure where failure.code == .notFound { return nil }
+    }
+
+    /// `GET /networks`
+    package func overlayNetworks() async throws -> [Docker.Network] {
+        let all: [JSONValue] = try await get("/networks", query: filters(["driver": ["overlay"]]))
+        return all.map {
+            Docker.Network(id: $0["Id"].text ?? "", subnets: $0["IPAM"]["Config"].items.compactMap(\.["Subnet"].text))
+        }
+    }
+}
