@@ -19,7 +19,9 @@ struct AnchorKeeper: Service {
                 do {
                     if isWanted { try await makeImage() }
                     if await context.table.isLeader(context.settings.address), await isCalm { try await tend() }
-                } catch let failure as Docker.Failure where failure.code == .unreachable {
+                } catch let failure as Docker.Failure
+                    where [.unreachable, .timedOut, .notManager].contains(failure.code)
+                {
                     continue
                 } catch {
                     context.logger.warning("no anchor: failovers take longer", metadata: ["problem": "\(error)"])
