@@ -27,7 +27,8 @@ struct Listener: Service {
         logger.info("listening", metadata: ["places": "\(places.joined(separator: ", "))"])
         ServiceManager.tell("READY=1", environment: environment)
         try? await gracefulShutdown()
-        ServiceManager.tell("STOPPING=1", environment: environment)
+        // The unit allows less than `drain` may take.
+        ServiceManager.tell("STOPPING=1\nEXTEND_TIMEOUT_USEC=30000000", environment: environment)
         for channel in channels { try? await channel.close() }
         await drain()
     }

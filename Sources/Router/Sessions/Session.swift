@@ -100,7 +100,8 @@ final class Session: ChannelDuplexHandler {
         if context.channel.isActive { greet() }
     }
 
-    func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }
+    /// A connection that was accepted as the listener closed is never active, so never inactive.
+    func handlerRemoved(context: ChannelHandlerContext) { end() }
 
     func channelActive(context: ChannelHandlerContext) { greet() }
 

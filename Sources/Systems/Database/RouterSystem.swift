@@ -152,6 +152,8 @@ extension RouterSystem {
     }
 
     /// The runtime directory stays when the service stops, because the socket unit's socket is in it.
+    /// Logins wait while it stops. A router asks for the time that its sessions need; that of `ad0f8b4` and before does not, and may
+    /// wait 20 s for a session that is gone.
     private static let serviceUnit = """
         [Unit]
         Description=Trivet router, the way to the database
@@ -167,7 +169,7 @@ extension RouterSystem {
         User=\(user)
         Restart=always
         RestartSec=1
-        TimeoutStopSec=30
+        TimeoutStopSec=5
         LimitNOFILE=65536
         Environment=MALLOC_ARENA_MAX=2
         RuntimeDirectory=trivet-router
