@@ -161,9 +161,12 @@ extension EndToEnd.DatabaseFailures {
         // A vote from before its last cluster counts no more, nor one that has expired.
         let last = try await lab.ask("SHOW STATUS LIKE 'wsrep_last_committed'", on: "merlin")
         let change = try #require(Int(last.filter(\.isNumber)))
-        for (change, left) in [(change - 1, 600.0), (change, -1)] {
-            let revive = DatabaseCommands.revive(noting: [], at: .init("", change), until: Date() + left)
-            try await lab.on("merlin", "sh -eu", input: revive.arguments.last).expect(1).says("the vote is out of date")
+        for late in [
+            DatabaseCommands.revive(noting: [], at: .init("", change - 1), until: Date() + 600),
+            DatabaseCommands.revive(noting: [], at: .init("", change), until: Date() - 1),
+            DatabaseCommands.recover(noting: [], until: Date() - 1),
+        ] {
+            try await lab.on("merlin", "sh -eu", input: late.arguments.last).expect(1).says("the vote is out of date")
         }
         #expect(try await !lab.write(2, on: "merlin"))
         try await lab.lab("start", "--all")

@@ -295,7 +295,7 @@ extension DatabaseKeeper {
             try await run(DatabaseCommands.revive(noting: forks, at: position, until: deadline))
         } else {
             if own.unit == .starting { try await run(DatabaseCommands.stop) }
-            try await run(DatabaseCommands.recover(noting: forks))
+            try await run(DatabaseCommands.recover(noting: forks, until: deadline))
         }
     }
 

@@ -7,10 +7,12 @@ package enum DatabaseCommands {
     /// Makes a first cluster of the data that Debian's package made, or that a single server has.
     package static let bootstrap = call("bootstrap")
 
-    /// Starts a new cluster's life from this host's data.
+    /// Starts a new cluster's life from this host's data. Fails after `deadline`.
     ///
     /// - Parameter forks: of all members, this one's too; every host that goes on notes them.
-    package static func recover(noting forks: [HostDatabase.Fork]) -> Command { call("recover", text(forks)) }
+    package static func recover(noting forks: [HostDatabase.Fork], until deadline: Date) -> Command {
+        call("recover", text(forks), "\(Int(deadline.timeIntervalSince1970))")
+    }
     /// Fails when the running member has left `position`, or after `deadline`.
     package static func revive(
         noting forks: [HostDatabase.Fork],

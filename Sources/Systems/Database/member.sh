@@ -5,7 +5,7 @@
 # One at a time finds out how far the data goes, or starts the server.
 lock=/run/trivet/database.lock
 
-await_turn() { flock -w 300 $lock true; }
+await_turn() { mkdir -p /run/trivet && flock -w 300 $lock true; }
 
 # The agent starts a member, when it knows from whom the member gets what it lacks.
 calm() {
@@ -41,8 +41,10 @@ bootstrap() {
     start_cluster
 }
 
-# recover FORKS
+# recover FORKS UNTIL: once the votes have expired, the others may have gone on without this member.
 recover() {
+    await_turn
+    [ "$(date +%s)" -lt "$2" ] || { echo 'the vote is out of date' >&2; exit 1; }
     note_forks "$1"
     calm
     rm -f "$data/gvwstate.dat"
