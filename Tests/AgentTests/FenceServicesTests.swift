@@ -233,6 +233,25 @@ struct FenceServicesTests {
         #expect(tools.told.withLock { $0.count } == (isMissedByOthers && leader == 1 && !thaws ? 3 : 0))
     }
 
+    @Test(arguments: [(5, 1, 1), (5, 2, 0), (0, 1, 0)])
+    func `the monitor that will lead calls one election while a lost host's is still in the quorum`(
+        looks: Int,
+        leader: Int,
+        elections: Int
+    ) async throws {
+        let docker = Self.docker(["h1": "ready", "h2": "ready", "h3": "down"])
+        let fixture = try WatcherTests.Fixture(Docker.Client.patient(docker.path))
+        defer {
+            docker.stop()
+            JournalTests.remove(fixture.path)
+        }
+        let tools = CephCommands(settledAfter: looks, leader: leader)
+        let reporter = Self.reporter(fixture, tools, Self.neighbours(docker, silent: ["10.78.0.3"]), KnownFiles())
+        var lost = LostHosts()
+        for _ in 0..<4 { await reporter.pass(&lost) }
+        #expect(tools.elections.withLock { $0 } == elections)
+    }
+
     static func reporter(
         _ fixture: WatcherTests.Fixture,
         _ tools: CephCommands,
@@ -244,6 +263,7 @@ struct FenceServicesTests {
             ceph: tools.client("trivet-fence"),
             tell: { tools.hear($0) },
             monitor: { tools.monitor },
+            callElection: { tools.elections.withLock { $0 += 1 } },
             neighbours: neighbours,
             known: known,
             isWanted: { true },
@@ -259,6 +279,7 @@ struct FenceServicesTests {
         /// So often they are asked before they have agreed to go on without h3's monitor.
         private let unsettled: Mutex<Int>
         let told = Mutex<[CephOrder]>([])
+        let elections = Mutex(0)
         var said: [String] { changes.withLock { $0 } }
 
         private let leader: Int

@@ -87,6 +87,7 @@ struct Fence: Sendable {
                 settings: settings,
                 ceph: ceph,
                 monitor: { Ceph.AdminSocket(monitor).monitor() },
+                callElection: { Ceph.AdminSocket(monitor).callElection() },
                 neighbours: neighbours,
                 known: known,
                 isWanted: { FileManager.default.fileExists(atPath: monitor) },

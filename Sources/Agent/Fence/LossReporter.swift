@@ -20,6 +20,7 @@ struct LossReporter: Service {
     }
     /// This host's. The host of the leading monitor tells.
     let monitor: @Sendable () -> Ceph.Monitor?
+    let callElection: @Sendable () -> Void
     let neighbours: Neighbours
     let known: KnownFiles
     let isWanted: @Sendable () -> Bool
@@ -59,13 +60,14 @@ struct LossReporter: Service {
     }
 
     /// Waits up to 12 s until the monitors go on without the host's; nil without a quorum. A change that is proposed earlier waits for the
-    /// lost one's word, and makes the others see later that it is lost.
+    /// lost one's word, and makes the others see up to 2 s later that it is lost; so the one that will lead calls their election.
     private func leads(without host: String) async throws -> Bool? {
         var quorum: [String] = []
-        for _ in 0..<240 where neighbours.silent.contains(host) {
+        for look in 0..<240 where neighbours.silent.contains(host) {
             guard let own = monitor() else { return nil }
             quorum = own.quorum.sorted().compactMap { rank in own.monmap.mons.first { $0.rank == rank }?.name }
             if !quorum.isEmpty, !quorum.contains(host) { break }
+            if look == 0, quorum.first(where: { $0 != host }) == settings.host { callElection() }
             try await clock.sleep(for: .milliseconds(50))
         }
         return quorum.first { $0 != host }.map { $0 == settings.host }

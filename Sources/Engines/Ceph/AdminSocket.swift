@@ -22,6 +22,9 @@ extension Ceph {
         /// Of a monitor.
         package func operations() -> Operations? { read("ops") }
 
+        /// Has a monitor call an election now.
+        package func callElection() { _ = ask(#"{"prefix":"quorum enter"}"#) }
+
         /// A monitor's counts of the whole cluster, such as `num_osd_up`.
         package func counts() -> [String: Int]? {
             ask(#"{"prefix":"perf dump","logger":"cluster","format":"json"}"#).flatMap {
