@@ -85,7 +85,7 @@ let package = Package(
                 "Lab", "Moving", "Agent", "Console", "Converge", "Router", "Platform", "Systems", "Trust", "Hosts",
                 "Engines",
                 "Planning",
-                "Estate",
+                "Estate", "Timeouts",
                 argumentParser,
             ]
         ),
@@ -103,7 +103,7 @@ let package = Package(
             "Agent",
             [
                 "CSQLite", "Router", "RouterProtocol", "Platform", "Systems", "Hosts", "Engines", "Systemd", "Planning",
-                "Estate",
+                "Estate", "Timeouts",
                 hummingbird, hummingbirdCore,
                 hummingbirdTLS, httpClient, httpTypes, nioCore, nioPosix, nioSSL, nioTLS, lifecycle, logging, x509,
                 asn1, crypto, cryptoExtras,
@@ -148,13 +148,14 @@ let package = Package(
         module("SystemsCommon", ["Engines", "Planning", "Estate"]),
         module(
             "Hosts",
-            ["CLinux", "Engines", "Planning", "Estate", subprocess, system, crypto],
+            ["CLinux", "Engines", "Planning", "Estate", "Timeouts", subprocess, system, crypto],
             files: ["Session/bootstrap.sh"]
         ),
         module("RouterProtocol"),
-        module("Engines", [httpClient, nioCore, nioHTTP, nioPosix, nioSSL, system]),
-        module("Planning", ["Estate", crypto]),
-        module("Estate", ["CYAML", crypto]),
+        module("Engines", ["Timeouts", httpClient, nioCore, nioHTTP, nioPosix, nioSSL, system]),
+        module("Planning", ["Estate", "Timeouts", crypto]),
+        module("Estate", ["CYAML", "Timeouts", crypto]),
+        module("Timeouts"),
         .executableTarget(
             name: "growth",
             dependencies: ["Console", "Platform", "Systems", "Planning", "Estate"],
@@ -164,7 +165,7 @@ let package = Package(
         .target(name: "TestSupport", path: "Tests/TestSupport", swiftSettings: settings),
         tests("Estate", exclude: ["Golden"]),
         tests("Planning", ["Estate"]),
-        tests("Hosts", ["Engines", "Planning", "Estate"]),
+        tests("Hosts", ["Engines", "Planning", "Estate", "Timeouts"]),
         tests("Systems", ["TestSupport", "Platform", "Engines", "Planning", "Estate"], exclude: ["Golden"]),
         tests("Console", ["Platform", "Systems", "Hosts", "Planning", "Estate"]),
         tests("Converge", ["TestSupport", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate"]),

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Timeouts
 
 /// A connection to a Unix socket. It blocks its thread, for no longer than one deadline for all that is said.
 package struct LocalSocket: ~Copyable {
@@ -9,7 +10,7 @@ package struct LocalSocket: ~Copyable {
     package init?(_ path: String, deadline: Duration) {
         guard let descriptor = Self.connect(to: path) else { return nil }
         self.descriptor = descriptor
-        end = .now + deadline
+        end = .now + TimeoutFactor.stretch(deadline)
     }
 
     deinit { close(descriptor) }

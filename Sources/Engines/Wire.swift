@@ -1,6 +1,7 @@
 package import AsyncHTTPClient
 internal import NIOCore
 internal import NIOHTTP1
+internal import Timeouts
 
 /// HTTP to one server, such as an engine on a Unix socket; what all clients are built on.
 package struct Wire: Sendable {
@@ -44,7 +45,7 @@ package struct Wire: Sendable {
     package init(http: HTTPClient, base: String, deadline: Duration) {
         self.http = http
         self.base = base
-        self.deadline = deadline
+        self.deadline = TimeoutFactor.stretch(deadline)
     }
 
     package init(http: HTTPClient, socket: String, deadline: Duration) {

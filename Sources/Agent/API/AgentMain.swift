@@ -6,6 +6,7 @@ internal import Logging
 internal import NIOCore
 internal import ServiceLifecycle
 internal import Systems
+internal import Timeouts
 
 /// What runs on every host: watches Docker, feeds Caddy, answers for the host and the estate.
 package enum AgentMain {
@@ -21,6 +22,7 @@ package enum AgentMain {
         NIOSingletons.groupLoopCountSuggestion = 1
         NIOSingletons.blockingPoolThreadCountSuggestion = 1
         let settings = try read(settingsPath)
+        TimeoutFactor.raise(to: settings.timeoutFactor ?? 1)
         let paths = AgentPaths()
         try prepareDirectories(paths)
         let http = HTTPClient(configuration: try configuration(paths, settings))
@@ -60,7 +62,7 @@ package enum AgentMain {
         var configuration = HTTPClient.Configuration(tlsConfiguration: try AgentTLS.client(paths))
         // What answers at a peer's address must have the certificate of its agent.
         for peer in settings.peers { configuration.dnsOverride[peer.certifiedName] = peer.address }
-        configuration.timeout.connect = .seconds(2)
+        configuration.timeout.connect = TimeAmount(TimeoutFactor.stretch(Duration.seconds(2)))
         configuration.connectionPool.idleTimeout = .seconds(60)
         // A refusal is an answer: whoever asks has a pace of its own for asking again.
         configuration.connectionPool.retryConnectionEstablishment = false

@@ -7,6 +7,7 @@ import Hosts
 import Planning
 import Synchronization
 import Systems
+import Timeouts
 import Trust
 
 /// `--estate`, on every command that is about one.
@@ -53,6 +54,7 @@ struct Workspace: Sendable {
         if let status = FileStatus(absolute) { isDirectory = status.isDirectory }
         directory = isDirectory ? absolute : HostFile.parent(of: absolute)
         file = isDirectory ? "trivet.yaml" : String(absolute.split(separator: "/").last ?? "trivet.yaml")
+        if let draft = (try? text()).flatMap(EstateReader.draft) { TimeoutFactor.raise(to: draft.timeoutFactor) }
     }
 
     private static func nearest(from directory: String) -> String? {

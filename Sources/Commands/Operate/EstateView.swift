@@ -5,6 +5,7 @@ import Hosts
 import Planning
 import Platform
 import Systems
+import Timeouts
 
 /// Questions to the estate, answered by whichever agent answers first.
 struct EstateView: Sendable {
@@ -24,7 +25,7 @@ struct EstateView: Sendable {
         } onExpiry: {
             Failure(
                 .timeout,
-                "no host answered within \(Int(seconds)) s",
+                "no host answered within \(Int(TimeoutFactor.stretch(seconds))) s",
                 next: "look at the hosts' load, then run the same command again"
             )
         }

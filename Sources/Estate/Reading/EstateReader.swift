@@ -1,3 +1,5 @@
+import Timeouts
+
 /// Reads `trivet.yaml`: all that is wrong with it at once, or the estate.
 package enum EstateReader {
     package static func read(_ text: String, file: String) -> Reading<Estate> { readDraft(text, file: file).reading }
@@ -45,6 +47,7 @@ package enum EstateReader {
     private static let keys = [
         "estate", "hosts", "network", "storage", "database", "registries", "registry", "stacks", "edge",
         "upgrade_hosts", "monitoring", "watch", "notify", "backup", "console", "jobs", "rebalance", "cloud",
+        "timeout_factor",
     ]
     private static let smallest = "`estate: my-estate`, `hosts:` and below it `  box: local`"
 
@@ -79,8 +82,19 @@ package enum EstateReader {
         estate.jobs = mapping["jobs"].map(JobsReader.read) ?? []
         if let cursor = mapping["rebalance"] { estate.rebalance = UpdateReader.rebalance(cursor) }
         estate.cloud = mapping["cloud"].flatMap(CloudReader.read)
+        estate.timeoutFactor = mapping["timeout_factor"].flatMap(timeoutFactor) ?? 1
         Semantics(estate: estate, hosts: hosts, root: mapping).check()
         return estate
+    }
+
+    private static func timeoutFactor(_ cursor: Cursor) -> Int? {
+        let allowed = TimeoutFactor.allowed
+        let text = cursor.text(
+            "a whole number from \(allowed.lowerBound) to \(allowed.upperBound), such as `timeout_factor: 4`",
+            where: { text in Int(text).map(allowed.contains) ?? false },
+            { text in "`\(text)` is not a valid timeout factor" }
+        )
+        return text.flatMap { Int($0) }
     }
 
     private static func upgradeWindow(_ cursor: Cursor) -> UpgradeWindow? {

@@ -29,6 +29,8 @@ package struct Estate: Sendable, Equatable {
     /// Seconds after a host's return at which tasks move back to it; nil for `off`.
     package var rebalance: Int? = 600
     package var cloud: CloudSpec?
+    /// Stretches the timeouts on all hosts and on the operator's machine, for slow hosts.
+    package var timeoutFactor = 1
 
     package init(
         name: String,

@@ -2,6 +2,7 @@ import Glibc
 import Subprocess
 package import Planning
 import SystemPackage
+import Timeouts
 
 /// Runs commands on this machine.
 package enum Shell {
@@ -30,12 +31,13 @@ package enum Shell {
     ///
     /// - Throws: ``Failure`` when it cannot be started or does not end within its timeout.
     package static func run(_ command: Command) async throws -> CommandResult {
-        try await withHardDeadline(seconds: command.timeout) {
+        let seconds = TimeoutFactor.stretch(command.timeout)
+        return try await withHardDeadline(seconds: seconds) {
             try await start(command)
         } onExpiry: {
             Failure(
                 .timeout,
-                "`\(command)` did not end within \(Int(command.timeout)) s and was stopped",
+                "`\(command)` did not end within \(Int(seconds)) s and was stopped",
                 next: "look at what it waits for, then run trivet again"
             )
         }
@@ -101,7 +103,7 @@ package enum Shell {
     }
 }
 
-/// Runs `body`, and throws what `onExpiry` says when it takes longer.
+/// Runs `body`, and throws what `onExpiry` says when it takes longer than `seconds`, stretched by the timeout factor.
 package func withDeadline<Value: Sendable>(
     seconds: Double,
     _ body: @escaping @Sendable () async throws -> Value,
@@ -110,7 +112,7 @@ package func withDeadline<Value: Sendable>(
     try await withThrowingTaskGroup(of: Value.self) { group in
         group.addTask { try await body() }
         group.addTask {
-            try await Task.sleep(for: .seconds(seconds))
+            try await Task.sleep(for: .seconds(TimeoutFactor.stretch(seconds)))
             throw onExpiry()
         }
         defer { group.cancelAll() }

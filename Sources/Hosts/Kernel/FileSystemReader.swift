@@ -3,6 +3,7 @@ internal import Dispatch
 import Glibc
 import Planning
 import Synchronization
+internal import Timeouts
 
 /// Reads from a file system that may hang, each time on a thread that can be left behind.
 ///
@@ -25,6 +26,7 @@ package final class FileSystemReader: Sendable {
     package func read<Value: Sendable>(within seconds: Double, _ body: @escaping @Sendable () throws -> Value)
         async throws -> Value?
     {
+        let seconds = TimeoutFactor.stretch(seconds)
         let deadline = ContinuousClock.now + .seconds(seconds)
         guard admit(deadline) else { return nil }
         let result: Result<Value, any Error>? = await blocking {

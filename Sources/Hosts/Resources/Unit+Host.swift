@@ -1,6 +1,7 @@
 import Glibc
 package import Planning
 import Synchronization
+import Timeouts
 
 extension Unit: OverviewedResource {
     /// A reload changes a unit's state and not its start.
@@ -81,7 +82,7 @@ extension Unit: OverviewedResource {
         } onExpiry: {
             Failure(
                 .timeout,
-                "\(name) runs but \(what) within \(Int(seconds)) s",
+                "\(name) runs but \(what) within \(Int(TimeoutFactor.stretch(seconds))) s",
                 words: Failure.tail(words.withLock { $0 }),
                 next: "read `journalctl -u \(name)` on the host, then run `trivet apply` again"
             )

@@ -1,5 +1,6 @@
 package import Estate
 package import Planning
+import Timeouts
 
 /// How a host is reached: OpenSSH with the operator's own keys, agent and jump hosts, host keys pinned beside the estate.
 /// See docs/design/apply.md, "SSH connections and timeouts".
@@ -46,8 +47,10 @@ package struct Connector: Sendable {
     }
 
     private func options(terminal: Bool) -> [String] {
+        let factor = TimeoutFactor.current
         let settings = [
-            "BatchMode=yes", "ConnectTimeout=\(connectTimeout)", "ServerAliveInterval=5", "ServerAliveCountMax=3",
+            "BatchMode=yes", "ConnectTimeout=\(connectTimeout * factor)", "ServerAliveInterval=5",
+            "ServerAliveCountMax=\(3 * factor)",
             "StrictHostKeyChecking=yes", "UserKnownHostsFile=\"\(knownHosts)\"", "GlobalKnownHostsFile=none",
             "LogLevel=ERROR",
         ]
@@ -73,6 +76,7 @@ enum Bootstrap {
     static let copyFailed = "trivet-copy-failed"
 
     static func script(digest: String) -> String {
-        ShellFile(PackageResources.bootstrap_sh).script("serve", values: ["DIGEST": digest])
+        ShellFile(PackageResources.bootstrap_sh)
+            .script("serve", values: ["DIGEST": digest, "TIMEOUT_FACTOR": "\(TimeoutFactor.current)"])
     }
 }

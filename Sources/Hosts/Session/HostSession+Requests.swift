@@ -1,5 +1,6 @@
 import Estate
 package import Planning
+import Timeouts
 
 /// What one asks of a host, with its own deadline each.
 extension HostSession {
@@ -63,7 +64,7 @@ extension HostSession {
         } onExpiry: {
             Failure(
                 .timeout,
-                "no answer within \(Int(seconds)) s",
+                "no answer within \(Int(TimeoutFactor.stretch(seconds))) s",
                 host: name,
                 next: "look at the host's load, then run the same command again"
             )

@@ -36,5 +36,5 @@ serve() {
   read -r verb size || exit 0
   [ "$verb" != send ] || take "$size"
   [ "$verb" != quit ] || exit 0
-  exec "$bin" host-session
+  TRIVET_TIMEOUT_FACTOR=$TIMEOUT_FACTOR exec "$bin" host-session
 }

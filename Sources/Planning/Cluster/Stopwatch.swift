@@ -1,3 +1,5 @@
+import Timeouts
+
 /// The time that passes, and a way to let it pass; another one in tests.
 package struct Stopwatch: Sendable {
     package var now: @Sendable () -> Duration
@@ -37,6 +39,7 @@ extension Stopwatch {
         until look: () async throws -> PollResult<Value>,
         late: (String) async throws -> Value
     ) async throws -> Value {
+        let timeout = TimeoutFactor.stretch(timeout)
         var (end, told) = (now() + timeout, "")
         repeat {
             switch try await look() {

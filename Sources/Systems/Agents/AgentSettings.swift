@@ -43,6 +43,8 @@ package struct AgentSettings: Sendable, Equatable, Codable {
     package var registry: String?
     /// Seconds after a host's return at which tasks move back to it.
     package var rebalance: Int?
+    /// The estate's `timeout_factor`, or nil when it is 1.
+    package var timeoutFactor: Int?
 
     package init(
         estate: String,

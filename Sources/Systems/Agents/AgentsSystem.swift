@@ -60,6 +60,7 @@ package enum AgentsSystem: System {
         settings.hasUpdates = estate.hasUpdates ? true : nil
         settings.registry = estate.registry?.server
         settings.rebalance = estate.rebalance
+        settings.timeoutFactor = estate.timeoutFactor == 1 ? nil : estate.timeoutFactor
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         // A value of strings and numbers always encodes.

@@ -89,7 +89,7 @@ package enum ContainersSystem: System {
                 SwarmGoal.Member(host: host.name, address: host.address, manager: index < managers)
             },
             // From three hosts on the agents move what may run twice, and Swarm's verdict is left with what may not.
-            heartbeat: estate.hosts.count < 3 ? 2 : 3
+            heartbeat: (estate.hosts.count < 3 ? 2 : 3) * estate.timeoutFactor
         )
     }
 }

@@ -1,0 +1,35 @@
+import Estate
+import Planning
+import Synchronization
+import Testing
+import Timeouts
+
+@testable import Hosts
+
+@Suite struct TimeoutFactorTests {
+    @Test func `a command gets its stretched timeout, and the error names it`() async throws {
+        let failure = await TimeoutFactor.$override.withValue(4) {
+            await #expect(throws: Failure.self) { try await Shell.run(Command("sleep", ["600"], timeout: 0.25)) }
+        }
+        #expect(failure?.what == "`sleep 600` did not end within 1 s and was stopped")
+    }
+
+    @Test func `polling goes on for the stretched time`() async throws {
+        let elapsed = Mutex(Duration.zero)
+        let time = Stopwatch(now: { elapsed.withLock { $0 } }, sleep: { pause in elapsed.withLock { $0 += pause } })
+        try await TimeoutFactor.$override.withValue(3) {
+            try await time.poll(within: .seconds(10), every: .seconds(1), until: { .waiting(nil) }, late: { _ in })
+        }
+        #expect(elapsed.withLock { $0 } == .seconds(30))
+    }
+
+    @Test func `SSH and the host's end of the session get the factor`() {
+        let host = Host(name: "box", ssh: .remote(user: nil, host: "box", port: nil), address: "10.0.0.2")
+        TimeoutFactor.$override.withValue(4) {
+            #expect(
+                Connector(directory: "/none").command(for: host, script: "").arguments.contains("ConnectTimeout=20")
+            )
+            #expect(Bootstrap.script(digest: "0").contains("TIMEOUT_FACTOR=4\n"))
+        }
+    }
+}
