@@ -92,7 +92,7 @@ let package = Package(
         module(
             "Lab",
             ["Platform", "Systems", "Hosts", "Planning", "Estate"],
-            files: ["Base/plain.sh", "Base/prepared.sh", "Boot/entry.sh"]
+            files: ["Base/plain.sh", "Base/prepared.sh", "Base/virtual.sh", "Boot/entry.sh"]
         ),
         module(
             "Moving",

@@ -34,7 +34,8 @@ package struct LabStore: Sendable {
     }
 
     /// Takes a free number and keeps the lab under it.
-    func create(_ name: LabName, system: BaseSystem, disk: String, hosts: [String], mtu: Int?) async throws -> Lab {
+    func create(_ request: LabRequest, machines: VirtualMachines?) async throws -> Lab {
+        let name = try request.labName()
         let lock = try await FileLock.take(paths.lock("numbers"))
         defer { lock.release() }
         let addresses = try await Shell.check(Command("ip", ["-j", "-4", "addr"])).output
@@ -47,7 +48,15 @@ package struct LabStore: Sendable {
                 next: "see `trivet lab status`, and take one away with `trivet lab down --name NAME`"
             )
         }
-        let lab = Lab(name: name, number: number, system: system, disk: disk, hosts: hosts, mtu: mtu)
+        var lab = Lab(
+            name: name,
+            number: number,
+            system: request.system,
+            disk: request.disk,
+            hosts: try request.hosts(),
+            mtu: request.mtu
+        )
+        lab.virtualMachines = machines
         try FileManager.default.createDirectory(
             atPath: paths.lab(name),
             withIntermediateDirectories: true,

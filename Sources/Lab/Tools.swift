@@ -26,6 +26,15 @@ package enum Tools {
         try check([("pebble", "pebble"), ("dnsmasq", "dnsmasq-base"), ("openssl", "openssl")])
     }
 
+    /// Checks what a lab with virtual machines needs in addition.
+    static func checkVirtualMachines() throws {
+        #if arch(x86_64)
+        try check([(QEMUCommands.program, "qemu-system-x86"), ("mke2fs", "e2fsprogs")])
+        #else
+        throw Failure(.invalid, "the lab's virtual machines need an x86 processor", next: "leave out --vm")
+        #endif
+    }
+
     private static func check(_ programs: [(name: String, package: String)]) throws {
         let missing = programs.filter { find($0.name) == nil }.map(\.package)
         guard missing.isEmpty else {

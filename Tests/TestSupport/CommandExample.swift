@@ -151,6 +151,7 @@ package struct CommandExample: Sendable {
     private static let labs = [
         refusal("lab up --name test-nothing --hosts 9 --release trixie --plain --disk 1G --mtu 1400"),
         refusal("lab up --name test-nothing --estate /nowhere"),
+        refusal("lab up --name test-nothing --hosts 1 --vm nothing --vm-memory 2048"),
         refusal("lab down --name test-nothing --bases"),
         done("lab status --name test-three --format json"),
         refusal("lab kill --name test-three nothing"),

@@ -24,6 +24,6 @@ struct LabShellCommand: AsyncParsableCommand {
     func run() async throws {
         try Tools.check("shell")
         let lab = try options.lab()
-        for host in try lab.hosts(named: [host]) { try await LabShell.enter(host, command) }
+        for host in try lab.hosts(named: [host]) { try await LabShell.enter(host, of: lab, command) }
     }
 }

@@ -4,12 +4,12 @@ import Lab
 
 /// How the hosts of labs are shown.
 extension LabHostStatus: Listable {
-    static let columns = ["LAB", "HOST", "STATE", "OUTSIDE", "PRIVATE", "RELEASE", "SINCE"]
+    static let columns = ["LAB", "HOST", "STATE", "OUTSIDE", "PRIVATE", "RELEASE", "SINCE", "MACHINE"]
 
     var cells: [String] {
         [
             lab, host, state, outside, `private`, release,
-            since.map { Age.text(max(0, Int(-$0.timeIntervalSinceNow))) } ?? "-",
+            since.map { Age.text(max(0, Int(-$0.timeIntervalSinceNow))) } ?? "-", machine,
         ]
     }
 }

@@ -14,10 +14,15 @@ struct LabUpCommand: AsyncParsableCommand {
             with the lab's addresses lies in /var/lib/trivet/lab/NAME/estate: apply
             that one. Without, the hosts are kestrel, merlin, osprey, heron, plover.
 
+            Hosts share this machine's kernel. A host named by --vm is a virtual
+            machine with Debian's own kernel instead. It uses KVM where that works,
+            and slow emulation elsewhere.
+
             EXAMPLES
               trivet lab up                                      the estate in this directory, or three hosts
               trivet lab up --estate examples/weather
               trivet lab up --name try --hosts 1 --release bookworm
+              trivet lab up --hosts 1 --vm kestrel               rehearse a kernel upgrade
             """
     )
 
@@ -37,9 +42,14 @@ struct LabUpCommand: AsyncParsableCommand {
         help: ArgumentHelp("The longest packet of the private network, as 1450 in some clouds.", valueName: "bytes")
     )
     var mtu: Int?
+    @Option(help: ArgumentHelp("Run this host as a virtual machine. Repeat it for more hosts.", valueName: "host"))
+    var vm: [String] = []
+    @Option(help: ArgumentHelp("Give each virtual machine this much memory.", valueName: "MiB"))
+    var vmMemory = 4096
 
     func validate() throws {
         if let mtu, !(1280...9000).contains(mtu) { throw ValidationError("--mtu takes 1280 to 9000 bytes") }
+        if vmMemory < 512 { throw ValidationError("--vm-memory takes MiB, and at least 512") }
         if hosts != nil, estate != nil { throw ValidationError("give either --hosts or --estate") }
     }
 
@@ -47,7 +57,7 @@ struct LabUpCommand: AsyncParsableCommand {
         try Tools.check("up")
         let store = LabStore()
         let around = store.around(FileManager.default.currentDirectoryPath)
-        let request = LabRequest(
+        var request = LabRequest(
             name: name ?? around?.name.text,
             source: try source(),
             count: hosts,
@@ -55,6 +65,8 @@ struct LabUpCommand: AsyncParsableCommand {
             disk: disk,
             mtu: mtu
         )
+        request.virtualHosts = vm
+        request.virtualMemory = vmMemory
         let lab = try await LabUp(store: store, talk: .standardError).run(request)
         try Listing.print(try await lab.status(), as: .text)
         LabOutput.standardError.say("estate: \(LabPaths().estate(lab.name))")

@@ -29,6 +29,11 @@ package enum BaseCommands {
         Command("cp", ["-a", "--reflink=auto", tree, copy], timeout: slow)
     }
 
+    /// Writes a tree into a new disk image, which takes space only as it is written.
+    package static func pack(_ tree: String, into disk: String) -> Command {
+        Command("mke2fs", ["-q", "-t", "ext4", "-L", "system", "-d", tree, disk, "20G"], timeout: slow)
+    }
+
     /// Of this file system alone: never through a mount that was left behind.
     package static func remove(_ tree: String) -> Command {
         Command("rm", ["-rf", "--one-file-system", tree], timeout: slow)

@@ -29,6 +29,19 @@ struct Furniture {
         try write(identity, place.machineID)
     }
 
+    /// Collects a virtual machine's files in the host's `root` directory, from where they are copied to its disk.
+    func furnishVirtualMachine(_ host: LabHost) async throws {
+        let place = paths.host(host.name, of: lab.name)
+        for directory in ["/etc/ssh", "/etc/network", "/root/.ssh", "/home/admin/.ssh", "/home/nosudo/.ssh"] {
+            try FileManager.default.createDirectory(atPath: place.root + directory, withIntermediateDirectories: true)
+        }
+        try await furnish(host)
+        try write(NetworkCommands.interfaces(of: host), place.root + "/etc/network/interfaces")
+        try await Self.makeKey(place.root + "/etc/ssh/trivet-lab-key", comment: "trivet lab shell")
+        let key = try String(contentsOfFile: paths.key(lab.name) + ".pub", encoding: .utf8)
+        try write(key, place.root + "/etc/ssh/trivet-lab-authorized_keys")
+    }
+
     /// The machine's name servers; those behind systemd's stub, which answers on the machine's loopback only.
     private func resolver() throws -> String {
         let text = try String(contentsOfFile: "/etc/resolv.conf", encoding: .utf8)

@@ -52,6 +52,13 @@ enum Processes {
         )
     }
 
+    /// Whether any thread of a process is left. A zombie that nobody has waited for does not count.
+    static func hasThreads(_ pid: Int32) -> Bool {
+        let threads = (try? FileManager.default.contentsOfDirectory(atPath: "/proc/\(pid)/task")) ?? []
+        let status = (try? String(contentsOfFile: "/proc/\(pid)/status", encoding: .utf8)) ?? ""
+        return threads.count > 1 || (threads.count == 1 && !status.contains("(zombie)"))
+    }
+
     static func end(_ pid: Int32) { kill(pid, SIGKILL) }
 
     /// How long a process has been running.

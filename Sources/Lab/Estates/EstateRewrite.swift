@@ -26,13 +26,20 @@ package enum EstateRewrite {
         } else {
             blocks[hosts].replace(with: self.hosts(lab, as: root["hosts"]) + [""] + network)
         }
+        if root["timeout_factor"] == nil, let line = timeoutFactor(lab) { blocks[hosts].lines.insert(line, at: 0) }
         return blocks.flatMap(\.lines).joined(separator: "\n")
     }
 
     /// The smallest estate for a lab that was made without one.
     package static func minimal(_ lab: Lab) -> String {
-        let lines = ["estate: \(lab.name)", ""] + hosts(lab) + [""] + network(lab, service: nil)
+        let head = ["estate: \(lab.name)", timeoutFactor(lab), ""].compactMap(\.self)
+        let lines = head + hosts(lab) + [""] + network(lab, service: nil)
         return lines.joined(separator: "\n") + "\n"
+    }
+
+    private static func timeoutFactor(_ lab: Lab) -> String? {
+        guard let factor = lab.virtualMachines?.timeoutFactor, factor > 1 else { return nil }
+        return "timeout_factor: \(factor)    # the lab's virtual machines are emulated"
     }
 
     /// A host with disks in the estate has the lab's one instead.
@@ -40,7 +47,8 @@ package enum EstateRewrite {
         ["hosts:"]
             + lab.members.map { host in
                 let hasDisks = written?[host.name]?["disks"]?.items.isEmpty == false
-                let disks = hasDisks ? ", disks: [\(BootCommands.diskInside)]" : ""
+                let disk = lab.isVirtual(host) ? QEMUCommands.diskInside : BootCommands.diskInside
+                let disks = hasDisks ? ", disks: [\(disk)]" : ""
                 return "  \(host.name): { ssh: root@\(host.outsideAddress), address: \(host.privateAddress)\(disks) }"
             }
     }

@@ -31,6 +31,37 @@ package enum NetworkCommands {
         ] + (shorter ?? [])
     }
 
+    /// Creates a virtual machine's cables. They have the same names as a container's, so cutting them works alike.
+    package static func plugTaps(_ host: LabHost) -> [Command] {
+        Side.allCases.flatMap { side in
+            let mtu = side == .inside ? host.network.mtu : nil
+            return [
+                ip("tuntap", "add", host.cable(side), "mode", "tap"),
+                ip("link", "set", host.cable(side), "mtu", "\(mtu ?? 1500)", "master", host.network.bridge(side), "up"),
+            ]
+        }
+    }
+
+    /// A virtual machine's `/etc/network/interfaces`. With `allow-hotplug`, as Debian's installer writes it, the addresses may come
+    /// after `network-online.target`.
+    package static func interfaces(of host: LabHost) -> String {
+        """
+        auto lo
+        iface lo inet loopback
+
+        allow-hotplug \(Side.inside.interface)
+        iface \(Side.inside.interface) inet static
+            address \(host.privateAddress)/24
+            mtu \(host.network.mtu ?? 1500)
+
+        allow-hotplug \(Side.outside.interface)
+        iface \(Side.outside.interface) inet static
+            address \(host.outsideAddress)/24
+            gateway \(host.network.machineOutside)
+
+        """
+    }
+
     /// The cables go first: a namespace lingers for as long as any process of it does.
     package static func unplug(_ host: LabHost) -> [Command] {
         Side.allCases.map { ip("link", "delete", host.cable($0)) } + [ip("netns", "delete", host.machine)]

@@ -37,6 +37,9 @@ package struct BaseSystem: Sendable, Equatable, Codable {
         return "\(release)-\(kind)-\(Self.digest(recipe))"
     }
 
+    /// The directory of the same system as an image for virtual machines.
+    package var imageDirectory: String { "vm-\(directory)-\(Self.digest(BaseScripts.virtual))" }
+
     /// FNV-1a: a name for a directory, no more.
     static func digest(_ text: String) -> String {
         let hash = text.utf8.reduce(UInt64(0xcbf2_9ce4_8422_2325)) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 }

@@ -12,6 +12,8 @@ package struct Lab: Sendable, Equatable, Codable {
     package var hosts: [String]
     /// Of the private network's packets, in bytes; nil for the usual 1500.
     package var mtu: Int?
+    /// Nil when all hosts are containers.
+    package var virtualMachines: VirtualMachines?
 
     package init(name: LabName, number: Int, system: BaseSystem, disk: String, hosts: [String], mtu: Int? = nil) {
         self.name = name
@@ -27,6 +29,10 @@ package struct Lab: Sendable, Equatable, Codable {
     package var members: [LabHost] {
         hosts.enumerated().map { LabHost(name: $1, place: $0 + 1, network: network) }
     }
+
+    package func isVirtual(_ host: LabHost) -> Bool { virtualMachines?.hosts.contains(host.name) ?? false }
+    /// The directories of the base systems that its hosts need.
+    package var bases: [String] { [base] + [virtualMachines?.image].compactMap(\.self) }
 
     /// Host names of a lab that is made without an estate.
     package static let birds = ["kestrel", "merlin", "osprey", "heron", "plover"]

@@ -36,6 +36,8 @@ package struct HostPaths: Sendable, Equatable {
     package var docker: String { "\(directory)/docker" }
     package var containerd: String { "\(directory)/containerd" }
     package var disk: String { "\(directory)/disk" }
+    /// The disk from which a virtual machine boots.
+    package var systemDisk: String { "\(directory)/system" }
     /// Held while the host is being started.
     package var lock: String { "\(directory)/lock" }
     package var entry: String { "\(directory)/boot.sh" }
@@ -44,4 +46,16 @@ package struct HostPaths: Sendable, Equatable {
     package var hostKey: String { "\(directory)/ssh_host_ed25519_key" }
     /// Written last when a host is furnished.
     package var machineID: String { "\(directory)/machine-id" }
+}
+
+/// The files of the base system for virtual machines.
+package struct ImagePaths: Sendable, Equatable {
+    package let directory: String
+    package init(directory: String) { self.directory = directory }
+
+    package var systemDisk: String { "\(directory)/system" }
+    /// GRUB, which QEMU starts. It loads the newest kernel of the system disk, so a reboot runs an upgraded kernel.
+    package var bootLoader: String { "\(directory)/grub" }
+    /// A copy of the kernel, for finding out whether KVM can run it.
+    package var kernel: String { "\(directory)/vmlinuz" }
 }

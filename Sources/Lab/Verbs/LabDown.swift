@@ -19,8 +19,7 @@ package struct LabDown: Sendable {
         }
         defer { lock.release() }
         try await talk.step("taking the lab \(lab.name) away") {
-            let power = HostPower(lab: lab, paths: paths)
-            for host in lab.members { try await power.remove(host) }
+            for host in lab.members { try await lab.power(of: host, paths: paths).remove(host) }
             try LabAuthority(lab: lab, paths: paths).stop()
             LabProxy(lab: lab, paths: paths).stop()
             let last = store.all().allSatisfy { $0.name == lab.name }
@@ -35,7 +34,7 @@ package struct LabDown: Sendable {
 
     /// Removes the base systems too; labs that stand on them keep theirs.
     package func removeBases() async throws {
-        let used = Set(store.all().map(\.base))
+        let used = Set(store.all().flatMap(\.bases))
         let names = (try? FileManager.default.contentsOfDirectory(atPath: store.paths.bases)) ?? []
         for name in names.sorted() where !used.contains(name) {
             let tree = "\(store.paths.bases)/\(name)"

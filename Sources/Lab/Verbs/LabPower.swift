@@ -21,17 +21,15 @@ package struct LabPower: Sendable {
 
     /// New machines or new disks for hosts that are off.
     package func renew(_ hosts: [LabHost], _ part: Part) async throws {
-        let power = HostPower(lab: lab, paths: paths)
         try await each(hosts, failing: "could not be renewed") { host in
-            try await power.renew(host, part)
+            try await power(of: host).renew(host, part)
             talk.say("\(host.name) is \(part == .disk ? "the same with an empty disk" : "a new machine")")
         }
     }
 
     /// Boots those that are off, after laying the network if the machine has lost it.
     package func start(_ hosts: [LabHost]) async throws {
-        let base = paths.base(lab.base)
-        guard FileManager.default.fileExists(atPath: base) else {
+        for base in lab.bases.map(paths.base) where !FileManager.default.fileExists(atPath: base) {
             throw Failure(
                 .failed,
                 "the base system \(base) is gone",
@@ -44,17 +42,15 @@ package struct LabPower: Sendable {
             talk.say("no port of this machine leads to the lab's sites: \(problem)")
         }
         try await join(hosts)
-        let power = HostPower(lab: lab, paths: paths)
         try await each(hosts, failing: "did not start") { host in
-            guard try await !power.isRunning(host) else { return }
-            try await talk.step("booting \(host.name)") { try await power.start(host, base: base) }
+            guard try await !power(of: host).isRunning(host) else { return }
+            try await talk.step("booting \(host.name)") { try await power(of: host).start(host) }
         }
     }
 
     package func kill(_ hosts: [LabHost]) async throws {
-        let power = HostPower(lab: lab, paths: paths)
         try await each(hosts, failing: "could not be powered off") { host in
-            try await power.kill(host)
+            try await power(of: host).kill(host)
             talk.say("\(host.name) is without power")
         }
     }
@@ -63,7 +59,7 @@ package struct LabPower: Sendable {
         if up, sides.contains(.inside) { try await join(hosts) }
         try await each(hosts, failing: "could not be reached") { host in
             // The machine would answer in the name of a host without power, once its cables are in.
-            guard try await Processes.initProcess(of: host) != nil else {
+            guard try await power(of: host).process(of: host) != nil else {
                 throw Failure(.invalid, "the host is off", host: host.name, next: "trivet lab start \(host.name)")
             }
             try await HostCables.set(host, sides, up: up)
@@ -85,6 +81,8 @@ package struct LabPower: Sendable {
         guard !pairs.isEmpty, try await Shell.run(NetworkCommands.showLinks(lab.network)).succeeded else { return }
         try await Shell.check(NetworkCommands.links(lab.network, pairs, apart: false))
     }
+
+    private func power(of host: LabHost) -> any HostPower { lab.power(of: host, paths: paths) }
 
     private func each(
         _ hosts: [LabHost],

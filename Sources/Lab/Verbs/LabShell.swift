@@ -5,12 +5,13 @@ import Planning
 /// A way into a host that needs neither its network nor its SSH.
 package enum LabShell {
     /// Becomes the command inside the host; only a failure returns.
-    package static func enter(_ host: LabHost, _ words: [String]) async throws -> Never {
-        guard let pid = try await Processes.initProcess(of: host) else {
+    package static func enter(_ host: LabHost, of lab: Lab, _ words: [String]) async throws -> Never {
+        let power = lab.power(of: host, paths: LabPaths())
+        guard let pid = try await power.process(of: host) else {
             throw Failure(.invalid, "the host is off", host: host.name, next: "trivet lab start \(host.name)")
         }
         let term = ProcessInfo.processInfo.environment["TERM"] ?? "dumb"
-        try Successor.become(Command("nsenter", arguments(pid, words, term: term)))
+        try Successor.become(power.shell(on: host, process: pid, words: words, term: term))
     }
 
     /// A login shell when there is no command; the operator's own environment stays outside.

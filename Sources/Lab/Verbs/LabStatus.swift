@@ -13,6 +13,8 @@ package struct LabHostStatus: Sendable, Equatable, Codable {
     package var outside: String
     package var `private`: String
     package var release: String
+    /// How it runs: `container`, `kvm` or `emulation`.
+    package var machine: String
     /// When it was booted; nil while it is off.
     package var since: Date?
 
@@ -30,7 +32,7 @@ extension Lab {
     package func status() async throws -> [LabHostStatus] {
         var all: [LabHostStatus] = []
         for host in members {
-            let pid = try await Processes.initProcess(of: host)
+            let pid = try await power(of: host, paths: LabPaths()).process(of: host)
             let age: Int? = if let pid { try await Processes.age(of: pid) } else { nil }
             let cut = pid == nil ? [] : try await HostCables.cut(host)
             all.append(
@@ -42,6 +44,7 @@ extension Lab {
                     outside: host.outsideAddress,
                     private: host.privateAddress,
                     release: system.description,
+                    machine: (isVirtual(host) ? virtualMachines?.accelerator.rawValue : nil) ?? "container",
                     since: age.map { Date(timeIntervalSinceNow: -Double($0)) }
                 )
             )

@@ -10,6 +10,10 @@ package struct LabRequest: Sendable {
     package var system: BaseSystem
     package var disk: String
     package var mtu: Int?
+    /// The hosts that are to be virtual machines.
+    package var virtualHosts: [String] = []
+    /// The memory of each virtual machine, in MiB.
+    package var virtualMemory = 4096
 
     package init(name: String?, source: EstateSource?, count: Int?, system: BaseSystem, disk: String, mtu: Int? = nil) {
         self.name = name
@@ -19,6 +23,9 @@ package struct LabRequest: Sendable {
         self.disk = disk
         self.mtu = mtu
     }
+
+    /// Whether the request says which hosts the lab has. If not, an existing lab fits whatever hosts it has.
+    var namesHosts: Bool { source != nil || count != nil }
 
     package func labName() throws -> LabName { try LabName(name ?? source?.estate ?? "lab") }
 
@@ -31,6 +38,8 @@ package struct LabRequest: Sendable {
                 next: source == nil ? "trivet lab up --hosts 3" : "leave some hosts out of the estate you rehearse with"
             )
         }
+        let unknown = virtualHosts.filter { !hosts.contains($0) }
+        guard unknown.isEmpty else { throw Failure.unknown("--vm: the lab has no host", unknown, among: hosts) }
         return hosts
     }
 }
@@ -47,26 +56,21 @@ package struct LabUp: Sendable {
 
     package func run(_ request: LabRequest) async throws -> Lab {
         let name = try request.labName()
-        let hosts = try request.hosts()
+        let hosts = try store.read(name).flatMap { request.namesHosts ? nil : $0.hosts } ?? request.hosts()
+        if !request.virtualHosts.isEmpty { try Tools.checkVirtualMachines() }
         let paths = store.paths
         try FileManager.default.createDirectory(atPath: paths.root, withIntermediateDirectories: true)
         let lock = try await FileLock.take(paths.lock("lab-\(name)")) {
             talk.say("waiting for another command on the lab \(name)")
         }
         defer { lock.release() }
-        if let known = try store.read(name) { try check(known, against: request, hosts) }
         let lab: Lab
         if let known = try store.read(name) {
+            try check(known, against: request, hosts)
             lab = known
         } else {
             _ = try await BaseMaker(paths: paths, talk: talk).tree(request.system)
-            lab = try await store.create(
-                name,
-                system: request.system,
-                disk: request.disk,
-                hosts: hosts,
-                mtu: request.mtu
-            )
+            lab = try await store.create(request, machines: try await prepareVirtualMachines(request))
         }
         try await makeKeys(lab)
         try EstateCopy(lab: lab, paths: paths).refresh(from: request.source)
@@ -74,10 +78,37 @@ package struct LabUp: Sendable {
         return lab
     }
 
+    private func prepareVirtualMachines(_ request: LabRequest) async throws -> VirtualMachines? {
+        guard !request.virtualHosts.isEmpty else { return nil }
+        let image = try await BaseMaker(paths: store.paths, talk: talk).image(request.system)
+        let hosts = try request.hosts()
+        let machines = VirtualMachines(
+            hosts: hosts.filter(request.virtualHosts.contains),
+            image: request.system.imageDirectory,
+            accelerator: await VirtualPower.accelerator(for: image),
+            memory: request.virtualMemory,
+            processors: min(4, max(1, ProcessInfo.processInfo.activeProcessorCount / hosts.count))
+        )
+        if machines.accelerator == .emulation {
+            talk.say(
+                "KVM does not work here, so the virtual machines are emulated and slow. "
+                    + "The lab's estate gets `timeout_factor: \(machines.timeoutFactor)`."
+            )
+        }
+        return machines
+    }
+
     /// A lab keeps the hosts it was made with.
     private func check(_ lab: Lab, against request: LabRequest, _ hosts: [String]) throws {
-        let asked = request.source != nil || request.count != nil
-        guard !asked || lab.hosts == hosts else {
+        let containers = request.virtualHosts.filter { lab.virtualMachines?.hosts.contains($0) != true }
+        guard containers.isEmpty else {
+            throw Failure(
+                .invalid,
+                "the lab \(lab.name) exists, and has no virtual machine \(containers.joined(separator: ", "))",
+                next: "trivet lab down --name \(lab.name), or give the new one another --name"
+            )
+        }
+        guard lab.hosts == hosts else {
             throw Failure(
                 .invalid,
                 "the lab \(lab.name) has the hosts \(lab.hosts.joined(separator: ", ")), not \(hosts.joined(separator: ", "))",
