@@ -185,6 +185,25 @@ struct MountCareTests {
         try await fixture.gate.acquire("v")
     }
 
+    @Test func `a new mount with the old device number is recognised by its client`() async throws {
+        let fixture = try Fixture()
+        defer { fixture.end() }
+        var memory = MountCare.Memory()
+        await fixture.care.pass(&memory)
+        fixture.processes.put(["0:50"])
+        fixture.mount.change { $0.identity = nil }
+        await fixture.care.pass(&memory)
+        #expect(fixture.processes.left == ["0:50"], "a client that does not answer is not a new one")
+        fixture.mount.change { $0.identity = MountIdentity(client: "10.0.0.1:0/2", isBlocklisted: false) }
+        await fixture.care.pass(&memory)
+        #expect(fixture.processes.left.isEmpty)
+    }
+
+    @Test func `a backup that reads a snapshot is not a user of the volume`() {
+        let mounts = "36 35 0:61 /volumes/site_pages/.snap/trivet-backup-17 /run/trivet/saved/x rw - ceph :/ rw"
+        #expect(HostProcesses.volumes(mounts).isEmpty)
+    }
+
     @Test func `files that do not answer are left alone, since Ceph may come back, and told of once`() async throws {
         let fixture = try Fixture()
         defer { fixture.end() }
@@ -210,10 +229,10 @@ struct MountCareTests {
 
     @Test func `the kernel's own client is read`() {
         let text = "instance: client.4234 (2)10.0.0.2:0/1234567\nblocklisted: false\n"
-        #expect(HostMountProbe.identity(text) == MountIdentity(client: "10.0.0.2:0/1234567", isBlocklisted: false))
+        #expect(KernelClients.identity(text) == MountIdentity(client: "10.0.0.2:0/1234567", isBlocklisted: false))
         let out = "instance: client.4234 10.0.0.2:0/1234567\nblocklisted: true\n"
-        #expect(HostMountProbe.identity(out) == MountIdentity(client: "10.0.0.2:0/1234567", isBlocklisted: true))
-        #expect(HostMountProbe.identity("nothing") == nil)
+        #expect(KernelClients.identity(out) == MountIdentity(client: "10.0.0.2:0/1234567", isBlocklisted: true))
+        #expect(KernelClients.identity("nothing") == nil)
     }
 
     @Test func `volumes are found in a container's mounts, with the mount they come from`() {

@@ -108,7 +108,11 @@ struct AgentAssembly {
                 refusal: QuickRefusal(),
                 known: fence.known,
                 routing: { await writer.hear($0, of: $1) },
-                lost: { await database.keeper.lose($0) }
+                lost: { peer in
+                    async let closed: Void = MonitorConnections(mount: fence.watch.mount).close(to: peer.address)
+                    await database.keeper.lose(peer)
+                    await closed
+                }
             ),
             TaskCare(
                 docker: docker,

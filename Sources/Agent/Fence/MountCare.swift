@@ -1,6 +1,4 @@
-internal import Hosts
 internal import Logging
-internal import Planning
 internal import ServiceLifecycle
 internal import Systems
 
@@ -32,6 +30,7 @@ struct MountCare: Service {
     struct Memory {
         /// Of the mount that was settled last.
         var device: String?
+        var client: String?
         var broken = 0
         var hung = 0
     }
@@ -51,7 +50,7 @@ struct MountCare: Service {
         memory.broken = status.state == .broken ? memory.broken + 1 : 0
         memory.hung = status.state == .hung ? memory.hung + 1 : 0
         switch status.state {
-        case .working: await settle(&memory)
+        case .working: await settle(client: status.client, &memory)
         case .blocklisted: await repair(because: Self.blocklisted, &memory)
         case .broken where memory.broken >= Self.patience: await repair(because: status.words ?? "", &memory)
         case .hung, .broken:
@@ -68,8 +67,13 @@ struct MountCare: Service {
 
     /// Somebody may have remounted the files, such as systemd after their client died. What still has the old mount
     /// cannot use it any more; what was begun since was let in for the old client's sake.
-    private func settle(_ memory: inout Memory) async {
-        guard let device = watch.mount()?.device, device != memory.device else { return }
+    ///
+    /// A new mount may have the old device number. Then only its client shows that it is new.
+    private func settle(client: String?, _ memory: inout Memory) async {
+        guard let device = watch.mount()?.device else { return }
+        let isOtherClient = client != nil && memory.client != nil && client != memory.client
+        if client != nil || device != memory.device { memory.client = client }
+        guard device != memory.device || isOtherClient else { return }
         await gate.close(because: .mounting)
         await doubt()
         let isRemounted = memory.device != nil
@@ -103,28 +107,5 @@ struct MountCare: Service {
             subject: VolumeConfig.root,
             detail: reason.isEmpty ? detail : "\(reason); \(detail)"
         )
-    }
-}
-
-/// The unit that mounts the files.
-protocol MountUnit: Sendable {
-    func stop() async
-    func start() async
-}
-
-struct SystemdMountUnit: MountUnit {
-    /// A client that was blocklisted would try in vain to write what it still has: it is ended, not asked.
-    func stop() async {
-        await systemctl("stop", "--no-block")
-        await systemctl("kill", "--signal=KILL")
-        await systemctl("stop")
-    }
-
-    func start() async {
-        await systemctl("start")
-    }
-
-    private func systemctl(_ words: String...) async {
-        _ = try? await Shell.run(Command("systemctl", words + [Mount.unit], timeout: 70))
     }
 }

@@ -9,7 +9,7 @@ protocol MountProbe: Sendable {
     /// Nil when nothing is mounted; reading it touches no file system.
     func mount() -> MountedFiles?
     /// The Ceph client behind it; nil when nobody says.
-    func identity(of mount: MountedFiles) -> MountIdentity?
+    func identity(of mount: MountedFiles) async -> MountIdentity?
     func touch() async -> MountTouch
     func osds() -> [Int]
 }
@@ -17,8 +17,10 @@ protocol MountProbe: Sendable {
 struct MountedFiles: Sendable, Equatable {
     /// `ceph` or `fuse.ceph-fuse`.
     var type: String
-    /// Major and minor number: another one with each mounting.
+    /// Major and minor number. The kernel may give it to a later mount once nothing uses this one.
     var device: String
+
+    var isKernelClient: Bool { type == "ceph" }
 }
 
 extension MountedFiles {
@@ -47,18 +49,25 @@ struct HostMountProbe: MountProbe {
     let root: String
     private let reader = FileSystemReader(mostStuck: 1)
     var sockets = "/run/ceph"
-    /// Where the kernel tells of its own Ceph clients.
-    var kernel = "/sys/kernel/debug/ceph"
+    private let kernel: KernelClients
     private let mounts: MountMemo<MountedFiles?>
 
     init(root: String) {
         self.root = root
-        mounts = MountMemo { MountedFiles(in: $0, at: root) }
+        let mounts = MountMemo { MountedFiles(in: $0, at: root) }
+        let reader = FileSystemReader(mostStuck: 1)
+        self.mounts = mounts
+        kernel = KernelClients { mount in
+            let client = try? await reader.read(within: 1) { try Self.kernelClient(at: root) }
+            return mounts.value == mount ? client : nil
+        }
     }
 
     func mount() -> MountedFiles? { mounts.value }
 
-    func identity(of mount: MountedFiles) -> MountIdentity? { mount.type == "ceph" ? kernelClient() : fuseClient() }
+    func identity(of mount: MountedFiles) async -> MountIdentity? {
+        mount.isKernelClient ? await kernel.identity(of: mount) : fuseClient()
+    }
 
     /// Asks the file system and then the directory, which alone may be answered from a cache.
     func touch() async -> MountTouch {
@@ -88,24 +97,10 @@ struct HostMountProbe: MountProbe {
         return nil
     }
 
-    /// A directory for each client, called `FSID.client123`; one that is mounted no more may still be there.
-    private func kernelClient() -> MountIdentity? {
-        let names = (try? FileSystem.names(in: kernel)) ?? []
-        let clients = names.compactMap { name -> (Int, MountIdentity)? in
-            guard let number = name.components(separatedBy: ".client").last.flatMap({ Int($0) }),
-                let identity = HostFacts.text("\(kernel)/\(name)/status").flatMap(Self.identity)
-            else { return nil }
-            return (number, identity)
-        }
-        let alive = clients.filter { !$0.1.isBlocklisted }
-        return (alive.isEmpty ? clients : alive).max { $0.0 < $1.0 }?.1
-    }
-
-    /// `instance: client.4234 (2)10.0.0.2:0/1234567` and `blocklisted: false`
-    static func identity(_ text: String) -> MountIdentity? {
-        let lines = text.split(separator: "\n").map { $0.split(separator: " ").map(String.init) }
-        guard let address = lines.first(where: { $0.first == "instance:" })?.last else { return nil }
-        let plain = address.hasPrefix("(") ? String(address.drop { $0 != ")" }.dropFirst()) : address
-        return MountIdentity(client: plain, isBlocklisted: lines.contains(["blocklisted:", "true"]))
+    /// The mount's own statement of its client, in the form `FSID.client123`.
+    private static func kernelClient(at root: String) throws -> String {
+        try ["ceph.cluster_fsid", "ceph.client_id"].map { try FileSystem.attribute($0, of: root) }.joined(
+            separator: "."
+        )
     }
 }

@@ -15,7 +15,7 @@ actor MountWatch {
     /// The client that this host writes as, asked now and not remembered: it changes when the files are remounted.
     nonisolated func client() async throws -> String {
         guard let mount = probe.mount() else { throw NotMounted(description: "nothing is mounted there") }
-        guard let identity = probe.identity(of: mount) else {
+        guard let identity = await probe.identity(of: mount) else {
             throw NotMounted(description: "the mount's Ceph client does not answer")
         }
         guard !identity.isBlocklisted else { throw NotMounted(description: "its Ceph client was blocklisted") }
@@ -35,7 +35,7 @@ actor MountWatch {
 
     private func seen() async -> FilesStatus {
         guard let mount = probe.mount() else { return FilesStatus(.missing) }
-        let identity = probe.identity(of: mount)
+        let identity = await probe.identity(of: mount)
         if let identity, identity.isBlocklisted { return FilesStatus(.blocklisted, client: identity.client) }
         switch await probe.touch() {
         case .works: return FilesStatus(.working, client: identity?.client)

@@ -71,12 +71,14 @@ struct HostProcesses: VolumeProcesses {
     }
 
     /// A line such as `36 35 0:53 /volumes/site_pages /var/www rw - fuse.ceph-fuse ceph-fuse rw`.
+    ///
+    /// A backup binds a snapshot from a mount of its own. It cannot write to the volume, and must not be taken for a stray container.
     static func volumes(_ mounts: String) -> [(String, String)] {
         mounts.split(separator: "\n").compactMap { line in
             let words = line.split(separator: " ")
             guard words.count > 4 else { return nil }
             let parts = words[3].split(separator: "/")
-            guard parts.count >= 2, parts[0] == "volumes" else { return nil }
+            guard parts.count >= 2, parts[0] == "volumes", !parts.contains(".snap") else { return nil }
             return (String(parts[1]), String(words[2]))
         }
     }

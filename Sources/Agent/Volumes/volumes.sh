@@ -28,7 +28,9 @@ keep() {
     mkdir -p -m 700 "$place" || exit 81
     kind=$(stat -f -c %t -- "$1")
     case $kind in
-        c36400|00c36400) mount -t ceph :/ "$place" -o name=trivet-keeper,fs="$file_system",ms_mode=prefer-crc || exit 82 ;;
+        c36400|00c36400)
+            options=name=trivet-keeper,fs=$file_system,ms_mode=prefer-crc,mount_timeout=30,osdkeepalive=1,noshare
+            mount -t ceph :/ "$place" -o "$options" || exit 82 ;;
         65735546)
             ceph-fuse -f --id trivet-keeper --client_fs "$file_system" "$place" > /dev/null 2>&1 &
             while [ "$(stat -f -c %t "$place")" != $kind ]; do kill -0 $! 2> /dev/null || exit 82; sleep 0.05; done ;;

@@ -42,10 +42,14 @@ package enum FileSystem {
         return unsafe stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR
     }
 
-    /// An extended attribute that holds a number.
-    package static func number(_ attribute: String, of path: String) -> Int? {
-        var bytes = [UInt8](repeating: 0, count: 32)
-        let count = unsafe getxattr(path, attribute, &bytes, 32)
-        return count > 0 ? Int(String(decoding: bytes[..<count], as: UTF8.self)) : nil
+    /// Reads a short extended attribute.
+    package static func attribute(_ name: String, of path: String) throws -> String {
+        var bytes = [UInt8](repeating: 0, count: 64)
+        let count = unsafe getxattr(path, name, &bytes, 64)
+        guard count >= 0 else { throw HostFile.systemFailure("reading \(name) of \(path)") }
+        return String(decoding: bytes[..<count], as: UTF8.self)
     }
+
+    /// An extended attribute that holds a number.
+    package static func number(_ name: String, of path: String) -> Int? { try? Int(attribute(name, of: path)) }
 }

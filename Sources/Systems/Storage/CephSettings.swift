@@ -88,13 +88,22 @@ package enum CephSettings {
         CephGoal.Setting("global", "mds_beacon_interval", "2"),
         CephGoal.Setting("global", "mds_beacon_grace", "8"),
         CephGoal.Setting("mon", "mon_mgr_beacon_grace", "12"),
-        // The next metadata server waits so long for a client that died with the last one; the living are back in two seconds.
-        CephGoal.Setting("mds", "mds_reconnect_timeout", "6"),
+        // A volume may have 90 scheduled snapshots, those of updates and that of a backup. Ceph's default allows only 100.
+        CephGoal.Setting("mds", "mds_max_snaps_per_dir", "150"),
         // Chosen by the number of disks instead.
         CephGoal.Setting("global", "osd_pool_default_pg_autoscale_mode", "off"),
         // In percent; Trivet watches the hosts' own disks itself.
         CephGoal.Setting("mon", "mon_data_avail_warn", "10"),
     ]
+
+    /// How long the next metadata server waits for clients to reconnect. It blocklists those that come later.
+    ///
+    /// `ceph-fuse` follows the short timers above, and is back in two seconds. The kernel's client ignores them. Unless its host's agent
+    /// frees it from a lost monitor, it needs up to 40 s, so it keeps Ceph's default. A lost host's clients are blocklisted before the
+    /// takeover, and are not waited for.
+    static func reconnectTimeout(hasKernelClients: Bool) -> CephGoal.Setting {
+        CephGoal.Setting("mds", "mds_reconnect_timeout", hasKernelClients ? "45" : "6")
+    }
 
     /// Early enough that a lost disk's data still finds room on the others, and that full means something can be removed.
     package static let ratios = CephGoal.Ratios(nearFull: 0.75, backfillFull: 0.85, full: 0.92)

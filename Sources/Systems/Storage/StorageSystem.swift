@@ -87,7 +87,8 @@ package enum StorageSystem: System {
                 )
             },
             settings: CephSettings.stored + [
-                CephGoal.Setting("global", "ms_bind_port_max", "\(estate.cephPorts.upperBound)")
+                CephGoal.Setting("global", "ms_bind_port_max", "\(estate.cephPorts.upperBound)"),
+                CephSettings.reconnectTimeout(hasKernelClients: design.facts.values.contains(where: \.kernelHasCeph)),
             ],
             ratios: CephSettings.ratios,
             muted: CephSettings.muted,

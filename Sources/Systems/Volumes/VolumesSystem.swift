@@ -23,24 +23,27 @@ package enum VolumesSystem: System {
                 design.estate.hosts.count > 1 ? "volumes stay on their host: they do not follow a service" : nil
             return [.directory(Directory(VolumeConfig.root, remark: remark))]
         case .ceph:
-            let mounting: Mount
-            if design.facts[host.name]?.kernelHasCeph ?? false {
-                let monitors = design.estate.hosts.prefix(StorageSystem.monitors(of: design.estate))
-                mounting = Mount(VolumeConfig.root, type: "ceph", text: unit(kernel(monitors.map(\.address))))
-            } else {
-                mounting = Mount(
-                    VolumeConfig.root,
-                    type: "fuse.ceph-fuse",
-                    text: unit(fuse(on: design.facts[host.name]?.release))
-                )
-            }
+            let facts = design.facts[host.name]
+            let monitors = design.estate.hosts.prefix(StorageSystem.monitors(of: design.estate)).map(\.address)
+            let client = facts?.kernelHasCeph == true ? kernel(monitors) : fuse(on: facts?.release)
+            let mounting = Mount(
+                VolumeConfig.root,
+                type: client.type,
+                text: unit(client, factor: design.estate.timeoutFactor)
+            )
             // chattr, which makes an unmounted place refuse writes.
             return [.packages(Packages("mount", ["e2fsprogs"])), .mount(mounting)]
         }
     }
 
+    /// One of the two CephFS clients, and the lines of the mount's unit that differ between them.
+    private struct Client {
+        var type: String
+        var service: String
+    }
+
     /// Docker waits for it as long as it may take, and starts without it then: volumes are refused, the rest runs.
-    private static func unit(_ service: String) -> String {
+    private static func unit(_ client: Client, factor: Int) -> String {
         """
         [Unit]
         Description=The estate's files at \(VolumeConfig.root)
@@ -50,13 +53,9 @@ package enum VolumesSystem: System {
         StartLimitIntervalSec=0
 
         [Service]
-        # What a client that died has left.
-        ExecStartPre=-/usr/bin/umount --lazy --quiet \(VolumeConfig.root)
-        \(service)
-        ExecStopPost=-/usr/bin/umount --lazy --quiet \(VolumeConfig.root)
+        \(client.service)
         RestartSec=2
-        TimeoutStartSec=60
-        TimeoutStopSec=30
+        TimeoutStartSec=\(60 * factor)
 
         [Install]
         WantedBy=multi-user.target
@@ -67,29 +66,52 @@ package enum VolumesSystem: System {
     /// Its parent ends when the file system is mounted. Without it containers lose their files, so it goes last when
     /// memory is short. By default it serves ten calls at a time: ten that wait for a file's lock keep the eleventh, which
     /// would give it back, waiting for ever. Debian 12's has no such limit, and does not know the option.
-    private static func fuse(on release: String?) -> String {
+    private static func fuse(on release: String?) -> Client {
         let threads = release == "bookworm" ? "" : "-o max_threads=1024 "
-        return """
+        let service = """
+            # What a client that died has left.
+            ExecStartPre=-/usr/bin/umount --lazy --quiet \(VolumeConfig.root)
             Type=forking
             ExecStart=/usr/bin/ceph-fuse --id trivet --client_fs \(CephNames.fileSystem) \(threads)\(VolumeConfig.root)
             Restart=always
             OOMScoreAdjust=-900
             LimitNOFILE=1048576
+            ExecStopPost=-/usr/bin/umount --lazy --quiet \(VolumeConfig.root)
+            TimeoutStopSec=30
             """
+        return Client(type: "fuse.ceph-fuse", service: service)
     }
 
-    /// Without `recover_session`: a client that was blocklisted must not come back while an old container may still write.
-    private static func kernel(_ monitors: [String]) -> String {
+    /// Unmounts the kernel's client and fails its pending requests. A lazy unmount alone only hides the mount: its client lives on, and
+    /// a process that waits for it cannot be killed. The other options keep `umount` from reading the mount, which may hang.
+    package static let abortKernelMount = [
+        "/usr/bin/umount", "--force", "--lazy", "--no-canonicalize", "--internal-only", "--quiet", VolumeConfig.root,
+    ]
+
+    /// When the unit stops, it flushes for up to a minute and then aborts the client. No writer can outlive the network in a shutdown.
+    private static func kernel(_ monitors: [String]) -> Client {
         let source = monitors.map { "\($0):3300" }.joined(separator: ",")
+        // There is no `recover_session`: a blocklisted client must not come back while an old container may still write.
         let options = [
             "name=trivet", "fs=\(CephNames.fileSystem)", "ms_mode=prefer-crc", "mount_timeout=30", "noatime",
             "nodev", "nosuid",
+            // The kernel asks for a new map after an OSD has been silent for this many seconds. The default is 5.
+            "osdkeepalive=1",
+            // Each mount gets a new client, even while a process still uses an earlier one.
+            "noshare",
         ]
-        return """
+        let abort = abortKernelMount.joined(separator: " ")
+        let service = """
             Type=oneshot
             RemainAfterExit=yes
+            ExecStartPre=-\(abort)
             ExecStart=/usr/bin/mount -t ceph \(source):/ \(VolumeConfig.root) -o \(options.joined(separator: ","))
             Restart=on-failure
+            # A sync that waits for Ceph ignores signals, so the timeout ends only the shell that waits for it.
+            ExecStop=-/usr/bin/timeout --foreground 60 /bin/sh -c 'sync --file-system \(VolumeConfig.root) & wait'
+            ExecStop=-\(abort)
+            TimeoutStopSec=90
             """
+        return Client(type: "ceph", service: service)
     }
 }

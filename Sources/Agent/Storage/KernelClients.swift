@@ -1,0 +1,58 @@
+internal import Hosts
+internal import Synchronization
+internal import Systems
+
+/// Finds the client of this host's mount among the kernel's CephFS clients.
+///
+/// The kernel has other clients too. Backups, quotas and snapshots mount the files again, and an earlier mount lives on while a process
+/// uses it. Locks and the fence must name the client that containers write through, and no other.
+final class KernelClients: Sendable {
+    private struct Match {
+        var device: String
+        var client: String
+    }
+
+    /// The kernel's debug directory. It has a subdirectory `FSID.client123` for each client.
+    private let directory: String
+    /// Asks the mount for the name of that subdirectory. It returns nil when the mount hangs or fails, or has been replaced.
+    private let ask: @Sendable (MountedFiles) async -> String?
+    private let known = Mutex<Match?>(nil)
+
+    init(directory: String = "/sys/kernel/debug/ceph", ask: @escaping @Sendable (MountedFiles) async -> String?) {
+        self.directory = directory
+        self.ask = ask
+    }
+
+    /// The mount is asked only once, because it may hang later. The kernel reuses a device number, but not while its client exists.
+    /// An answer therefore holds as long as the device is the same and the client is still listed.
+    func identity(of mount: MountedFiles) async -> MountIdentity? {
+        if let match = known.withLock({ $0 }), match.device == mount.device, let identity = status(of: match.client) {
+            return identity
+        }
+        guard let client = await ask(mount) ?? onlyClientOfMountUser() else { return nil }
+        known.withLock { $0 = Match(device: mount.device, client: client) }
+        return status(of: client)
+    }
+
+    /// An agent may start while the mount hangs. If only one client is logged in as the mount's Ceph user, it must be the mount's.
+    private func onlyClientOfMountUser() -> String? {
+        let login = "name=\(CephNames.user.dropFirst("client.".count))"
+        let clients = ((try? FileSystem.names(in: directory)) ?? []).filter { client in
+            let options = HostFacts.text("\(directory)/\(client)/client_options")?.trimmed ?? ""
+            return options.split(separator: ",").contains(login[...])
+        }
+        return clients.count == 1 ? clients.first : nil
+    }
+
+    private func status(of client: String) -> MountIdentity? {
+        HostFacts.text("\(directory)/\(client)/status").flatMap(Self.identity)
+    }
+
+    /// Reads the lines `instance: client.4234 (2)10.0.0.2:0/1234567` and `blocklisted: false`.
+    static func identity(_ text: String) -> MountIdentity? {
+        let lines = text.split(separator: "\n").map { $0.split(separator: " ").map(String.init) }
+        guard let address = lines.first(where: { $0.first == "instance:" })?.last else { return nil }
+        let plain = address.hasPrefix("(") ? String(address.drop { $0 != ")" }.dropFirst()) : address
+        return MountIdentity(client: plain, isBlocklisted: lines.contains(["blocklisted:", "true"]))
+    }
+}

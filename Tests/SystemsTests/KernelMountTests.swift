@@ -1,0 +1,50 @@
+import Estate
+import Planning
+import Systems
+import Testing
+
+@Suite struct KernelMountTests {
+    private func design(hasKernelClient: Bool) -> Design {
+        var estate = Fixtures.estate(hosts: 3)
+        estate.storage.engine = .ceph
+        var design = Fixtures.design(estate)
+        for host in estate.hosts { design.facts[host.name]?.kernelHasCeph = hasKernelClient && host.name == "a" }
+        return design
+    }
+
+    private func unit() throws -> [String] {
+        let design = design(hasKernelClient: true)
+        let texts = VolumesSystem.resources(for: design.estate.hosts[0], in: design).compactMap { resource in
+            if case .mount(let mount) = resource { mount.text } else { nil }
+        }
+        return try #require(texts.first).split(separator: "\n").map(String.init)
+    }
+
+    private func setting(_ name: String, hasKernelClient: Bool) -> Int? {
+        let settings = StorageSystem.ceph(of: design(hasKernelClient: hasKernelClient)).settings
+        return settings.first { $0.name == name }.flatMap { Int($0.value) }
+    }
+
+    @Test func `stopping the mount flushes for a limited time and then aborts the client`() throws {
+        let stops = try unit().filter { $0.hasPrefix("ExecStop=") }
+        try #require(stops.count == 2)
+        #expect(stops[0].contains("timeout") && stops[0].contains("sync --file-system /srv/trivet"))
+        #expect(stops[1].contains("umount --force --lazy"))
+    }
+
+    @Test func `each mount is a new client that soon notices a silent OSD and never recovers from a blocklisting`()
+        throws
+    {
+        let start = try #require(try unit().first { $0.hasPrefix("ExecStart=") })
+        #expect(start.contains(",noshare") && start.contains(",osdkeepalive=1") && !start.contains("recover_session"))
+    }
+
+    @Test func `a metadata server waits longer for a kernel client than that stays with a lost monitor`() {
+        #expect(setting("mds_reconnect_timeout", hasKernelClient: true) == 45)
+        #expect(setting("mds_reconnect_timeout", hasKernelClient: false) == 6)
+    }
+
+    @Test func `Ceph allows a volume's 90 scheduled snapshots beside ten of updates and a backup's`() {
+        #expect(setting("mds_max_snaps_per_dir", hasKernelClient: true) ?? 100 > 90 + 10 + 1)
+    }
+}
