@@ -16,26 +16,50 @@ package struct KnownHosts: Sendable {
     }
 
     package let path: String
+    private let directory: String
 
-    package init(directory: String) { path = "\(directory)/known_hosts" }
+    package init(directory: String) {
+        self.directory = directory
+        path = "\(directory)/known_hosts"
+    }
 
-    /// Asks a host for its keys. They are only as good as the comparison of their fingerprints.
-    package func scan(_ host: Host) async throws -> Offer {
-        guard case .remote(_, let name, let port) = host.ssh else {
-            return Offer(host: host.name, lines: [], fingerprints: [])
+    /// The algorithms of each type of host key. A connection shows only one key.
+    private static let keyTypes = [
+        "ssh-ed25519", "ecdsa-sha2-nistp256,ecdsa-sha2-nistp384,ecdsa-sha2-nistp521", "rsa-sha2-512,rsa-sha2-256",
+    ]
+
+    /// Asks a host for its keys, on the way that sessions take. They are only as good as the comparison of their fingerprints.
+    package func scan(_ host: Host) async throws -> Offer { try await scan(host, by: Connector(directory: directory)) }
+
+    /// Asks the server that keeps the backups. The hosts log in there, and they know nothing of the operator's SSH configuration.
+    package func scanBackupServer(_ server: Host) async throws -> Offer {
+        var connector = Connector(directory: directory)
+        connector.configuration = "none"
+        return try await scan(server, by: connector)
+    }
+
+    private func scan(_ host: Host, by connector: Connector) async throws -> Offer {
+        guard host.ssh != .local else { return Offer(host: host.name, lines: [], fingerprints: []) }
+        let scratch = FileManager.default.temporaryDirectory.path + "/trivet-trust-\(UUID().uuidString)"
+        try FileManager.default.createDirectory(
+            atPath: scratch,
+            withIntermediateDirectories: false,
+            attributes: [.posixPermissions: 0o700]
+        )
+        defer { try? FileManager.default.removeItem(atPath: scratch) }
+        var lines: [String] = []
+        var last = CommandResult(status: 255)
+        for (index, algorithms) in Self.keyTypes.enumerated() {
+            let file = "\(scratch)/\(index)"
+            last = try await Shell.run(connector.fetchHostKey(of: host.ssh, algorithms: algorithms, into: file))
+            let found = (HostFile.text(file) ?? "").split(whereSeparator: \.isNewline).map(String.init)
+            lines += found
+            if found.isEmpty, !last.errors.contains("no matching host key type") { break }
         }
-        let arguments = ["-T", "8", "-t", "ed25519,ecdsa,rsa"] + (port.map { ["-p", "\($0)"] } ?? []) + [name]
-        let result = try await Shell.run(Command("ssh-keyscan", arguments))
-        let lines = result.lines.filter { !$0.hasPrefix("#") }.sorted()
         guard !lines.isEmpty else {
-            throw Failure(
-                .unreachable,
-                "it offers no SSH host key at \(host.ssh)",
-                host: host.name,
-                words: Failure.tail(result.errors),
-                next: "see that the host is on and that sshd answers there"
-            )
+            throw SSHFailure.explain(last.errors, status: last.status, host: host, connector: connector)
         }
+        lines.sort()
         return Offer(host: host.name, lines: lines, fingerprints: try await Self.fingerprints(of: lines))
     }
 

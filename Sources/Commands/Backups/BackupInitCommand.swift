@@ -84,7 +84,7 @@ struct BackupInitCommand: AsyncParsableCommand {
         guard let server = target.server, case .remote = server else { return nil }
         let host = Host(name: TrustCommand.backup, ssh: server, address: "")
         let pins = KnownHosts(directory: workspace.directory)
-        try TrustCommand.pin(try await pins.scan(host), in: pins, replace: false, yes: yes)
+        try TrustCommand.pin(try await pins.scanBackupServer(host), in: pins, replace: false, yes: yes)
         let script = """
             umask 077
             mkdir -p .ssh && touch .ssh/authorized_keys || exit

@@ -95,7 +95,9 @@ struct BackupSheetCommand: AsyncParsableCommand {
         var more = ""
         if let server = spec.target.server {
             let pins = KnownHosts(directory: workspace.directory)
-            let prints = try await pins.pinned(beside: try await pins.scan(Host(name: "", ssh: server, address: "")))
+            let prints = try await pins.pinned(
+                beside: try await pins.scanBackupServer(Host(name: "", ssh: server, address: ""))
+            )
             more = "The machine there shows one of these keys:\n\n" + prints.map { "    \($0)\n" }.joined() + "\n"
         } else if let login = try await RecoverySource(spec, workspace).login {
             more = "Then it asks for a password:\n\n    \(login.password.reveal())\n\n"

@@ -130,7 +130,7 @@ struct RecoverySource: Sendable {
             try Self.write(try line.login().privateText.reveal(), to: access.key, mode: 0o600)
             try Self.write(knownHosts, to: access.knownHosts, mode: 0o600)
             let pins = KnownHosts(directory: directory)
-            let offer = try await pins.scan(Host(name: "the server of the sheet", ssh: server, address: ""))
+            let offer = try await pins.scanBackupServer(Host(name: "the server of the sheet", ssh: server, address: ""))
             try TrustCommand.pin(offer, in: pins, replace: false, yes: yes)
         }
         let program = "\(directory)/restic"

@@ -9,6 +9,7 @@ struct TrustCommand: AsyncParsableCommand {
         commandName: "trust",
         abstract: "Pin the SSH host keys of your servers in known_hosts beside the estate.",
         discussion: """
+            It connects as ssh does, with the aliases, ports and jump hosts of your SSH configuration.
             Compare the fingerprints with what the machine itself says: ssh-keygen -l -f /etc/ssh/ssh_host_ed25519_key.pub
 
             EXAMPLES
@@ -47,7 +48,8 @@ struct TrustCommand: AsyncParsableCommand {
                 continue
             }
             do {
-                try Self.pin(try await known.scan(host), in: known, replace: replace, yes: yes)
+                let offer = host == server ? try await known.scanBackupServer(host) : try await known.scan(host)
+                try Self.pin(offer, in: known, replace: replace, yes: yes)
             } catch let failure as Failure where failure.kind != .declined {
                 failures.append(failure.on(host.name))
             }

@@ -70,7 +70,7 @@ struct Workspace: Sendable {
     var store: SecretStore { SecretStore(directory: directory) }
     /// It knows whom the hosts' firewall lets in, for the day on which that is the reason.
     var connector: Connector {
-        Connector(directory: directory, admin: (try? estate())?.network.admin.map(\.description))
+        Connector(directory: directory, admin: (try? estate())?.network.adminRanges)
     }
 
     var files: FileSource {

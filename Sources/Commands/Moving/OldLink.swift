@@ -22,7 +22,7 @@ struct OldLink: Sendable {
         let found = try await Shell.run(
             Command(
                 "ssh",
-                (workspace.connector.configuration.map { ["-F", $0] } ?? []) + ["-G", "--", "ssh://\(login)"]
+                workspace.connector.configurationArguments + ["-G", "--", "ssh://\(login)"]
             )
         )
         guard found.succeeded else {
@@ -51,8 +51,15 @@ struct OldLink: Sendable {
             result.status == 255 ? .unreachable : .refused,
             "\(login) \(result.status == 255 ? "cannot be reached" : "refuses it")",
             words: Failure.tail(result.errors),
-            next: "`ssh \(login)` must work without a question, as root or with sudo; then run the same command again"
+            next:
+                "`\(pasteableLogin)` must work without a question, as root or with sudo; then run the same command again"
         )
+    }
+
+    /// `ssh` takes a port only in a URL.
+    private var pasteableLogin: String {
+        let destination = login.contains(":") ? "ssh://\(login)" : login
+        return Command("ssh", workspace.connector.configurationArguments + [destination]).description
     }
 
     func read(_ function: String) async throws -> OldServer {

@@ -70,7 +70,7 @@ extension Semantics {
         if estate.network.admin.isEmpty {
             (root["network"] ?? first.ssh).fault(
                 "the firewall of new servers would lock you out",
-                "write your own address: `network: { admin: [198.51.100.7] }`"
+                "write your own IPv4 address: `network: { admin: [198.51.100.7] }`"
             )
         }
         let range = estate.network.privateRange

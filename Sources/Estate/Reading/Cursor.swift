@@ -73,14 +73,18 @@ struct Cursor {
     }
 
     /// With `known`, any other key is a fault.
-    func mapping(_ example: String, known: [String]? = nil, later: [String] = []) -> MappingCursor? {
+    ///
+    /// - Parameter remedies: what to write instead of unknown keys that people often try.
+    func mapping(_ example: String, known: [String]? = nil, later: [String] = [], remedies: [String: String] = [:])
+        -> MappingCursor?
+    {
         guard isUntagged(example) else { return nil }
         guard case .mapping(let entries) = node.content else {
             fault("expected a mapping, found \(node.kind)", "write \(example)")
             return nil
         }
         let mapping = MappingCursor(entries: entries, position: position, path: path, faults: faults)
-        if let known { mapping.refuseOthers(than: known, later: later) }
+        if let known { mapping.refuseOthers(than: known, later: later, remedies: remedies) }
         return mapping
     }
 

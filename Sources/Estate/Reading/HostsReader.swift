@@ -31,10 +31,7 @@ enum HostsReader {
             return WrittenHost(host: host, cursor: entry.value, ssh: entry.value, address: nil)
         }
         guard
-            let mapping = entry.value.mapping(
-                "`\(entry.key): \(example)`",
-                known: ["ssh", "address", "disks", "labels", "server"]
-            ),
+            let mapping = mapping(of: entry),
             let login = mapping["server"]
                 ?? mapping.require("ssh", "write `ssh: root@203.0.113.11`, or `ssh: local` for this machine")
         else { return nil }
@@ -53,15 +50,25 @@ enum HostsReader {
         return WrittenHost(host: host, cursor: entry.value, ssh: login, address: address)
     }
 
+    private static func mapping(of entry: MappingCursor.Entry) -> MappingCursor? {
+        let port = "write the port into the login, such as `ssh: root@203.0.113.11:2222`"
+        let user = "write the user into the login, such as `ssh: debian@203.0.113.11`"
+        return entry.value.mapping(
+            "`\(entry.key): \(example)`",
+            known: ["ssh", "address", "disks", "labels", "server"],
+            remedies: ["port": port, "user": user]
+        )
+    }
+
     /// The address of a single host that names none.
     private static let alone = "127.0.0.1"
 
     private static func target(_ cursor: Cursor) -> SSHTarget? {
-        let form = "`local`, or `[user@]host[:port]` such as `root@203.0.113.11`"
+        let form = "`local`, or `[user@]host[:port]` such as `root@203.0.113.11` or `\"root@[2001:db8::11]:2222\"`"
         guard let text = cursor.text(form) else { return nil }
         if text == "local" { return .local }
-        guard let target = SSHTarget(login: text) else {
-            cursor.fault("`\(text)` is no SSH login", "write \(form)")
+        guard let target = SSHTarget(login: text) ?? SSHTarget(ipv6Login: text) else {
+            cursor.fault("`\(text)` is not a valid SSH login", "write \(form)")
             return nil
         }
         return target

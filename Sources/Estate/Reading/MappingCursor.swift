@@ -41,12 +41,13 @@ struct MappingCursor {
         return nil
     }
 
-    func refuseOthers(than known: [String], later: [String]) {
+    func refuseOthers(than known: [String], later: [String], remedies: [String: String] = [:]) {
         for entry in entries where !known.contains(entry.key) {
             if later.contains(entry.key) {
                 entry.name.fault("this version of Trivet does not do `\(entry.key)` yet", "remove it for now")
             } else {
-                entry.name.fault("unknown key `\(entry.key)`", Spelling.remedy(for: entry.key, among: known))
+                let remedy = remedies[entry.key] ?? Spelling.remedy(for: entry.key, among: known)
+                entry.name.fault("unknown key `\(entry.key)`", remedy)
             }
         }
     }

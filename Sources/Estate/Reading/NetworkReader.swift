@@ -6,13 +6,23 @@ enum NetworkReader {
                 known: ["private", "admin", "open", "service"]
             )
         else { return Network() }
-        let admin = mapping["admin"]?.list("a list of outside addresses, such as `admin: [203.0.113.7/32]`") ?? []
+        let admin = (mapping["admin"]?.list("a list of outside addresses, such as `admin: [203.0.113.7/32]`") ?? [])
+            .compactMap(adminRange)
         let open = mapping["open"]?.list("a list of ports, such as `open: [25, 993, 25565/udp]`") ?? []
         return Network(
             privateRange: mapping["private"]?.range("the range the hosts share, such as `private: 10.0.0.0/24`"),
-            admin: admin.compactMap(range),
+            admin: admin.compactMap(AddressRange.init),
+            adminIPv6: admin.compactMap(IPv6Range.init),
             open: open.compactMap(self.open),
             service: mapping["service"]?.address("one address, such as `service: 10.77.255.1`") ?? Network().service
+        )
+    }
+
+    private static func adminRange(_ cursor: Cursor) -> String? {
+        cursor.text(
+            "an address or a range, such as `203.0.113.7`, `203.0.113.0/24` or `\"2001:db8:7::/56\"`",
+            where: { text in AddressRange(text) != nil || IPv6Range(text) != nil },
+            { text in "`\(text)` is not a range of IPv4 or IPv6 addresses" }
         )
     }
 

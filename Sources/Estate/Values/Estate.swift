@@ -90,44 +90,14 @@ package struct Host: Sendable, Equatable, Codable {
     }
 }
 
-/// How a host is reached.
-package enum SSHTarget: Sendable, Equatable, Codable {
-    /// `ssh: local`, this very machine.
-    case local
-    /// `ssh: [user@]host[:port]`; host may be an alias of the operator's ssh configuration.
-    case remote(user: String?, host: String, port: Int?)
-}
-
-extension SSHTarget {
-    /// Reads `[user@]host[:port]`.
-    init?(login text: String) {
-        let halves = text.split(separator: "@", omittingEmptySubsequences: false).map(String.init)
-        let place = (halves.last ?? "").split(separator: ":", omittingEmptySubsequences: false).map(String.init)
-        guard halves.count <= 2, place.count <= 2, Names.isLogin(place[0]),
-            halves.count == 1 || Names.isLogin(halves[0]),
-            place.count == 1 || Names.port(place[1]) != nil
-        else { return nil }
-        let port = place.count == 2 ? Names.port(place[1]) : nil
-        self = .remote(user: halves.count == 2 ? halves[0] : nil, host: place[0], port: port)
-    }
-}
-
-extension SSHTarget: CustomStringConvertible {
-    package var description: String {
-        switch self {
-        case .local: "local"
-        case .remote(let user, let host, let port):
-            (user.map { "\($0)@" } ?? "") + host + (port.map { ":\($0)" } ?? "")
-        }
-    }
-}
-
 /// The addresses the estate lives on.
 package struct Network: Sendable, Equatable {
     /// Where hosts talk to each other, and only there; nil on a single host.
     package var privateRange: AddressRange?
-    /// Outside addresses that may reach SSH.
+    /// The outside IPv4 addresses that may reach SSH.
     package var admin: [AddressRange]
+    /// The outside IPv6 addresses that may reach SSH.
+    package var adminIPv6: [IPv6Range]
     /// What the firewall lets visitors reach besides the edge.
     package var open: [OpenPorts]
     /// The address that every host has on its loopback.
@@ -136,13 +106,22 @@ package struct Network: Sendable, Equatable {
     package init(
         privateRange: AddressRange? = nil,
         admin: [AddressRange] = [],
+        adminIPv6: [IPv6Range] = [],
         open: [OpenPorts] = [],
         service: String = "10.77.255.1"
     ) {
         self.privateRange = privateRange
         self.admin = admin
+        self.adminIPv6 = adminIPv6
         self.open = open
         self.service = service
+    }
+
+    /// All ranges under `admin`, as text.
+    package var adminRanges: [String] { admin.map(\.description) + adminIPv6.map(\.description) }
+
+    package func isAdmin(_ address: String) -> Bool {
+        admin.contains { $0.contains(address) } || adminIPv6.contains { $0.contains(address) }
     }
 }
 

@@ -26,17 +26,42 @@ package struct Connector: Sendable {
     /// The command that runs `script` as root on the host, by a POSIX shell.
     package func command(for host: Host, script: String, terminal: Bool = false) -> Command {
         let asRoot = Self.asRoot(script)
-        switch host.ssh {
-        case .local:
-            return Command("sh", ["-c", asRoot])
-        case .remote(let user, let name, let port):
-            let login = user.map { ["-l", $0] } ?? []
-            let port = port.map { ["-p", "\($0)"] } ?? []
-            return Command(
-                "ssh",
-                options(terminal: terminal) + login + port + ["--", name, "sh -c \(Command.quoted(asRoot))"]
-            )
-        }
+        guard host.ssh != .local else { return Command("sh", ["-c", asRoot]) }
+        return ssh(to: host.ssh, terminal: terminal, running: "sh -c \(Command.quoted(asRoot))")
+    }
+
+    /// Logs in over a new TCP connection, even where the operator's configuration shares connections.
+    func freshLogin(to host: Host) -> Command { ssh(to: host.ssh, settings: ["ControlPath=none"], running: "true") }
+
+    /// Connects as a session would, writes the server's host key into `file`, and leaves without logging in.
+    ///
+    /// `ssh-keyscan` reads no configuration. `ssh` follows aliases, ports and jump hosts, and stores the key under the name that it
+    /// will look for later.
+    package func fetchHostKey(of target: SSHTarget, algorithms: String, into file: String) -> Command {
+        let settings = [
+            "UserKnownHostsFile=\"\(file)\"", "StrictHostKeyChecking=accept-new", "HostKeyAlgorithms=\(algorithms)",
+            "HashKnownHosts=no", "CheckHostIP=no", "VerifyHostKeyDNS=no", "ControlPath=none",
+            "PreferredAuthentications=none", "LogLevel=INFO",
+            "ConnectTimeout=\(30 * TimeoutFactor.current)",
+        ]
+        return ssh(to: target, settings: settings, running: "true")
+    }
+
+    /// A command line of `ssh` or `ssh-copy-id` that a person can paste, and that takes the same way as Trivet.
+    package func pasteable(_ program: String, to target: SSHTarget) -> String {
+        Command(program, configurationArguments + target.arguments).description
+    }
+
+    package var configurationArguments: [String] { configuration.map { ["-F", $0] } ?? [] }
+
+    /// - Parameter settings: go before Trivet's usual ones, and OpenSSH takes the first value of each.
+    private func ssh(to target: SSHTarget, settings: [String] = [], terminal: Bool = false, running command: String)
+        -> Command
+    {
+        let options = settings.flatMap { ["-o", $0] } + options(terminal: terminal)
+        guard case .remote(let user, let name, let port) = target else { return Command("sh", ["-c", command]) }
+        let login = (user.map { ["-l", $0] } ?? []) + (port.map { ["-p", "\($0)"] } ?? [])
+        return Command("ssh", options + login + ["--", name, command])
     }
 
     /// The command that runs `script` on a machine outside of the estate, as `[USER@]NAME` logs in.
@@ -52,9 +77,9 @@ package struct Connector: Sendable {
             "BatchMode=yes", "ConnectTimeout=\(connectTimeout * factor)", "ServerAliveInterval=5",
             "ServerAliveCountMax=\(3 * factor)",
             "StrictHostKeyChecking=yes", "UserKnownHostsFile=\"\(knownHosts)\"", "GlobalKnownHostsFile=none",
-            "LogLevel=ERROR",
+            "LogLevel=ERROR", "RemoteCommand=none",
         ]
-        return (configuration.map { ["-F", $0] } ?? []) + [terminal ? "-t" : "-T"] + settings.flatMap { ["-o", $0] }
+        return configurationArguments + [terminal ? "-t" : "-T"] + settings.flatMap { ["-o", $0] }
     }
 
     /// Runs the script at once as root, else through sudo, which must not ask.

@@ -158,7 +158,7 @@ package final class HostSession: Sendable {
                     return nil
                 }
                 group.addTask {
-                    try await self.talk(digest, process.standardInputWriter, ByteReader(process.standardOutput))
+                    try await self.talk(digest, process.standardInputWriter, ByteReader(process.standardOutput), said)
                 }
                 var failure: Failure?
                 while let finished = try await group.next() { failure = failure ?? finished }
@@ -166,16 +166,19 @@ package final class HostSession: Sendable {
             }
         }
         if let failure = result.closureResult { throw failure }
-        if case .exited(let status) = result.terminationStatus, status != 0 {
-            throw SSHFailure.explain(said.text, status: status, host: host, admin: connector.admin)
+        // A server that only prints a message may well end with status 0.
+        if case .exited(let status) = result.terminationStatus, status != 0 || facts == nil {
+            throw SSHFailure.explain(said.text, status: status, host: host, connector: connector)
         }
         guard asked.withLock({ $0.isClosed }) else { throw lost }
     }
 
     /// The whole conversation; a failure that explains itself, or nil when it ended as it should or ssh's status tells why.
-    private func talk(_ digest: String, _ writer: StandardInputWriter, _ source: ByteReader) async throws -> Failure? {
+    private func talk(_ digest: String, _ writer: StandardInputWriter, _ source: ByteReader, _ said: LastWords)
+        async throws -> Failure?
+    {
         var reader = source
-        if let failure = try await greet(digest, writer, &reader) { return failure }
+        if let failure = try await greet(digest, writer, &reader, said) { return failure }
         guard case .open = state.withLock({ $0 }) else { return nil }
         return try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
@@ -200,13 +203,17 @@ package final class HostSession: Sendable {
         )
     }
 
-    private func greet(_ digest: String, _ writer: StandardInputWriter, _ reader: inout ByteReader) async throws
+    private func greet(_ digest: String, _ writer: StandardInputWriter, _ reader: inout ByteReader, _ said: LastWords)
+        async throws
         -> Failure?
     {
         while let line = try await reader.line() {
             let words = line.split(separator: " ").map(String.init)
             if words.first == Bootstrap.noSudo { return SSHFailure.noSudo(words.last ?? "the user", host: host) }
-            guard words.count == 3, words[0] == Bootstrap.have else { continue }
+            guard words.count == 3, words[0] == Bootstrap.have else {
+                said.add(line)
+                continue
+            }
             if words[1] == digest {
                 _ = try await writer.write("keep 0\n")
             } else {
@@ -257,7 +264,7 @@ package final class HostSession: Sendable {
     }
 }
 
-/// The end of what ssh says on standard error.
+/// The end of what ssh says on standard error, and of what the server prints before Trivet's greeting.
 private final class LastWords: Sendable {
     private let kept = Mutex("")
     var text: String { kept.withLock { $0 } }
