@@ -90,7 +90,8 @@ struct IsolationKeeper: Service {
     /// Rules that end by themselves when no agent renews them. Only what this host asks other agents still gets through, so that
     /// it learns when all see each other again, and the operator's SSH.
     private func leave(isAnswering: Bool = false) async {
-        let served = isAnswering ? "{ 22, \(settings.port) }" : "22"
+        let ports = [22] + (settings.otherSSHPorts ?? []) + (isAnswering ? [settings.port] : [])
+        let served = ports.count == 1 ? "22" : "{ \(ports.map(String.init).joined(separator: ", ")) }"
         let hosts = peers.all.map { "\($0.address) timeout 15s" }.joined(separator: ", ")
         await load(
             """

@@ -12,13 +12,19 @@ extension Firewall: HostResource {
         return Observed(saved: HostFile.text(Self.path), live: listed != nil && listed == HostFile.text(Self.loaded))
     }
 
+    /// Loads the rules on trial. Nothing is saved before ``settle(keeping:)``, so a reboot restores the previous rules too.
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
-        let check = Command(Self.nft, ["--check", "-f", "-"], input: script)
+        let check = Command(Self.nft, ["--check", "-f", "-"], input: trial.script(ruleset))
         try await Shell.check(check, what: "nftables refuses the ruleset")
+        try await trial.begin(ruleset, replacing: try await list())
+    }
+
+    /// Ends the trial, and saves the rules if they are kept.
+    func settle(keeping isKept: Bool) async throws {
+        guard isKept else { return try await trial.restore() }
+        try await trial.keep()
         try HostFile.write(Self.path, Array(ruleset.utf8))
         try HostFile.write(Self.unitPath, Array(unitText.utf8))
-        // One transaction: there is no moment without rules.
-        try await Shell.check(Command(Self.nft, ["-f", "-"], input: script), what: "loading the firewall failed")
         try await Systemd.reload()
         try await Systemd.enable(Self.unit)
         try HostFile.write(Self.loaded, Array((try await list() ?? "").utf8))
@@ -30,7 +36,7 @@ extension Firewall: HostResource {
         for path in [unitPath, path, loaded] { try HostFile.remove(path) }
     }
 
-    private var script: String { "table \(table)\ndelete table \(table)\n\(ruleset)" }
+    private var trial: FirewallTrial { FirewallTrial(table: table, nft: Self.nft) }
 
     private func list() async throws -> String? {
         guard HostFile.exists(Self.nft) else { return nil }

@@ -6,7 +6,9 @@ enum FactFinder {
     static func facts() async throws -> Facts {
         let release = HostFile.text("/etc/os-release") ?? ""
         async let architecture = Shell.run(Command("dpkg", ["--print-architecture"])).lines.first
-        return Facts(
+        async let configuredPorts = SSHServer.configuredPorts()
+        let connection = SSHServer.connection()
+        var facts = Facts(
             hostname: (HostFile.text("/proc/sys/kernel/hostname") ?? "").trimmingPrefix { $0 == " " }.filter {
                 !$0.isNewline
             },
@@ -17,11 +19,13 @@ enum FactFinder {
                 HostFile.text("/proc/net/route") ?? "",
                 HostFile.text("/proc/net/ipv6_route") ?? ""
             ),
-            client: ProcessInfo.processInfo.environment["SSH_CONNECTION"]?.split(separator: " ").first.map(String.init),
+            client: connection?.client,
             manifest: try Manifest.read(),
             memoryBytes: memory(),
             kernelHasCeph: kernelHasCeph()
         )
+        facts.otherSSHPorts = await configuredPorts.union([connection?.serverPort ?? 22]).subtracting([22]).sorted()
+        return facts
     }
 
     private static func value(of key: String, in text: String) -> String {

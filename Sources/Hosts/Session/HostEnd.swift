@@ -50,6 +50,9 @@ package struct HostEnd: Sendable {
         case .apply(let resource, let change, let system):
             try await apply(resource, change, system) { try? say(.progress($0)) }
             return .done
+        case .settleFirewall(let firewall, let isKept):
+            try await firewall.settle(keeping: isKept)
+            return .done
         case .run(let command): return .ran(try await Shell.run(command))
         case .lock(let holder):
             try HostFormat.refuse(above: Program.currentFormat)

@@ -17,6 +17,9 @@ extension HostSession {
         system: SystemName,
         report: @escaping Reporter
     ) async throws {
+        if case .firewall(let firewall) = resource {
+            return try await apply(firewall, change, system: system, report: report)
+        }
         var seconds = 3600.0
         if case .stack(let stack) = resource {
             seconds += 2 * min(Double(stack.timeout), 1e6) * Double(stack.services.count(where: \.isJob))
@@ -52,7 +55,7 @@ extension HostSession {
         _ = try await receive(.agent(request), report: { _ in }, chunk: chunk)
     }
 
-    private func ask(
+    func ask(
         _ request: SessionRequest,
         within seconds: Double,
         report: @escaping Reporter = { _ in },

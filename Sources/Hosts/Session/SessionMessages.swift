@@ -5,6 +5,8 @@ package enum SessionRequest: Codable, Sendable {
     case hello
     case observe([Resource])
     case apply(Resource, Change, SystemName)
+    /// Ends the trial of firewall rules that were just applied.
+    case settleFirewall(Firewall, isKept: Bool)
     case run(Command)
     case lock(LockHolder)
     case agent(AgentRequest)

@@ -31,8 +31,10 @@ package struct Facts: Sendable, Equatable, Codable {
     package var interfaces: [Interface]
     /// The interfaces of its default routes.
     package var outward: [String]
-    /// The address this session comes from; nil when it is local.
+    /// The address from which the operator is logged in by SSH, or nil at the host's own console.
     package var client: String?
+    /// The ports other than 22 on which the host's SSH server listens, sorted.
+    package var otherSSHPorts: [Int] = []
     /// What Trivet has made here.
     package var manifest: [Record]
     /// Of the whole machine.
@@ -61,6 +63,9 @@ package struct Facts: Sendable, Equatable, Codable {
         self.memoryBytes = memoryBytes
         self.kernelHasCeph = kernelHasCeph
     }
+
+    /// The ports that the firewall keeps open for SSH. Port 22 is always among them.
+    package var sshPorts: [Int] { [22] + otherSSHPorts }
 
     package func interface(with address: String) -> String? {
         interfaces.first { $0.addresses.contains(address) }?.name

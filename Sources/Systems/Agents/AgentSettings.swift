@@ -45,6 +45,8 @@ package struct AgentSettings: Sendable, Equatable, Codable {
     package var rebalance: Int?
     /// The estate's `timeout_factor`, or nil when it is 1.
     package var timeoutFactor: Int?
+    /// The ports other than 22 on which this host's SSH server listens, or nil when there are none.
+    package var otherSSHPorts: [Int]?
 
     package init(
         estate: String,

@@ -16,7 +16,12 @@ package enum AgentsSystem: System {
             HostPaths.agentSettings, HostPaths.authorityCertificate, HostPaths.certificate, unitPath, HostPaths.binary,
         ]
         return trust + certificate(on: host, in: design) + [
-            .file(File(HostPaths.agentSettings, SealedText(settings(for: host, of: design.estate)))),
+            .file(
+                File(
+                    HostPaths.agentSettings,
+                    SealedText(settings(for: host, of: design.estate, facts: design.facts[host.name]))
+                )
+            ),
             .file(File(unitPath, SealedText(unit))),
             // One host after the other: the edge of one whose agent begins has no tasks to ask for a moment.
             .unit(
@@ -42,7 +47,7 @@ package enum AgentsSystem: System {
         [ScrapeTarget(name: "trivet", port: MonitoringSystem.metricsPort, hosts: estate.hosts, isFrequent: true)]
     }
 
-    static func settings(for host: Host, of estate: Estate) -> String {
+    static func settings(for host: Host, of estate: Estate, facts: Facts? = nil) -> String {
         let peers = estate.hosts.filter { $0.name != host.name }
         let wayIn = WayIn(estate)
         var settings = AgentSettings(
@@ -61,6 +66,7 @@ package enum AgentsSystem: System {
         settings.registry = estate.registry?.server
         settings.rebalance = estate.rebalance
         settings.timeoutFactor = estate.timeoutFactor == 1 ? nil : estate.timeoutFactor
+        if let ports = facts?.otherSSHPorts, !ports.isEmpty { settings.otherSSHPorts = ports }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         // A value of strings and numbers always encodes.

@@ -10,20 +10,22 @@ package enum FirewallSystem: System {
     private static let containers = #"{ "docker0", "docker_gwbridge", "br-*" }"#
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {
-        let interface = design.facts[host.name]?.interface(with: host.address)
-        return [
-            .packages(Packages("firewall", ["nftables"])),
-            .firewall(
-                Firewall(table: table, ruleset: ruleset(for: host, of: design.estate, privateInterface: interface))
-            ),
-        ]
+        let facts = design.facts[host.name]
+        let rules = ruleset(
+            for: host,
+            of: design.estate,
+            privateInterface: facts?.interface(with: host.address),
+            sshPorts: facts?.sshPorts ?? [22]
+        )
+        return [.packages(Packages("firewall", ["nftables"])), .firewall(Firewall(table: table, ruleset: rules))]
     }
 
     /// A container is a stranger: it reaches the databases' router, the edges and the Internet, and no other port of any host,
     /// published ones neither. What another host sees of it has its own host's address, so its own host must stop it.
     ///
     /// Everything is dropped but what is named. A drop here is final: no other table, Docker's neither, can accept it again.
-    static func ruleset(for host: Host, of estate: Estate, privateInterface: String?) -> String {
+    static func ruleset(for host: Host, of estate: Estate, privateInterface: String?, sshPorts: [Int] = [22]) -> String
+    {
         let hosts = estate.hosts.map(\.address).joined(separator: ", ")
         let admin = estate.network.admin.map(\.description).joined(separator: ", ")
         let web = [estate.edge.port, estate.edge.securePort].compactMap(\.self)
@@ -43,7 +45,9 @@ package enum FirewallSystem: System {
             \(inside.map { "\t\tiifname \"\($0)\" ip saddr @hosts accept\n" } ?? "")\
             \t\tmeta l4proto { \(ping) } accept
             \t\tudp dport 546 ip6 saddr fe80::/10 accept
-            \t\ttcp dport 22 ip saddr @admin accept
+            \t\tiifname != \(containers) udp sport 67 udp dport 68 accept
+            \t\ttcp dport \(set(sshPorts)) ip saddr @admin accept
+            \(adminIPv6(estate.network, sshPorts: sshPorts))\
             \(estate.edge.acme == nil ? "" : "\t\ttcp dport \(set(web)) accept\n")\
             \(visitors(estate) { "\($0.transport) dport \($0.numbers)" })\
             \t\tiifname \(containers) ip daddr \(estate.network.service) tcp dport \(RouterSystem.port) accept
@@ -66,10 +70,15 @@ package enum FirewallSystem: System {
             \t\tip daddr @hosts meta l4proto != tcp drop
             \t\taccept
             \t}
-            \(connector(estate))\
+            \(connector(estate, sshPorts: sshPorts))\
             }
 
             """
+    }
+
+    /// One rule for each range, because nftables refuses a set whose ranges overlap.
+    private static func adminIPv6(_ network: Network, sshPorts: [Int]) -> String {
+        network.adminIPv6.map { range in "\t\ttcp dport \(set(sshPorts)) ip6 saddr \(range) accept\n" }.joined()
     }
 
     /// `network.open`. What goes to a task is forwarded, by the port that it was sent to. A service on the host's own network takes it
@@ -84,9 +93,9 @@ package enum FirewallSystem: System {
     }
 
     /// What a laptop sends through Cloudflare's connector reaches SSH and the edges, whatever else the host itself could reach.
-    private static func connector(_ estate: Estate) -> String {
+    private static func connector(_ estate: Estate, sshPorts: [Int]) -> String {
         guard let spec = estate.edge.cloudflare, !spec.zones.isEmpty else { return "" }
-        let ports = set([22, estate.edge.port] + (estate.edge.securePort.map { [$0] } ?? []))
+        let ports = set(sshPorts + [estate.edge.port] + (estate.edge.securePort.map { [$0] } ?? []))
         let inside = spec.network ? "\t\tip daddr @hosts tcp dport \(ports) accept\n" : ""
         return """
 
@@ -155,16 +164,20 @@ package enum FirewallSystem: System {
             )
         }
         if let failure = bridge(host, facts) { return failure }
-        guard let client = facts.client, AddressRange.address(client) != nil else { return nil }
-        let allowed =
-            estate.network.admin.contains { $0.contains(client) } || estate.hosts.contains { $0.address == client }
-        guard !allowed else { return nil }
+        guard let client = facts.client, !admits(client, to: estate, facts: facts) else { return nil }
+        // Most systems change the second half of their IPv6 address every day.
+        let entry = IPv6Range("\(client)/64").map { "\"\($0)\"" } ?? client
         return Failure(
             .invalid,
             "the firewall would lock you out: you come from \(client)",
             host: host.name,
             next:
-                "write `admin: [\(client)]` under `network:` in the estate file, or reach the host over the private network"
+                "write `admin: [\(entry)]` under `network:` in the estate file, or reach the host over the private network"
         )
+    }
+
+    private static func admits(_ client: String, to estate: Estate, facts: Facts) -> Bool {
+        let isFromHostItself = client == "::1" || client.hasPrefix("127.") || facts.interface(with: client) != nil
+        return isFromHostItself || estate.network.isAdmin(client) || estate.hosts.contains { $0.address == client }
     }
 }

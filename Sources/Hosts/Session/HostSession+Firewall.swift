@@ -1,0 +1,50 @@
+import Estate
+import Planning
+
+extension HostSession {
+    /// Loads firewall rules, and keeps them only if a new SSH connection gets through them.
+    ///
+    /// The session itself proves nothing, because the firewall lets established connections pass.
+    func apply(_ firewall: Firewall, _ change: Change, system: SystemName, report: @escaping Reporter) async throws {
+        do {
+            _ = try await ask(.apply(.firewall(firewall), change, system), within: 300, report: report)
+        } catch let failure as Failure where failure.isLostAnswer {
+            throw lockedOut(failure.words ?? failure.what, isRestored: false)
+        }
+        guard let refusal = try await refusalOfNewLogin() else {
+            _ = try await ask(.settleFirewall(firewall, isKept: true), within: 300)
+            return
+        }
+        let reply = try? await ask(.settleFirewall(firewall, isKept: false), within: 20)
+        throw lockedOut(refusal, isRestored: reply != nil)
+    }
+
+    /// Tries for half of the trial's time.
+    ///
+    /// - Returns: the last message of `ssh`, or nil once a connection has reached the host's SSH server.
+    private func refusalOfNewLogin() async throws -> String? {
+        try await Stopwatch().poll(within: .seconds(FirewallTrial.seconds / 2), every: .seconds(1)) {
+            var login = connector.freshLogin(to: host)
+            login.timeout = FirewallTrial.seconds / 3
+            let result = try? await Shell.run(login)
+            let words = Failure.tail(result?.errors ?? "ssh did not end in time", lines: 2)
+            // An operator who shares one connection may have no key for a second one. The refusal still came through the firewall.
+            return result?.succeeded == true || SSHFailure.isRefusedLogin(words) ? .done(nil) : .waiting(words)
+        } late: { words in
+            words
+        }
+    }
+
+    private func lockedOut(_ words: String, isRestored: Bool) -> Failure {
+        let outcome =
+            isRestored
+            ? "so the previous rules were restored" : "and the host restores its previous rules within a minute"
+        return Failure(
+            .refused,
+            "SSH does not get through the new firewall rules, \(outcome)",
+            host: host.name,
+            words: words,
+            next: "add every address that you connect from to `network.admin`, then run `trivet apply` again"
+        )
+    }
+}
