@@ -133,7 +133,11 @@ let package = Package(
         .systemLibrary(name: "CZlib", providers: [.apt(["zlib1g-dev"])]),
         module("Systemd"),
         module("Trust", ["Platform", "Systems", "Hosts", "Planning", "Estate", x509, crypto, asn1]),
-        module("Platform", ["Systems", "RouterProtocol", "Engines", "Planning", "Estate"], files: ["All/packages.sh"]),
+        module(
+            "Platform",
+            ["Systems", "RouterProtocol", "Engines", "Planning", "Estate"],
+            files: ["All/packages.sh", "Preflight/inventory.sh"]
+        ),
         module(
             "Systems",
             ["SystemsCommon", "RouterProtocol", "Engines", "Planning", "Estate"],

@@ -42,6 +42,7 @@ package struct Survey: Sendable {
         for outlook in await outlooks { plan.add(outlook.decide(plan.steps), of: outlook.system) }
         plan.steps.sort { $0.stage < $1.stage }
         plan.obstacles += AllSystems.obstacles(to: plan, in: design)
+        plan.obstacles += await PreflightCheck.obstacles(to: plan, blueprint, in: design, hosts)
         return Survey(blueprint: blueprint, plan: plan)
     }
 

@@ -14,7 +14,7 @@ package struct Overview: Sendable {
             switch resource {
             case .unit(let unit): units.insert(unit.name)
             case .mount: units.insert(Mount.unit)
-            case .packages(let some): packages.formUnion(some.packages)
+            case .packages(let some): packages.formUnion(some.watched)
             default: break
             }
         }

@@ -3,27 +3,27 @@ package import Planning
 extension Packages: OverviewedResource {
     package func observe() async throws -> Observed { try await observe(in: .of([.packages(self)])) }
 
-    func observe(in overview: Overview) async throws -> Observed { overview.packages.only(packages) }
+    func observe(in overview: Overview) async throws -> Observed { overview.packages.only(watched) }
 
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
         let missing = try await observe().installed
         let wanted = packages.filter { missing[$0] == nil }
-        if !wanted.isEmpty { try await install(wanted, report: report) }
+        if !wanted.isEmpty { try await install(wanted, removing: change.removedPackages ?? [], report: report) }
         if !held.isEmpty { try await Shell.check(Command("apt-mark", ["hold"] + held)) }
     }
 
-    private func install(_ names: [String], report: @escaping Reporter) async throws {
+    private func install(_ names: [String], removing allowed: [String], report: @escaping Reporter) async throws {
         await report("installing \(names.joined(separator: ", "))")
         // An installation that was cut off leaves dpkg half way; this finishes it and does nothing otherwise.
         try await Shell.check(
             Apt.command("dpkg", ["--force-confold", "--configure", "-a"]),
             what: "finishing an interrupted installation failed"
         )
-        var result = try await Shell.run(Apt.install(names))
+        var result = try await Self.attempt(names, removing: allowed)
         if !result.succeeded {
             await report("reading the package lists again")
             _ = try await Shell.run(Apt.command("apt-get", ["update", "-q"]))
-            result = try await Shell.run(Apt.install(names))
+            result = try await Self.attempt(names, removing: allowed)
         }
         guard result.succeeded else {
             throw Failure(
@@ -35,24 +35,20 @@ extension Packages: OverviewedResource {
             )
         }
     }
-}
 
-/// How Debian's package tools are run: without questions, keeping configuration that is there.
-enum Apt {
-    static func command(_ name: String, _ arguments: [String]) -> Command {
-        Command(
-            name,
-            arguments,
-            environment: ["DEBIAN_FRONTEND": "noninteractive", "NEEDRESTART_SUSPEND": "1"],
-            timeout: 1800
-        )
-    }
-
-    static func install(_ names: [String]) -> Command {
-        let options = [
-            "-y", "-q", "--no-install-recommends", "-o", "Dpkg::Options::=--force-confold", "-o",
-            "DPkg::Lock::Timeout=300",
-        ]
-        return command("apt-get", ["install"] + options + names)
+    /// APT removes whatever conflicts with a new package, so it is asked first.
+    ///
+    /// - Throws: ``Failure`` when it would remove a package that the plan did not name.
+    static func attempt(
+        _ names: [String],
+        removing allowed: [String],
+        run: (Command) async throws -> CommandResult = { try await Shell.run($0) }
+    ) async throws -> CommandResult {
+        let simulation = try await run(Apt.simulate(names))
+        guard simulation.succeeded else { return simulation }
+        let removals = Apt.removals(in: simulation)
+        let unplanned = removals.filter { !allowed.contains($0) }
+        guard unplanned.isEmpty else { throw Apt.refusal(toRemove: unplanned, for: names) }
+        return try await run(Apt.install(names, options: removals.isEmpty ? ["--no-remove"] : []))
     }
 }

@@ -13,7 +13,7 @@ enum FactFinder {
                 !$0.isNewline
             },
             release: value(of: "VERSION_CODENAME", in: release),
-            architecture: try await architecture ?? "",
+            architecture: (try? await architecture) ?? "",
             interfaces: try await interfaces(),
             outward: outward(
                 HostFile.text("/proc/net/route") ?? "",

@@ -17,8 +17,11 @@ package struct Packages: ResourceValue {
     package var packages: [String]
     /// Packages that only the operator's decision may upgrade: an engine is never restarted by surprise.
     package var held: [String]
+    /// Packages that Debian cannot install beside one of `packages`, by that one's name. They do the same job, and are removed for it.
+    package var replacing: [String: [String]]
 
-    package init(_ name: String, _ packages: [String], held: [String] = []) {
+    package init(_ name: String, _ packages: [String], held: [String] = [], replacing: [String: [String]] = [:]) {
+        self.replacing = replacing
         self.name = name
         self.packages = packages
         self.held = held
@@ -27,10 +30,20 @@ package struct Packages: ResourceValue {
     package func change(from observed: Observed, in context: PlanContext) -> Change? {
         let missing = packages.filter { observed.installed[$0] == nil }
         let loose = held.filter { !observed.held.contains($0) }
-        if !missing.isEmpty {
-            return Change(.create, "install \(missing.joined(separator: ", "))")
-        }
+        if !missing.isEmpty { return installation(of: missing, beside: observed) }
         guard !loose.isEmpty else { return nil }
         return Change(.change, "hold \(loose.joined(separator: ", ")) at its version")
+    }
+
+    /// All packages whose state the plan depends on.
+    package var watched: [String] { packages + replacing.values.joined() }
+
+    private func installation(of missing: [String], beside observed: Observed) -> Change {
+        var change = Change(.create, "install \(missing.joined(separator: ", "))")
+        let removed = missing.flatMap { replacing[$0] ?? [] }.filter { observed.installed[$0] != nil }
+        guard !removed.isEmpty else { return change }
+        change.summary += "; remove \(removed.joined(separator: ", "))"
+        change.removedPackages = removed
+        return change
     }
 }

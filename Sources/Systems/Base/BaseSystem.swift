@@ -8,6 +8,8 @@ package enum BaseSystem: System {
 
     /// netbase has the names of protocols: with it the firewall's rules are listed as they were loaded. Dumps come packed by zstd.
     private static let packages = ["chrony", "unattended-upgrades", "procps", "kmod", "netbase", "rsync", "zstd"]
+    /// Debian allows only one program to set the clock.
+    private static let timeServices = ["systemd-timesyncd", "ntp", "ntpsec", "openntpd"]
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {
         [
@@ -17,7 +19,7 @@ package enum BaseSystem: System {
             .block(TextBlock("/etc/hosts", hostNames(of: design.estate))),
             .file(File("/etc/chrony/conf.d/trivet.conf", SealedText(clocks(host, design.estate)))),
             .file(File("/etc/apt/apt.conf.d/60trivet", SealedText(upgrades))),
-            .packages(Packages("base", packages)),
+            .packages(Packages("base", packages, replacing: ["chrony": timeServices])),
             .unit(Unit("chrony.service", watches: ["/etc/chrony/conf.d/trivet.conf"])),
             .file(File("/etc/systemd/journald.conf.d/trivet.conf", SealedText(journal))),
             .unit(Unit("systemd-journald.service", watches: ["/etc/systemd/journald.conf.d/trivet.conf"])),

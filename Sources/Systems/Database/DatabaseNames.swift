@@ -16,7 +16,7 @@ package enum DatabaseNames {
     static let authority = "\(directory)/ca.pem"
     static let certificate = "\(directory)/cert.pem"
     static let key = "\(directory)/key.pem"
-    static let settings = "/etc/mysql/mariadb.conf.d/90-trivet.cnf"
+    package static let settings = "/etc/mysql/mariadb.conf.d/90-trivet.cnf"
     static let dropIn = "/etc/systemd/system/mariadb.service.d/trivet.conf"
     /// What the agent knows of the cluster.
     package static let config = "/etc/trivet/database.json"

@@ -16,7 +16,7 @@ package enum RouterSystem: System {
     static let socket = "/run/trivet-router/router.sock"
     /// Where the router says what it does, to root and its own group.
     package static let control = "/run/trivet-router/control.sock"
-    static let port = 3306
+    package static let port = 3306
     private static let units = "/etc/systemd/system"
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {

@@ -1,0 +1,26 @@
+import Estate
+import Planning
+import Platform
+import Systems
+
+/// Inspects the hosts to which a plan brings something new, and reports what ``Preflight`` finds in its way.
+enum PreflightCheck {
+    static func obstacles(to plan: Plan, _ blueprint: Blueprint, in design: Design, _ hosts: any HostAccess) async
+        -> [Failure]
+    {
+        let (found, failures) = await hosts.each { name -> [Failure] in
+            let items = blueprint.stages.flatMap { stage -> [Item] in
+                if case .hosts(let all) = stage { all[name] ?? [] } else { [] }
+            }
+            guard let host = design.estate.host(named: name),
+                let preflight = Preflight(host, plan: plan, items: items, design: design), preflight.isNeeded
+            else { return [] }
+            let packages = preflight.packages
+            // It fails on a system without APT, which the inventory then shows.
+            async let simulation = packages.isEmpty ? nil : try? hosts.run(Apt.simulate(packages), on: name)
+            let listing = try await hosts.run(ServerInventory.command, on: name)
+            return preflight.obstacles(ServerInventory(listing, simulation: await simulation))
+        }
+        return design.estate.hosts.flatMap { found[$0.name] ?? [] } + failures
+    }
+}

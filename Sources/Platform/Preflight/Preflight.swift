@@ -1,0 +1,196 @@
+package import Estate
+package import Planning
+package import Systems
+
+/// Decides whether a server can take what a plan brings to it for the first time. Pure.
+///
+/// It judges only what is new on the host, so a host that already works is never refused.
+package struct Preflight: Sendable {
+    private static let releases = ["bookworm", "trixie"]
+    private static let gigabyte = 1_000_000_000
+    /// The engines' packages take 2 GB, and logs and the first images need the rest.
+    private static let freeSpace = 4 * gigabyte
+
+    private let host: Host
+    private let estate: Estate
+    private let facts: Facts
+    private let steps: [Plan.Step]
+    private let items: [Item]
+
+    /// - Parameter items: all that the host is to have.
+    package init?(_ host: Host, plan: Plan, items: [Item], design: Design) {
+        guard let facts = design.facts[host.name] else { return nil }
+        self.host = host
+        self.facts = facts
+        self.items = items
+        estate = design.estate
+        steps = plan.steps.filter { $0.host == host.name && $0.change.action != .remove }
+    }
+
+    /// Whether the host must be inspected at all. Most plans for a working estate need no inspection.
+    package var isNeeded: Bool {
+        isNewHost || !packages.isEmpty || bringsFirewall || bringsDatabase || !newPorts.isEmpty
+    }
+
+    /// The packages of every installation in the plan.
+    package var packages: [String] {
+        items.flatMap { item -> [String] in
+            guard case .packages(let set) = item.resource else { return [] }
+            return steps.contains { $0.resource == item.resource.id && $0.change.action == .create } ? set.packages : []
+        }
+    }
+
+    /// All reasons against the plan at once.
+    package func obstacles(_ server: ServerInventory) -> [Failure] {
+        let conflicts = [otherDocker(server), removals(server), database(server), firewall(server)] + ports(server)
+        let all = system(server).map { [$0] } ?? ([memory, disk(server)] + conflicts).compactMap(\.self)
+        return all.map { $0.on(host.name) }
+    }
+}
+
+/// What is new on the host.
+extension Preflight {
+    /// A port that a unit is about to listen on, and the programs that Trivet takes over when it finds them there.
+    private struct NewPort {
+        var number: Int
+        var purpose: String
+        var takesOver: Set<String>
+        var alternative: String?
+    }
+
+    private var isNewHost: Bool { facts.manifest.isEmpty && !steps.isEmpty }
+    private var bringsFirewall: Bool {
+        steps.contains { $0.resource.kind == Firewall.kind && $0.change.action == .create }
+    }
+    private var bringsDatabase: Bool { brings(DatabaseNames.settings) }
+
+    private func brings(_ name: String) -> Bool {
+        steps.contains { $0.resource.name == name } && !facts.manifest.contains { $0.resource.name == name }
+    }
+
+    private var newPorts: [NewPort] {
+        var ports: [NewPort] = []
+        if brings("caddy.service") {
+            // An interrupted apply may have left Trivet's own Caddy running.
+            let own: Set<String> = facts.manifest.contains { $0.system == EdgeSystem.name } ? ["caddy"] : []
+            ports.append(
+                NewPort(number: estate.edge.port, purpose: "the edge", takesOver: own, alternative: "edge.port")
+            )
+            if let port = estate.edge.securePort {
+                ports.append(NewPort(number: port, purpose: "HTTPS", takesOver: own))
+            }
+        }
+        if brings("docker-registry.service"), let port = estate.registry?.port {
+            ports.append(
+                NewPort(
+                    number: port,
+                    purpose: "the registry",
+                    takesOver: ["docker-registry"],
+                    alternative: "registry.port"
+                )
+            )
+        }
+        if brings("trivet-router.socket") {
+            // A database member's own server moves to another port.
+            let members = estate.database.map { DatabaseSystem.members(of: estate, $0) } ?? []
+            let own: Set<String> = members.contains(host) ? ["mariadbd"] : []
+            ports.append(NewPort(number: RouterSystem.port, purpose: "the database router", takesOver: own))
+        }
+        return ports
+    }
+}
+
+/// The obstacles.
+extension Preflight {
+    private var adopt: String {
+        "to bring its applications along, apply to a fresh server and run `trivet adopt \(host.ssh)`"
+    }
+
+    private func system(_ server: ServerInventory) -> Failure? {
+        guard isNewHost, server.system != "debian" || !Self.releases.contains(facts.release) else { return nil }
+        return Failure(
+            .refused,
+            "it runs \(server.systemName.isEmpty ? "an unknown system" : server.systemName), and Trivet needs Debian 13 or 12",
+            next:
+                "reinstall it from the provider's image of Debian 13, or boot a rescue system and run `trivet host install \(host.name)`"
+        )
+    }
+
+    /// Ceph's monitor and metadata server need about 1 GB together, and each disk another one.
+    private var memory: Failure? {
+        let disks = estate.storage.engine == .ceph ? host.disks.count : 0
+        let needed = disks == 0 ? 1 : 2 + disks
+        // The kernel keeps up to a fifth of a small server's memory to itself.
+        guard isNewHost, facts.memoryBytes > 0, facts.memoryBytes < needed * Self.gigabyte * 4 / 5 else { return nil }
+        return Failure(
+            .refused,
+            "it has \(ByteCount.text(facts.memoryBytes)) of memory, and needs \(needed) GB\(disks == 0 ? "" : " with its Ceph disks")",
+            next: "use a larger server\(disks == 0 ? "" : ", or name fewer disks in hosts.\(host.name).disks")"
+        )
+    }
+
+    private func disk(_ server: ServerInventory) -> Failure? {
+        guard isNewHost, let free = server.freeBytes, free < Self.freeSpace else { return nil }
+        return Failure(
+            .refused,
+            "it has \(ByteCount.text(free)) of free disk space, and needs \(Self.freeSpace / Self.gigabyte) GB",
+            next: "free some space or enlarge the disk; `df -h /usr /var/lib` on the host shows where it is short"
+        )
+    }
+
+    private func otherDocker(_ server: ServerInventory) -> Failure? {
+        guard packages.contains("docker.io"), !server.otherDocker.isEmpty else { return nil }
+        return Failure(
+            .refused,
+            "it has another Docker (\(server.otherDocker.joined(separator: ", "))), which installing Debian's would remove",
+            next:
+                "\(adopt); or give up its containers with `apt-get remove \(server.otherDocker.joined(separator: " "))`"
+        )
+    }
+
+    private func removals(_ server: ServerInventory) -> Failure? {
+        let known = steps.flatMap { $0.change.removedPackages ?? [] } + server.otherDocker
+        let unplanned = server.removals.filter { !known.contains($0) }
+        return unplanned.isEmpty ? nil : Apt.refusal(toRemove: unplanned, for: ["Trivet's packages"])
+    }
+
+    private func database(_ server: ServerInventory) -> Failure? {
+        guard bringsDatabase, !server.databases.isEmpty else { return nil }
+        return Failure(
+            .refused,
+            "it has a database server with data that Trivet would take over: \(server.databases.joined(separator: ", "))",
+            next:
+                "\(adopt); or dump the data, purge the server, move \(DatabaseNames.data) away, and use `trivet db load` later"
+        )
+    }
+
+    private func firewall(_ server: ServerInventory) -> Failure? {
+        guard bringsFirewall, let firewall = server.firewall else { return nil }
+        let remedy =
+            switch firewall {
+            case "ufw": "run `ufw disable` on the host"
+            case "firewalld": "run `systemctl disable --now firewalld` on the host"
+            default:
+                "remove those rules, also from what loads them at boot, such as /etc/nftables.conf or /etc/iptables"
+            }
+        return Failure(
+            .refused,
+            "it has another firewall (\(firewall)), which would block what Trivet opens",
+            next: "\(remedy); Trivet's firewall replaces it, with `network.admin` and `network.open`"
+        )
+    }
+
+    private func ports(_ server: ServerInventory) -> [Failure?] {
+        newPorts.map { port in
+            let other = server.listeners.first { $0.port == port.number && !port.takesOver.contains($0.program) }
+            let alternative = port.alternative.map { ", or choose another `\($0)`" } ?? ""
+            return other.map { listener in
+                Failure(
+                    .refused,
+                    "\(listener.program) listens on port \(port.number), which \(port.purpose) needs",
+                    next: "stop and disable it\(alternative); \(adopt)"
+                )
+            }
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package import Planning
+import Systems
+
+/// What a server has that may stand in Trivet's way.
+package struct ServerInventory: Sendable, Equatable {
+    /// A program that listens on a TCP port.
+    package struct Listener: Sendable, Equatable {
+        package var port: Int
+        package var program: String
+    }
+
+    /// The `ID` in `/etc/os-release`, such as `debian`.
+    package var system = ""
+    /// The system's name for people, such as `Ubuntu 24.04 LTS`.
+    package var systemName = ""
+    /// The installed packages of a Docker that is not Debian's.
+    package var otherDocker: [String] = []
+    /// The free bytes where packages and their data go.
+    package var freeBytes: Int?
+    package var listeners: [Listener] = []
+    /// The databases of a MariaDB or MySQL that Trivet did not set up, without those that come with the server.
+    package var databases: [String] = []
+    /// Another firewall that drops incoming connections by default: `ufw`, `firewalld`, `iptables` or a table of nftables.
+    package var firewall: String?
+    /// The packages that APT would remove for the plan's installations.
+    package var removals: [String] = []
+
+    /// APT's simulation finds conflicts only once the package lists have been read, so the usual ones are also asked for by name.
+    private static let otherDockerPackages = [
+        "docker-ce", "docker-ce-cli", "containerd.io", "moby-engine", "podman-docker",
+    ]
+
+    package static let command = ShellFile(PackageResources.inventory_sh).call(
+        "inventory",
+        otherDockerPackages,
+        shell: ["sh"]
+    )
+
+    /// - Parameters:
+    ///   - listing: the result of ``command``.
+    ///   - simulation: the result of ``Apt/simulate(_:)``, or nil if the plan installs nothing.
+    package init(_ listing: CommandResult, simulation: CommandResult? = nil) {
+        let topics = Dictionary(grouping: listing.lines) { line in String(line.prefix { $0 != " " }) }
+        func values(_ topic: String) -> [String] {
+            (topics[topic] ?? []).map { line in String(line.dropFirst(topic.count).drop(while: \.isWhitespace)) }
+        }
+        system = values("system").first ?? ""
+        systemName = values("name").first ?? ""
+        otherDocker = values("package").sorted()
+        freeBytes = values("free").compactMap { Int($0) }.min()
+        listeners = values("listener").compactMap(Self.listener)
+        databases = values("database").filter(Self.isUserDatabase).sorted()
+        firewall =
+            values("firewall").first ?? Self.closedTable(in: values("nft"))
+            ?? (values("iptables").contains(where: Self.closesInput) ? "iptables" : nil)
+        removals = simulation.map(Apt.removals) ?? []
+    }
+
+    /// Reads `LISTEN 0 511 [::]:80 [::]:* users:(("nginx",pid=7,fd=6))`.
+    private static func listener(_ line: String) -> Listener? {
+        let words = line.split(separator: " ")
+        guard words.count > 3, let port = words[3].split(separator: ":").last.flatMap({ Int($0) }) else { return nil }
+        let program = line.split(separator: "\"").dropFirst().first ?? "another program"
+        return Listener(port: port, program: String(program))
+    }
+
+    private static func isUserDatabase(_ directory: String) -> Bool {
+        !DatabaseNames.ownDatabases.contains(directory) && directory != "lost+found" && !directory.hasPrefix("#")
+            && !directory.hasPrefix(".")
+    }
+
+    /// Finds a table whose input chain drops what no rule accepts. Tables that block single addresses, as fail2ban's, do no harm.
+    private static func closedTable(in ruleset: [String]) -> String? {
+        var (table, isInput) = ("", false)
+        for line in ruleset {
+            if line.hasPrefix("table ") { table = String(line.dropLast(" {".count)) }
+            if line.hasPrefix("chain ") { isInput = false }
+            if line.contains(" hook input ") { isInput = true }
+            guard isInput, !table.hasPrefix("table inet trivet") else { continue }
+            let words = line.split(separator: " ")
+            let verdict = words.first { word in !["counter", "packets", "bytes"].contains(word) && Int(word) == nil }
+            if line.hasSuffix("policy drop;") || verdict == "drop" || verdict == "reject" {
+                return "the nftables \(table)"
+            }
+        }
+        return nil
+    }
+
+    private static func closesInput(_ rule: String) -> Bool {
+        [":INPUT DROP", "-A INPUT -j DROP", "-A INPUT -j REJECT"].contains { rule.hasPrefix($0) }
+    }
+}
