@@ -115,8 +115,8 @@ extension Plan {
 /// The stacks as one manager sees them.
 enum DeployedStacks: Sendable {
     case known([Item], [Observation])
-    /// Without a manager nobody knows what is deployed.
-    case unknown
+    /// Without a manager nobody knows what is deployed. The failure says why none was found.
+    case unknown(Failure)
 
     static func read(
         _ blueprint: Blueprint,
@@ -131,7 +131,8 @@ enum DeployedStacks: Sendable {
         guard let manager = SwarmState.manager(among: hosts, seen: seen) else {
             let isFresh = hosts.failures.isEmpty && seen.values.allSatisfy { $0.onceRunning == .inactive }
             // Where there never was a Swarm every stack is new.
-            return isFresh ? .known(items, items.map { _ in Stack.absent }) : .unknown
+            guard isFresh else { return .unknown(await whyNoManager(hosts, seen: seen)) }
+            return .known(items, items.map { _ in Stack.absent })
         }
         let isWhole = selection.hasEstate && selection.has(StacksSystem.name) && selection.stack == nil
         async let listed = isWhole ? hosts.run(StacksSystem.deployed(estate: design.estate.name), on: manager) : nil
@@ -139,6 +140,23 @@ enum DeployedStacks: Sendable {
         let departed = try await listed.map { StacksSystem.departed($0, from: design) } ?? []
         // There is nothing to see of what goes.
         return .known(items + departed, observed + departed.map { _ in Observation(json: "{}") })
+    }
+
+    /// Asks the hosts that may be managers once more, for Docker's own words. A busy host may only have missed a timeout.
+    private static func whyNoManager(_ hosts: any HostAccess, seen: [String: HostSwarm]) async -> Failure {
+        let candidates = hosts.reachable.filter { seen[$0]?.mayManage ?? true }
+        let (answers, failures) = await hosts.each(candidates) { try await hosts.run(SwarmObservation.nodes, on: $0) }
+        let refusals = answers.sorted { $0.key < $1.key }.map { host, result in
+            "\(host): \(result.succeeded ? "Docker answered only the second time" : Failure.tail(result.errors, lines: 1))"
+        }
+        return Failure(
+            .unreachable,
+            "no Swarm manager with a quorum can be seen, so the stacks were not looked at",
+            words: (failures.map { "\($0.host ?? ""): \($0.what)" } + refusals).joined(separator: "\n"),
+            next: hosts.failures.isEmpty
+                ? "every host answers: check their load and `journalctl -u docker`, then run the same command again"
+                : "bring the hosts back, then run the same command again"
+        )
     }
 }
 
@@ -153,7 +171,7 @@ extension Survey {
         let place = blueprint.stages.firstIndex { if case .estate = $0 { true } else { false } }
         guard let place, case .estate(let planned) = blueprint.stages[place] else { return }
         guard case .known(let items, let observed) = stacks else {
-            if !planned.isEmpty { plan.unseen.append(unknownStacks) }
+            if case .unknown(let failure) = stacks, !planned.isEmpty { plan.unseen.append(failure) }
             return
         }
         blueprint.stages[place] = .estate(items)
@@ -172,10 +190,4 @@ extension Survey {
         }
         plan.unseen += failures + refusals + lacking.sorted { $0.key < $1.key }.map(\.value)
     }
-
-    private static let unknownStacks = Failure(
-        .unreachable,
-        "no Swarm manager with a quorum can be seen, so the stacks were not looked at",
-        next: "bring the hosts back, then run the same command again"
-    )
 }

@@ -62,7 +62,8 @@ struct AgentAssembly {
         let images = ImagesPart(context, volumes: volumes.files)
         // A new system's part is one more line here.
         let parts: [any AgentPart] = [
-            EdgePart(context), volumes, FencePart(fence, volumes: volumes.keeper, routing: writer.news), space,
+            AgentStops(host: settings.host), EdgePart(context), volumes,
+            FencePart(fence, volumes: volumes.keeper, routing: writer.news), space,
             database, FailoverPart(context, neighbours: fence.neighbours, known: fence.known),
             updates, TunnelPart(context), monitoring, JobsPart(context, heartbeats: monitoring.heartbeats),
             ConsolePart(context), images, BalancePart(context: context, store: images.store, volumes: volumes.files),
@@ -158,7 +159,7 @@ struct AgentAssembly {
         services.append(
             Watchdog(
                 keeper: keeper,
-                client: AgentClient(socket: paths.socket, http: http, deadline: .seconds(2)),
+                client: AgentClient(socket: paths.socket, http: http, deadline: .seconds(10)),
                 environment: environment,
                 logger: logger
             )

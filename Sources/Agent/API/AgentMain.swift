@@ -90,10 +90,11 @@ package enum AgentMain {
             readers: settings.alertmanagers == nil ? nil : try AgentTLS.server(paths, for: MonitoringSystem.name),
             version: version
         )
+        let cause = AgentStops(host: settings.host).lastCause.map { "; the previous agent ended: \($0)" } ?? ""
         await assembly.journal.note(
             what: JournalEntry.What.agentStarted,
             subject: settings.host,
-            detail: "version \(version)"
+            detail: "version \(version)\(cause)"
         )
         var configuration = ServiceGroupConfiguration(
             services: assembly.services.map { .init(service: $0) },

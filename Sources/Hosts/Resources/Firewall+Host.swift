@@ -25,8 +25,7 @@ extension Firewall: HostResource {
         try await trial.keep()
         try HostFile.write(Self.path, Array(ruleset.utf8))
         try HostFile.write(Self.unitPath, Array(unitText.utf8))
-        try await Systemd.reload()
-        try await Systemd.enable(Self.unit)
+        try await Systemd.enableAndReload(Self.unit)
         try HostFile.write(Self.loaded, Array((try await list() ?? "").utf8))
     }
 

@@ -24,8 +24,7 @@ extension Mount: OverviewedResource {
         let mounted = Self.mounted(at: path)
         if mounted == nil { try await seal(report: report) }
         try HostFile.write(Self.unitPath, Array(text.utf8))
-        try await Systemd.reload()
-        try await Systemd.enable(Self.unit)
+        try await Systemd.enableAndReload(Self.unit)
         switch (mounted, change.action) {
         case (type, .create), (type, .change): return
         case (nil, _):

@@ -11,8 +11,7 @@ extension ServiceAddress: HostResource {
 
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
         try HostFile.write(Self.unitPath, Array(unitText.utf8))
-        try await Systemd.reload()
-        try await Systemd.enable(Self.unit)
+        try await Systemd.enableAndReload(Self.unit)
         try await Systemd.act("restart", Self.unit)
     }
 

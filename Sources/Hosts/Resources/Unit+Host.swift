@@ -28,8 +28,7 @@ extension Unit: OverviewedResource {
     }
 
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
-        try await Systemd.reload()
-        try await Systemd.enable(name)
+        try await Systemd.enableAndReload(name)
         // A failed unit counts its starts; it is given a fresh count, and the state decides, not what the plan once saw.
         _ = try await Shell.run(Command("systemctl", ["reset-failed", name]))
         let now = try await observe()
@@ -124,12 +123,21 @@ package enum Systemd {
         try await Shell.check(Command("systemctl", ["daemon-reload"]))
     }
 
-    package static func enable(_ unit: String) async throws {
+    /// Makes systemd read a unit's files and start it at boot. It reloads only once, because a reload takes seconds on a slow host.
+    package static func enableAndReload(_ unit: String) async throws {
+        try await enable(unit)
+        try await reload()
+    }
+
+    private static func enable(_ unit: String) async throws {
         // A masked unit was masked on purpose by somebody; Trivet was asked to run it and says so in the plan.
         let state = try await show(unit, ["UnitFileState"])["UnitFileState"] ?? ""
-        if state.hasPrefix("masked") { try await Shell.check(Command("systemctl", ["unmask", unit])) }
+        if state.hasPrefix("masked") { try await Shell.check(Command("systemctl", ["unmask", "--no-reload", unit])) }
         guard state != "enabled", state != "static", state != "alias" else { return }
-        try await Shell.check(Command("systemctl", ["enable", "-q", unit]), what: "enabling \(unit) failed")
+        try await Shell.check(
+            Command("systemctl", ["enable", "-q", "--no-reload", unit]),
+            what: "enabling \(unit) failed"
+        )
     }
 
     /// Starts, restarts or reloads a unit.

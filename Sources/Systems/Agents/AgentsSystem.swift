@@ -22,7 +22,7 @@ package enum AgentsSystem: System {
                     SealedText(settings(for: host, of: design.estate, facts: design.facts[host.name]))
                 )
             ),
-            .file(File(unitPath, SealedText(unit))),
+            .file(File(unitPath, SealedText(unit(factor: design.estate.timeoutFactor)))),
             // One host after the other: the edge of one whose agent begins has no tasks to ask for a moment.
             .unit(
                 Unit(
@@ -74,7 +74,14 @@ package enum AgentsSystem: System {
         return String(decoding: data, as: UTF8.self) + "\n"
     }
 
-    private static let unit = """
+    /// The agent's last stops, one a line: seconds since 1970, and systemd's `SERVICE_RESULT`.
+    package static let stopsPath = "/run/trivet/agent.stops"
+
+    private static let noteStop =
+        #"{ tail -n 19 $$0; echo "$$(date +%%s) $$SERVICE_RESULT"; } > $$0.new 2> /dev/null; mv $$0.new $$0"#
+
+    private static func unit(factor: Int) -> String {
+        """
         [Unit]
         Description=Trivet agent
         After=network-online.target
@@ -84,14 +91,15 @@ package enum AgentsSystem: System {
         [Service]
         Type=notify
         ExecStart=\(HostPaths.binary) agent
+        ExecStopPost=-/bin/sh -c '\(noteStop)' \(stopsPath)
         Restart=always
         RestartSec=1
-        WatchdogSec=30
+        WatchdogSec=\(30 * factor)
         # Its answers to Caddy wait there while it restarts.
         FileDescriptorStoreMax=1
         LimitNOFILE=65536
-        TimeoutStartSec=20
-        TimeoutStopSec=5
+        TimeoutStartSec=\(90 * factor)
+        TimeoutStopSec=\(5 * factor)
         KillMode=mixed
         Environment=MALLOC_ARENA_MAX=2
         RuntimeDirectory=trivet
@@ -108,4 +116,5 @@ package enum AgentsSystem: System {
         WantedBy=multi-user.target
 
         """
+    }
 }

@@ -16,7 +16,7 @@ package enum VolumeDriver {
         guard let config = config(for: host, in: design) else { return [] }
         return engine(config) + [
             .file(File(VolumeConfig.path, SealedText(config.text))),
-            .file(File(standInUnit, SealedText(standIn))),
+            .file(File(standInUnit, SealedText(standIn(factor: design.estate.timeoutFactor)))),
             .file(File(dropIn, SealedText(docker))),
         ]
     }
@@ -54,7 +54,8 @@ package enum VolumeDriver {
 
     /// Where no driver answers, Docker tries for 15 s for each container with a volume, one after the other, before it
     /// has started. So when the agent is down something else must answer.
-    private static let standIn = """
+    private static func standIn(factor: Int) -> String {
+        """
         [Unit]
         Description=Answers Docker for the volume driver while the Trivet agent is down
         After=trivet-agent.service
@@ -63,7 +64,8 @@ package enum VolumeDriver {
         [Service]
         Type=notify
         ExecStart=\(HostPaths.binary) volume-stand-in
-        TimeoutStartSec=15
+        TimeoutStartSec=\(90 * factor)
 
         """
+    }
 }
