@@ -14,6 +14,7 @@ package struct HostRebooter: Sendable {
         var updates: PackageUpdates?
         /// The last step was asked for, and its answer was lost.
         var isEnding = false
+        var hasDownloaded = false
     }
     /// Runs one look with all hosts that answer now, the host itself by a new connection.
     package typealias Connect = @Sendable (@Sendable (any HostAccess) async throws -> Turn) async throws -> Turn
@@ -112,7 +113,7 @@ package struct HostRebooter: Sendable {
         report: Reporter
     ) async throws -> Turn {
         var turn = last
-        guard let (seen, node, manager) = await look(hosts, last.updates) else {
+        guard let (seen, node, manager) = await look(hosts, after: last) else {
             turn.step = .wait(Self.noManager)
             return turn
         }
@@ -122,6 +123,10 @@ package struct HostRebooter: Sendable {
         case .wait: break
         case .look:
             turn.updates = (try? await hosts.run(PackageUpdates.look, on: host)).map(PackageUpdates.init)
+        case .download:
+            await report("downloading its packages")
+            try await download(hosts)
+            turn.hasDownloaded = true
         case .begin(let note):
             if seen.note == nil { try await permit(hosts) }
             await report("draining it")
@@ -130,9 +135,9 @@ package struct HostRebooter: Sendable {
             await report("telling Ceph that its disks come back")
             try await CephMonitors.order([HostCephState.holding(host, true)], through: hosts)
         case .upgrade:
-            await leaveDatabase(hosts)
+            if seen.note != nil { await leaveDatabase(hosts) }
             await report("upgrading \(last.updates?.packages.map(\.name).joined(separator: ", ") ?? "its packages")")
-            try await upgrade(hosts)
+            try await upgrade(hosts, isDrained: seen.note != nil)
             turn.updates = nil
         case .reboot:
             await leaveDatabase(hosts)
@@ -161,23 +166,28 @@ package struct HostRebooter: Sendable {
         _ = try? await hosts.agent(AgentRequest("POST", "/v1/database/leave", body: "{}"), on: host, within: 20)
     }
 
-    private func upgrade(_ hosts: any HostAccess) async throws {
+    private func download(_ hosts: any HostAccess) async throws {
+        let next = "the host was not drained; run the same command again"
+        try await hosts.run(PackageUpdates.download, on: host, "downloading its packages failed", next: next)
+    }
+
+    private func upgrade(_ hosts: any HostAccess, isDrained: Bool) async throws {
         let result = try await hosts.run(PackageUpdates.install, on: host)
         let left = PackageUpdates(try await hosts.run(PackageUpdates.look, on: host))
         guard !result.succeeded || !left.isInstalled else { return }
         throw Failure(
             .refused,
-            "its packages were not all upgraded, and it stays drained",
+            "its packages were not all upgraded\(isDrained ? ", and it stays drained" : "")",
             host: host,
             words: Failure.tail(result.errors.isEmpty ? result.output : result.errors),
-            next: "the same command goes on; `trivet host resume \(host)` gives it up"
+            next: "the same command goes on\(isDrained ? "; `trivet host resume \(host)` gives it up" : "")"
         )
     }
 
     /// Nil while nobody can speak for the Swarm.
     private func look(
         _ hosts: any HostAccess,
-        _ updates: PackageUpdates?
+        after last: Turn
     ) async -> (HostReboot.Seen, node: String, manager: String)? {
         let swarm = await SwarmState.read(hosts)
         guard let manager = SwarmState.manager(among: hosts, seen: swarm),
@@ -189,15 +199,17 @@ package struct HostRebooter: Sendable {
             let node = listing.nodes.first(where: { $0.id == id })
         else { return nil }
         let boot = try? await hosts.run(HostReboot.boot, on: host)
-        let seen = HostReboot.Seen(
+        var seen = HostReboot.Seen(
             note: HostReboot.note(of: node),
             boot: boot?.lines.first,
             drain: HostDrain.read(node, in: listing),
             isReady: node.isReady,
             lacks: await lacks(hosts, manager),
             ceph: hasCeph ? await CephMonitors.cluster(through: hosts).map { HostCephState(of: host, in: $0) } : nil,
-            updates: updates
+            updates: last.updates
         )
+        seen.needsDownload = !last.hasDownloaded
+        seen.isAlone = listing.nodes.count == 1
         return (seen, node.id, manager)
     }
 

@@ -36,6 +36,7 @@ import Testing
             journal: try Journal(path: path, host: "a"),
             run: { command in
                 if command == HostReboot.boot { return CommandResult(status: 0, output: "boot\n") }
+                if command == PackageUpdates.download { return CommandResult(status: 0) }
                 return command == PackageUpdates.look ? CommandResult(status: 0, output: answer) : nil
             }
         )
@@ -46,7 +47,7 @@ import Testing
     }
 
     @Test func `a host is drained for updates that APT still has, not for those of an old status`() async throws {
-        #expect(try await Self.begins(whenAPTSays: "Inst runc [1] (2 Debian:13/stable [amd64])\n"))
+        #expect(try await Self.begins(whenAPTSays: "Inst docker.io [1] (2 Debian:13/stable [amd64])\n"))
         #expect(try await !Self.begins(whenAPTSays: ""))
     }
 }

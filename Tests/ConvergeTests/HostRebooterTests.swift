@@ -85,10 +85,17 @@ import Testing
         estate.change { $0.behind = ["b"] }
         let lost = Failure(.unreachable, "the connection to the host was lost", host: "b")
         await #expect(throws: lost) { try await Self.reboot(estate, upgrades: true) }
-        #expect(estate.said == ["draining it", "upgrading runc"])
+        #expect(estate.said == ["downloading its packages", "draining it", "upgrading runc"])
         #expect(estate.now.drained == ["b"])
         try await Self.reboot(estate, upgrades: true)
         #expect(Self.isDone(estate) && estate.now.behind.isEmpty)
+    }
+
+    @Test func `a single server is drained only for the reboot that an upgrade asks for`() async throws {
+        let estate = FakeEstate(["b"]) { $0.behind = ["b"] }
+        try await Self.reboot(estate, upgrades: true)
+        #expect(estate.said == ["downloading its packages", "upgrading runc", "draining it", "rebooting"])
+        #expect(Self.isDone(estate))
     }
 
     @Test func `the next host is left alone while the estate is worse than before`() async throws {

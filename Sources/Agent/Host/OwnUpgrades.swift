@@ -24,6 +24,7 @@ struct OwnUpgrades: Service {
         /// What APT said, while it still holds.
         var updates: PackageUpdates?
         var hasBegun = false
+        var hasDownloaded = false
         /// It failed, or somebody gave it up: not again before the next time.
         var isOver = false
     }
@@ -41,10 +42,12 @@ struct OwnUpgrades: Service {
 
     /// Does all that can be done now.
     func pass(_ memory: inout Memory, isOpen: Bool) async {
-        if !isOpen { memory.isOver = false }
+        if !isOpen { (memory.isOver, memory.hasDownloaded) = (false, false) }
         guard let estate = await status() else { return }
         guard OwnUpgrade.isTurn(of: settings.host, in: estate, isOpen: isOpen && !memory.isOver) else { return }
         while let step = await next(estate, memory), await perform(step, estate, &memory) {}
+        // An upgrade without a drain has no last step that would forget what APT said.
+        if memory.updates?.isComplete == true, !memory.hasBegun { memory.updates = nil }
     }
 
     private func node(_ estate: EstateStatus) -> String? {
@@ -59,7 +62,7 @@ struct OwnUpgrades: Service {
         if node.note == nil, await run(PackageUpdates.look).map(PackageUpdates.init)?.isComplete ?? true { return nil }
         let own = estate.hosts.first { $0.name == settings.host }
         let isBack = own.map { $0.docker != nil && $0.files?.state ?? .working == .working } ?? false
-        let seen = HostReboot.Seen(
+        var seen = HostReboot.Seen(
             note: node.note,
             boot: await run(HostReboot.boot)?.lines.first,
             drain: node.drain,
@@ -67,6 +70,8 @@ struct OwnUpgrades: Service {
             lacks: isBack && own?.database?.isSynced ?? true ? [] : ["its engines"],
             updates: memory.updates
         )
+        seen.needsDownload = !memory.hasDownloaded
+        seen.isAlone = estate.hosts.count == 1
         // Ceph makes the copies of a host's disks again after ten minutes only, and then it should.
         return HostReboot.next(seen, hasCeph: false, followsServices: estate.hosts.count > 1, upgrades: true)
     }
@@ -84,8 +89,13 @@ struct OwnUpgrades: Service {
         case .look:
             memory.updates = await run(PackageUpdates.look).map(PackageUpdates.init)
             return memory.updates != nil
+        case .download:
+            let result = await run(PackageUpdates.download)
+            memory.hasDownloaded = result?.succeeded == true
+            if !memory.hasDownloaded { await giveUp(after: result, &memory) }
+            return memory.hasDownloaded
         case .upgrade:
-            await leaveDatabase()
+            if memory.updates?.disturbsServices == true || estate.hosts.count > 1 { await leaveDatabase() }
             let names = memory.updates?.packages.map(\.name).joined(separator: ", ") ?? ""
             let result = await run(PackageUpdates.installOutside)
             memory.updates = await run(PackageUpdates.look).map(PackageUpdates.init)
@@ -93,9 +103,9 @@ struct OwnUpgrades: Service {
                 await journal.note(what: JournalEntry.What.upgraded, subject: settings.host, detail: names)
                 return true
             }
-            let words = Failure.tail(result?.errors ?? "")
-            await journal.note(what: JournalEntry.What.upgradeFailed, subject: settings.host, detail: words)
-            memory.isOver = true
+            await giveUp(after: result, &memory)
+            // A single host may not have been drained for it.
+            if let node = await ask(OwnUpgrade.Order(node: id, .look)), node.note == nil { return false }
             return await perform(.finish(resuming: true), estate, &memory)
         case .reboot:
             await leaveDatabase()
@@ -107,6 +117,12 @@ struct OwnUpgrades: Service {
             memory.updates = nil
             return false
         }
+    }
+
+    private func giveUp(after result: CommandResult?, _ memory: inout Memory) async {
+        let words = Failure.tail(result?.errors ?? "")
+        await journal.note(what: JournalEntry.What.upgradeFailed, subject: settings.host, detail: words)
+        memory.isOver = true
     }
 
     /// The leader of the Swarm, wherever it is.

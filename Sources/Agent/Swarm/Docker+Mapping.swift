@@ -31,7 +31,8 @@ extension Docker.Node {
             reachable: manager?.reachability == "reachable",
             state: status?.state ?? "unknown",
             availability: spec?.availability ?? "active",
-            isRebooting: spec?.labels?[HostReboot.label] != nil
+            isRebooting: spec?.labels?[HostReboot.label] != nil,
+            isUpgrading: HostReboot.note(of: self)?.upgrades
         )
     }
 }

@@ -20,7 +20,7 @@ struct HostRound: Sendable {
         let changes = try names.map { try HostChange(workspace: workspace, name: $0) }
         for change in changes { try refuseThisMachine(change.host) }
         for change in changes {
-            try await take(change)
+            try await take(change, before: status)
             guard change.host.name != names.last else { return }
             try await HostRebooter.settle(after: change.host.name, before: status, force: force) {
                 try await EstateView(workspace: workspace).status()
@@ -31,10 +31,10 @@ struct HostRound: Sendable {
     /// Nothing of a single host can run elsewhere meanwhile. That is said, and needs no `--force`.
     static func warn(of hosts: [Host]) {
         guard hosts.count == 1 else { return }
-        Terminal.say("The estate has no other host: its services stop until this one is done.")
+        Terminal.say("The estate has no other host: its services stop for a reboot, and for a new Docker or MariaDB.")
     }
 
-    private func take(_ change: HostChange) async throws {
+    private func take(_ change: HostChange, before: EstateStatus?) async throws {
         let name = change.host.name
         let isAlone = change.estate.hosts.count == 1
         try await change.perform("trivet host \(upgrades ? "upgrade" : "reboot")") { sessions in
@@ -53,8 +53,20 @@ struct HostRound: Sendable {
             } report: { line in
                 Terminal.say("\(name)  \(line)")
             }
+            try await awaitServices(after: change, before: before)
             let done = "\(name) \(upgrades ? "is upgraded" : "was rebooted") and takes services again."
-            return "\(done) What runs on other hosts stays there until its next update."
+            return isAlone ? done : "\(done) What runs on other hosts stays there until its next update."
+        }
+    }
+
+    /// The sessions from before the reboot may have ended, so it opens new ones.
+    private func awaitServices(after change: HostChange, before: EstateStatus?) async throws {
+        let name = change.host.name
+        try await Sessions.with([change.host], connector: workspace.connector) { sessions in
+            try await ServiceReturn(to: name, before: before).wait(asking: LastingSessions(sessions), timeout: timeout)
+            {
+                Terminal.say("\(name)  \($0)")
+            }
         }
     }
 

@@ -12,10 +12,11 @@ struct HostUpgradeCommand: AsyncParsableCommand {
         commandName: "upgrade",
         abstract: "Install Debian's newest packages on hosts, one after the other, engines included.",
         discussion: """
-            Shows what waits and asks. Then host by host: drains it, upgrades its packages, reboots it if something still runs
-            what was replaced, and lets it run services again. The next host goes only when the estate is as well as before;
-            the Swarm's leader and the database's writer go last. It may be interrupted at any moment: running it again goes
-            on. Packages that you put on hold yourself stay as they are.
+            Shows what waits and asks. Then host by host: downloads its packages, drains it, upgrades it, reboots it if something
+            still runs what was replaced, and waits until the services respond. A single server is drained only for a reboot and
+            for a new Docker or MariaDB. The next host goes only when the estate is as well as before; the Swarm's leader and the
+            database's writer go last. It may be interrupted at any moment: running it again goes on. Packages that you put on
+            hold yourself stay as they are.
 
             EXAMPLES
               trivet host upgrade --all

@@ -49,6 +49,11 @@ package struct PackageUpdates: Sendable, Equatable, Codable {
     package var isInstalled: Bool { packages.isEmpty && problem == nil }
     /// Whether `trivet host upgrade` has nothing to do.
     package var isComplete: Bool { isInstalled && !needsReboot }
+    /// Whether installing the packages restarts Docker or the database under the running containers.
+    package var disturbsServices: Bool {
+        problem != nil
+            || packages.contains { ["docker.io", "containerd", "mariadb-server", "galera-4"].contains($0.name) }
+    }
 }
 
 /// What people read.
@@ -104,6 +109,8 @@ extension PackageUpdates {
     package static let look = call("look", timeout: 300)
     /// Reads Debian's lists.
     package static let refresh = call("refresh", timeout: 900)
+    /// Fetches the packages that wait, and installs nothing.
+    package static let download = call("download", timeout: 3600)
     /// Goes on where an installation was cut off.
     package static let install = call("install", timeout: 3600)
 

@@ -8,9 +8,17 @@ upgrade() {
     "$@" upgrade --with-new-pkgs --ignore-hold $theirs
 }
 
+# has_newer_kernel DIRECTORY RUNNING STAT: Debian writes /run/reboot-required only once unattended-upgrades is installed. A kernel that was
+# there at the boot does not count. The boot loader has passed it over, and another reboot would change nothing.
+has_newer_kernel() {
+    newest=$(find "$1" -maxdepth 1 -name "vmlinuz-*-${2##*-}" 2> /dev/null | sort -V | tail -n 1)
+    [ -n "$newest" ] && dpkg --compare-versions "${newest##*/vmlinuz-}" gt "$2" &&
+        [ "$(stat -c %Z "$newest")" -gt "$(sed -n 's/^btime //p' "$3")" ]
+}
+
 # What waits. Changes nothing, takes no lock, and lets everything else go first.
 look() {
-    [ ! -e /run/reboot-required ] || echo Outdated kernel
+    if [ -e /run/reboot-required ] || has_newer_kernel /boot "$(uname -r)" /proc/stat; then echo Outdated kernel; fi
     grep -lsE ' /usr/(bin|sbin|lib)/.* \(deleted\)$' /proc/[0-9]*/maps | while IFS=/ read -r _ _ process _; do
         sed -n 's|^.*:/system.slice/\([^/]*\)\.service.*|Outdated \1|p' "/proc/$process/cgroup" || true
     done | sort -u
@@ -22,6 +30,8 @@ refresh() {
     [ -z "$(dpkg --audit)" ] || DEBIAN_FRONTEND=noninteractive dpkg --force-confold --configure -a || true
     apt-get update -qq -o DPkg::Lock::Timeout=300
 }
+
+download() { upgrade apt-get -y -q --download-only --allow-change-held-packages -o DPkg::Lock::Timeout=300; }
 
 # Goes on where an installation was cut off.
 install() {

@@ -48,6 +48,8 @@ package enum HostReboot {
         case begin(Note)
         /// Ask APT what waits.
         case look
+        /// Fetch the packages while the host still serves.
+        case download
         /// Tell Ceph that its disks come back.
         case hold
         case upgrade
@@ -72,6 +74,10 @@ package enum HostReboot {
         package var ceph: HostCephState?
         /// Nil until APT was asked.
         package var updates: PackageUpdates?
+        /// Whether an upgrade has yet to fetch its packages.
+        package var needsDownload = false
+        /// Whether the estate has no other host, so that a drain stops all services.
+        package var isAlone = false
 
         package init(
             note: Note? = nil,
@@ -100,6 +106,7 @@ package enum HostReboot {
     {
         guard let boot = seen.boot else { return .wait("it to answer") }
         guard var note = seen.note else {
+            if upgrades, let step = beforeDrain(seen) { return step }
             return .begin(Note(boot: boot, staysDrained: seen.drain.isDrained, upgrades: upgrades))
         }
         if upgrades, !note.upgrades {
@@ -116,6 +123,16 @@ package enum HostReboot {
             return .begin(note)
         }
         return back(seen, note)
+    }
+
+    /// The part of an upgrade that happens while the host serves. A single host is drained only for packages that disturb its
+    /// services, and for a reboot.
+    private static func beforeDrain(_ seen: Seen) -> Step? {
+        if seen.needsDownload { return .download }
+        guard seen.isAlone else { return nil }
+        guard let updates = seen.updates else { return .look }
+        if updates.isComplete { return .finish(resuming: false) }
+        return updates.isInstalled || updates.disturbsServices ? nil : .upgrade
     }
 
     private static func leaving(_ seen: Seen, _ note: Note, _ followsServices: Bool) -> Step {

@@ -50,6 +50,8 @@ package struct HostStatus: Sendable, Equatable, Codable {
         package var availability: String
         /// Whether a reboot of it has begun and not ended; nil from an agent that does not look.
         package var isRebooting: Bool?
+        /// Whether that reboot is part of an upgrade.
+        package var isUpgrading: Bool?
 
         package init(
             id: String,
@@ -60,7 +62,8 @@ package struct HostStatus: Sendable, Equatable, Codable {
             reachable: Bool,
             state: String,
             availability: String,
-            isRebooting: Bool? = nil
+            isRebooting: Bool? = nil,
+            isUpgrading: Bool? = nil
         ) {
             self.id = id
             self.name = name
@@ -71,6 +74,7 @@ package struct HostStatus: Sendable, Equatable, Codable {
             self.state = state
             self.availability = availability
             self.isRebooting = isRebooting
+            self.isUpgrading = isUpgrading
         }
     }
 

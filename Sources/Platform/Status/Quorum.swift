@@ -6,6 +6,8 @@ package struct Quorum: Sendable, Equatable {
     package var down: [String]
     package var drained: [String]
     package var rebooting: [String]
+    /// The rebooting hosts whose reboot is part of an upgrade.
+    private var upgrading: [String]
     package var hasLeader: Bool
     package var hosts: Int
     /// Most hosts answer, and none of their managers knows a leader: that takes some seconds.
@@ -22,6 +24,7 @@ package struct Quorum: Sendable, Equatable {
         down = nodes.filter { $0.state != "ready" && !silent.contains($0.name) }.map(\.name).sorted()
         drained = nodes.filter { $0.availability == "drain" }.map(\.name).sorted()
         rebooting = nodes.filter { $0.isRebooting ?? false }.map(\.name).sorted()
+        upgrading = nodes.filter { $0.isUpgrading ?? false }.map(\.name)
         let swarms = hosts.compactMap(\.swarm)
         isElecting =
             !hasLeader && swarms.contains { $0.role == .manager && !$0.reachable }
@@ -40,7 +43,7 @@ package struct Quorum: Sendable, Equatable {
     }
 
     package var problems: [String] {
-        var problems = down.map { "the Swarm sees \($0) as down" } + rebooting.map(Self.end(of:))
+        var problems = down.map { "the Swarm sees \($0) as down" } + rebooting.map(continuation(of:))
         problems += drained.filter { !rebooting.contains($0) }.map(Self.resumption(of:))
         if isElecting {
             problems.append("the Swarm is electing a leader: what runs keeps running, and soon all else goes on")
@@ -50,8 +53,10 @@ package struct Quorum: Sendable, Equatable {
         return problems
     }
 
-    private static func end(of reboot: String) -> String {
-        "\(reboot) is being rebooted, `trivet host reboot \(reboot)` goes on with it"
+    private func continuation(of host: String) -> String {
+        upgrading.contains(host)
+            ? "\(host) is being upgraded, `trivet host upgrade \(host)` goes on with it"
+            : "\(host) is being rebooted, `trivet host reboot \(host)` goes on with it"
     }
 
     private static func resumption(of host: String) -> String {
