@@ -25,6 +25,8 @@ package struct Stack: Codable, Sendable, Equatable {
     package var timeout = 300
     /// Docker's `config.json` with the logins of the estate's registries.
     package var logins: SealedText?
+    /// The MTU of the private network, where the stack's networks must name it.
+    package var networkMTU: Int?
 
     package init(
         name: String,

@@ -81,6 +81,21 @@ package struct StackDocument: Sendable {
         }
     }
 
+    /// The option of a network that holds the MTU of the network below it.
+    package static let mtuOption = "com.docker.network.driver.mtu"
+
+    /// Sets the MTU of the stack's own networks, including the implicit `default`, unless the Compose file has set one.
+    package mutating func setNetworkMTU(_ mtu: Int) {
+        root.setDefault("networks", .mapping([]))
+        root["networks"]?.setDefault("default", .mapping([]))
+        for entry in root["networks"]?.entries ?? [] where entry.value["external"] == nil {
+            var network = YAMLValue.mapping(entry.value.entries)
+            network.setDefault("driver_opts", .mapping([]))
+            network["driver_opts"]?.setDefault(Self.mtuOption, .text("\(mtu)"))
+            root["networks"]?[entry.key] = network
+        }
+    }
+
     /// Docker before 25, as Debian 12 has it, knows no `start_interval`.
     package mutating func fit(toDocker version: String) {
         guard let major = version.split(separator: ".").first.flatMap({ Int($0) }), major < 25 else { return }

@@ -17,13 +17,14 @@ extension Unit: OverviewedResource {
         let isActive = active == "active"
         let stale = isActive ? Self.files(watches, since: shown["ExecMainStartTimestampMonotonic"]) : []
         let unread = isActive ? Self.files(reloads, since: shown["StateChangeTimestampMonotonic"]) : []
-        let isWhole = if let whole, active == "active" { try await Shell.run(whole).succeeded } else { true }
+        let check = if let whole, isActive { try await Shell.run(whole) } else { CommandResult(status: 0) }
         return Observed(
             active: active,
             enabled: shown["UnitFileState"] ?? "",
             stale: stale,
             unread: unread,
-            isWhole: isWhole
+            isWhole: check.succeeded,
+            lack: check.succeeded ? nil : check.lines.first
         )
     }
 

@@ -25,6 +25,9 @@ enum FactFinder {
             kernelHasCeph: kernelHasCeph()
         )
         facts.otherSSHPorts = await configuredPorts.union([connection?.serverPort ?? 22]).subtracting([22]).sorted()
+        // A container's kernel, with its profiles, belongs to the machine around it.
+        facts.kernelHasAppArmor =
+            HostFile.exists("/sys/kernel/security/apparmor/profiles") && !HostFile.exists("/run/systemd/container")
         return facts
     }
 

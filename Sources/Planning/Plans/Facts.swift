@@ -41,6 +41,8 @@ package struct Facts: Sendable, Equatable, Codable {
     package var memoryBytes: Int
     /// Whether its kernel can mount CephFS itself.
     package var kernelHasCeph: Bool
+    /// Whether its kernel runs AppArmor, and the host may load profiles.
+    package var kernelHasAppArmor = false
 
     package init(
         hostname: String,

@@ -14,19 +14,23 @@ package struct Unit: ResourceValue {
         package var unread: [String]?
         /// Whether what the unit made in the kernel is still there.
         package var isWhole: Bool
+        /// What is missing, where the check of `whole` printed that.
+        package var lack: String?
 
         package init(
             active: String,
             enabled: String,
             stale: [String] = [],
             unread: [String] = [],
-            isWhole: Bool = true
+            isWhole: Bool = true,
+            lack: String? = nil
         ) {
             self.active = active
             self.enabled = enabled
             self.stale = stale
             self.unread = unread
             self.isWhole = isWhole
+            self.lack = lack
         }
     }
 
@@ -40,6 +44,7 @@ package struct Unit: ResourceValue {
     /// Of an engine whose restart is felt elsewhere: succeeds once it is back among the others, and the next host may go.
     package var rejoined: Command?
     /// Succeeds while what the unit made in the kernel when it started is there; only a start makes it again.
+    /// When it fails, it may print what is missing.
     package var whole: Command?
     /// Why a restart is felt, in words for the plan.
     package var caution: String?
@@ -69,9 +74,9 @@ package struct Unit: ResourceValue {
             let details = observed.active == "failed" ? ["it has failed"] : []
             return Change(.create, observed.enabled == "enabled" ? "start" : "enable and start", details: details)
         }
+        let lack = observed.lack ?? "somebody took away what it had made in the kernel, such as its rules"
         let reasons =
-            reasons(watches, observed.stale, "start", in: context)
-            + (observed.isWhole ? [] : ["because somebody took away what it had made in the kernel, such as its rules"])
+            reasons(watches, observed.stale, "start", in: context) + (observed.isWhole ? [] : ["because \(lack)"])
         if !reasons.isEmpty {
             return Change(.restart, "restart", details: reasons, caution: caution, oneAtATime: rejoined != nil)
         }

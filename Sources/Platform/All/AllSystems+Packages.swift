@@ -8,7 +8,11 @@ extension AllSystems {
         let hosts = (1...3).map { number in
             Host(name: "h\(number)", ssh: .local, address: "10.0.0.\(number)", disks: ["/dev/vdb"])
         }
-        let facts = hosts.map { ($0.name, Facts(hostname: $0.name, release: release)) }
+        let facts = hosts.map { host in
+            var facts = Facts(hostname: host.name, release: release)
+            facts.kernelHasAppArmor = true
+            return (host.name, facts)
+        }
         let design = Design(
             estate: Estate(
                 name: "all",

@@ -9,9 +9,14 @@ package enum ContainersSystem: System {
     package static func resources(for host: Host, in design: Design) -> [Resource] {
         let release = design.facts[host.name]?.release
         // Debian 12 has the client inside docker.io.
-        let packages = release == "bookworm" ? ["docker.io"] : ["docker.io", "docker-cli"]
+        let docker = release == "bookworm" ? ["docker.io"] : ["docker.io", "docker-cli"]
+        // Docker only recommends AppArmor's tools. Without them it runs containers unconfined, and says nothing.
+        let hasAppArmor = design.facts[host.name]?.kernelHasAppArmor ?? false
+        let packages = docker + (hasAppArmor ? ["apparmor"] : [])
+        // Existing networks follow this default with Docker's restart, which the plan shows.
+        let defaultMTU = release == "bookworm" ? nil : shortMTU(in: design)
         return (design.estate.hosts.count > 2 ? SwarmLead.resources : []) + [
-            .file(File("/etc/docker/daemon.json", SealedText(settings(mtu: mtu(in: design, release: release))))),
+            .file(File("/etc/docker/daemon.json", SealedText(settings(mtu: defaultMTU)))),
             .file(File(portsDropIn, SealedText(ports))),
             .packages(Packages("containers", packages + ["iptables", "curl"], held: held)),
             .unit(
@@ -20,12 +25,26 @@ package enum ContainersSystem: System {
                     watches: ["/etc/docker/daemon.json", VolumeDriver.dropIn, portsDropIn],
                     ready: Command("docker", ["info", "--format", "{{.ServerVersion}}"]),
                     rejoined: Command("sh", ["-c", isInQuorum]),
-                    whole: Command("iptables", ["-w", "5", "-t", "nat", "-S", "DOCKER"]),
+                    whole: hasAppArmor ? hasRulesAndProfile : hasRules,
                     caution: "the containers of this host stop and start again, or move"
                 )
             ),
         ]
     }
+
+    private static let hasRules = Command("iptables", ["-w", "5", "-t", "nat", "-S", "DOCKER"])
+
+    /// Docker loads its AppArmor profile when it starts, and only if the tools are there by then.
+    private static let hasRulesAndProfile = Command(
+        "sh",
+        [
+            "-c",
+            """
+            \(hasRules) > /dev/null || exit
+            grep -q '^docker-default ' /sys/kernel/security/apparmor/profiles || { echo 'its containers run without AppArmor'; exit 1; }
+            """,
+        ]
+    )
 
     /// A manager is back when it lists the nodes; a worker, or a host outside of a Swarm, at once.
     private static let isInQuorum = """
@@ -51,13 +70,16 @@ package enum ContainersSystem: System {
 
         """#
 
-    /// The smallest of the private interfaces, where that is less than overlay networks are made for: their packets would come in
-    /// two parts, of which some networks lose the second. Networks that are there follow with
-    /// Docker's restart, which the plan shows.
-    /// Debian 12's Docker has no such option.
-    private static func mtu(in design: Design, release: String?) -> Int? {
+    /// The smallest MTU of the private interfaces, if it is less than overlay networks assume. Their packets would be fragmented, and
+    /// some networks lose the second fragment.
+    private static func shortMTU(in design: Design) -> Int? {
         let all = design.estate.hosts.compactMap { design.facts[$0.name]?.mtu(with: $0.address) }
-        return release == "bookworm" ? nil : all.min().flatMap { $0 < 1500 ? $0 : nil }
+        return all.min().flatMap { $0 < 1500 ? $0 : nil }
+    }
+
+    /// The MTU that each of a stack's networks must name itself, because Debian 12's Docker has no default for it.
+    static func mtuOfStackNetworks(in design: Design) -> Int? {
+        design.facts.values.contains { $0.release == "bookworm" } ? shortMTU(in: design) : nil
     }
 
     /// `log-driver: local` keeps logs small by itself; Docker's default never throws any away.
