@@ -272,7 +272,8 @@ enum Logins {
         let entries = registries.map { login -> SealedText.Part in
             let password = secrets[login.password.name]?.reveal() ?? ""
             let token = Data("\(login.user):\(password)".utf8).base64EncodedString()
-            return .secret(name: login.password.name, Secret("\"\(login.server)\":{\"auth\":\"\(token)\"}"))
+            let key = login.server == ImageReference.hub ? ImageReference.hubLoginKey : login.server
+            return .secret(name: login.password.name, Secret("\"\(key)\":{\"auth\":\"\(token)\"}"))
         }
         let separated = entries.enumerated().flatMap { index, part in index == 0 ? [part] : [.text(","), part] }
         return SealedText(parts: [.text(#"{"auths":{"#)] + separated + [.text("}}")])

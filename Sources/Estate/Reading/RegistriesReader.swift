@@ -1,8 +1,10 @@
 enum RegistriesReader {
     static func logins(_ cursor: Cursor) -> [RegistryLogin] {
         let example = "`registry.example.org: { user: deploy, password: !secret registry }`"
+        var seen: Set<String> = []
         return (cursor.mapping(example)?.entries ?? []).compactMap { entry in
-            if !Names.isServer(entry.key) {
+            let server = ImageReference.canonicalServer(entry.key)
+            if !Names.isServer(server) {
                 entry.name.fault(
                     "`\(entry.key)` is not a registry's name",
                     "write its host name, such as `registry.example.org`"
@@ -19,7 +21,11 @@ enum RegistriesReader {
                 $0.password(secret: "registry")
             }
             guard let user, let password else { return nil }
-            return RegistryLogin(server: entry.key, user: user, password: password)
+            guard seen.insert(server).inserted else {
+                entry.name.note("ignored: `\(entry.key)` is Docker Hub, which has a login already")
+                return nil
+            }
+            return RegistryLogin(server: server, user: user, password: password)
         }
     }
 

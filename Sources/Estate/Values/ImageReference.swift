@@ -35,18 +35,27 @@ package struct ImageReference: Sendable, Equatable {
 
     /// Docker's own registry.
     package static let hub = "index.docker.io"
+    /// The key under which Docker's client looks for Docker Hub's login in `config.json`.
+    package static let hubLoginKey = "https://index.docker.io/v1/"
+
+    /// Returns ``hub`` for every name by which people know Docker Hub, and any other registry's name unchanged.
+    package static func canonicalServer(_ name: String) -> String {
+        ["docker.io", "registry-1.docker.io", "hub.docker.com", hubLoginKey].contains(name) ? hub : name
+    }
 
     /// The registry, as logins name it.
     package static func server(of image: String) -> String {
         let parts = image.split(separator: "/", omittingEmptySubsequences: false)
         guard parts.count > 1, parts[0].contains(".") || parts[0].contains(":") else { return hub }
-        return String(parts[0])
+        return canonicalServer(String(parts[0]))
     }
 
     /// For tables: without the registry, whose name is the longest part and says the least.
     package static func short(_ image: String) -> String {
         let name = ImageReference(image).tag ?? image
-        return name.hasPrefix(server(of: name) + "/") ? String(name.dropFirst(server(of: name).count + 1)) : name
+        let first = String(name.prefix { $0 != "/" })
+        return name != first && canonicalServer(first) == server(of: name)
+            ? String(name.dropFirst(first.count + 1)) : name
     }
 
     /// A colon behind the last slash; one before it is a registry's port.

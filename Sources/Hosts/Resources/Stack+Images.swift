@@ -63,7 +63,11 @@ extension Stack {
             let token = Data(base64Encoded: entry.value.auth).map { String(decoding: $0, as: UTF8.self) } ?? ""
             let parts = token.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
             guard parts.count == 2 else { return }
-            logins[entry.key] = Docker.Login(server: entry.key, user: parts[0], password: parts[1])
+            logins[ImageReference.canonicalServer(entry.key)] = Docker.Login(
+                server: entry.key,
+                user: parts[0],
+                password: parts[1]
+            )
         }
     }
 
