@@ -55,6 +55,16 @@ import Testing
         #expect(try world.actions().isEmpty)
     }
 
+    @Test func `a disk that has taken the name of an OSD's disk is not offered for wiping, and the OSD stays`() throws {
+        var world = try CephWorld.whole(hosts: 4)
+        world.seen.hosts["a"]?.osds[0].path = "/dev/disk/by-id/scsi-1"
+        world.seen.hosts["a"]?.disks[Self.disk] = HostCeph.Disk(device: "other", bytes: 80 << 30, contents: ["gpt"])
+        let refusals = world.formation.refusals(world.seen)
+        #expect(refusals.count == 1 && refusals.allSatisfy { $0.what.contains("is on /dev/disk/by-id/scsi-1") })
+        #expect(!refusals.contains { $0.description.contains("wipe") })
+        #expect(world.formation.leaving(world.seen).isEmpty)
+    }
+
     @Test func `once there is a cluster a full disk is left out and the others are taken`() throws {
         var world = try CephWorld.whole(hosts: 3)
         world.goal = CephWorld.goal(hosts: 5)

@@ -95,6 +95,10 @@ enum HostsReader {
                 item.fault("`\(disk)` stands here twice", "write each disk once")
             } else {
                 disks.append(disk)
+                guard Names.isUnstableDevice(disk) else { continue }
+                item.note(
+                    "`\(disk)` may be another disk after a reboot; `ls -l /dev/disk/by-id` on the host shows a name that stays"
+                )
             }
         }
         return disks

@@ -51,6 +51,11 @@ package enum Names {
             && parts.allSatisfy { !["", ".", ".."].contains($0) }
     }
 
+    /// Whether the kernel gives this device name out by the order in which it finds disks, such as `/dev/sdb`.
+    package static func isUnstableDevice(_ text: String) -> Bool {
+        ["/dev/sd", "/dev/vd", "/dev/xvd", "/dev/nvme"].contains { text.hasPrefix($0) }
+    }
+
     package static func isSecret(_ text: String) -> Bool {
         guard let first = text.utf8.first, isAlphanumeric(first) else { return false }
         return text.utf8.count <= 64 && text.utf8.allSatisfy(isNameByte)

@@ -40,9 +40,10 @@ extension CephFormation {
     package func leaving(_ seen: CephSeen) -> [Int] {
         guard let cluster = seen.cluster else { return [] }
         return goal.members.flatMap { member -> [Int] in
-            guard let host = seen.hosts[member.host], member.disks.allSatisfy({ host.disks[$0] != nil }) else {
-                return []
-            }
+            // A named disk that is missing or refused may be an OSD's disk under its former name.
+            guard let host = seen.hosts[member.host],
+                !member.disks.contains(where: { state(of: $0, on: member, seen).isRefused })
+            else { return [] }
             return host.osds.filter { osd in
                 guard let device = osd.device, let known = cluster.osds[osd.id] else { return false }
                 return known.uuid == osd.uuid && known.isUp && !host.isNamed(device, by: member)
@@ -72,7 +73,7 @@ extension CephFormation {
         let place = host.osds.first { $0.uuid == osd.uuid }?.path
         if let place, empty.contains(place) { return .newDisk(place) }
         // Whichever disk cannot be told may be its own.
-        let isClear = states.allSatisfy { if case .refused = $0.state { false } else { true } }
+        let isClear = !states.contains { $0.state.isRefused }
         guard isClear else { return nil }
         return empty.first.map(Reason.newDisk) ?? .unnamed
     }

@@ -110,6 +110,8 @@ extension CephFormation {
         case whole(osd: Int)
         case used(osd: Int)
         case refused(String)
+
+        var isRefused: Bool { if case .refused = self { true } else { false } }
     }
 
     /// The disks that are left alone, and why.
@@ -124,6 +126,7 @@ extension CephFormation {
 
     private func refusal(of path: String, on member: CephGoal.Member, _ host: HostCeph, _ seen: CephSeen) -> Failure? {
         guard case .refused(let reason) = state(of: path, on: member, seen) else { return nil }
+        if let failure = renaming(of: path, on: member, host) { return failure }
         if let disk = host.disks[path], disk.isEmpty, disk.bytes < Self.smallest {
             return Failure(
                 .refused,
@@ -156,6 +159,21 @@ extension CephFormation {
             host: member.host,
             next:
                 "plug it in again, or put an empty disk in its place, or take it out of hosts.\(member.host).disks; then `trivet apply` again"
+        )
+    }
+
+    /// The kernel may have given the name of an OSD's disk to another one, which nobody should be advised to wipe.
+    private func renaming(of path: String, on member: CephGoal.Member, _ host: HostCeph) -> Failure? {
+        let unnamed = host.osds.first { osd in osd.device.map { !host.isNamed($0, by: member) } ?? false }
+        guard Names.isUnstableDevice(path), let osd = unnamed, let stable = osd.path, !Names.isUnstableDevice(stable)
+        else {
+            return nil
+        }
+        return Failure(
+            .refused,
+            "\(path) is not an empty disk or an OSD, and osd.\(osd.id) is on \(stable): the disks may have changed their names",
+            host: member.host,
+            next: "write names from /dev/disk/by-id into hosts.\(member.host).disks, then `trivet apply` again"
         )
     }
 

@@ -28,9 +28,10 @@ package enum StorageSystem: System {
             .directory(Directory(noModules)),
             .file(File(CephNames.settings, SealedText(settings))),
             .file(File("/etc/systemd/system/ceph-crash.service.d/trivet.conf", SealedText(crash))),
+            .file(File(relinkPath, SealedText(osdDisk.script("relink") + " \"$1\"\n"))),
         ]
             + daemons.map { unit in
-                let text = unit == "ceph-osd@" ? daemon + ownDisk : daemon
+                let text = unit == "ceph-osd@" ? daemon + relink + ownDisk : daemon
                 return .file(File("/etc/systemd/system/\(unit).service.d/trivet.conf", SealedText(text)))
             } + [
                 .packages(Packages("storage", held, held: held))
@@ -50,6 +51,10 @@ package enum StorageSystem: System {
         OOMScoreAdjust=-500
 
         """
+
+    static let osdDisk = ShellFile(PackageResources.osd_disk_sh)
+    private static let relinkPath = "/etc/trivet/relink-osd"
+    private static let relink = "ExecStartPre=-+/bin/sh \(relinkPath) %i\n"
 
     /// Devices belong to root again after each start of the host. The link to the disk lies where the user ceph can change it, so it
     /// counts only where it leads to a disk of Ceph's.
