@@ -17,7 +17,7 @@ struct ServerAccountTests {
         let account: ServerAccount
 
         /// - Parameter status: how the first session with a server ends.
-        init(hosts: Int = 1, token: String = "write", status: Int32 = 0) async throws {
+        init(hosts: Int = 1, token: String = "write", status: Int32 = 0, lastServer: String = "hetzner") async throws {
             cloud = try StandIn("hetzner")
             let directory = "/tmp/trivet-servers-\(UUID().uuidString)"
             try HostFile.makeDirectory(directory)
@@ -25,7 +25,7 @@ struct ServerAccountTests {
                 estate: tern
                 cloud: { hetzner: { token: !secret hetzner, location: fsn1, type: cx43 } }
                 network: { private: 10.0.0.0/24, admin: [198.51.100.7] }
-                hosts: { \((1...hosts).map { "h\($0): { server: hetzner, address: 10.0.0.\($0 + 1), disks: [100G] }" }.joined(separator: ", ")) }
+                hosts: { \((1...hosts).map { "h\($0): { server: \($0 == hosts ? lastServer : "hetzner"), address: 10.0.0.\($0 + 1), disks: [100G] }" }.joined(separator: ", ")) }
                 """
             try text.write(toFile: "\(directory)/trivet.yaml", atomically: true, encoding: .utf8)
             let key = OperatorKey(environment: ["TRIVET_KEY": "\(directory)/key"])
@@ -114,6 +114,12 @@ struct ServerAccountTests {
         ("write", #"{"limit":0}"#, "higher limit"),
         ("write", #"{"sold_out":["cx43"]}"#, "`type: cx53` (16 cores, 32 GB, 24.00 EUR) or `location: nbg1`"),
         ("write", #"{"faults":{"POST /servers":["resource_unavailable"]}}"#, "sold out"),
+        ("write", #"{"faults":{"POST /servers":["resource_unavailable"]}}"#, "or `location: nbg1`"),
+        (
+            "write", #"{"faults":{"GET /pricing":["maintenance","maintenance","maintenance"]}}"#,
+            "status 503: maintenance"
+        ),
+        ("write", #"{"retired":{"cx43":{"unavailable_after":"2020-01-01T00:00:00Z"}}}"#, "cx43 is no longer sold"),
         ("write", #"{"faults":{"POST /servers":["hang"]}}"#, "still runs after"),
     ])
     func `a refusal says what to do next`(token: String, state: String, words: String) async throws {
@@ -130,6 +136,35 @@ struct ServerAccountTests {
         #expect(await fixture.apply().contains("action_failed"))
         #expect(await fixture.apply() == "")
         #expect(try await fixture.account.servers().map { "\($0.state) \($0.volumes.count)" } == ["running 1"])
+    }
+
+    @Test func `a location of another network zone is neither advised nor ordered`() async throws {
+        let fixture = try await Fixture(hosts: 2, lastServer: "{ hetzner: { location: ash } }")
+        #expect(await fixture.apply().contains("of the same network zone: fsn1, nbg1"))
+        #expect(try await fixture.counts() == [0, 0, 0, 0])
+        try await fixture.post(#"{"sold_out":["cx43"]}"#)
+        #expect(await fixture.apply().hasSuffix("or `location: nbg1`"))
+    }
+
+    @Test func `a type that will be retired is noted before that day`() async throws {
+        let fixture = try await Fixture()
+        try await fixture.post(#"{"retired":{"cx43":{"unavailable_after":"2999-03-01T00:00:00Z"}}}"#)
+        let plan = try await fixture.account.plan(for: fixture.account.estate.hosts)
+        #expect(plan.orders.count == 1 && plan.notes.first?.contains("only until 2999-03-01") == true)
+    }
+
+    @Test func `an address that stayed behind in another location is noted and can be deleted`() async throws {
+        let fixture = try await Fixture()
+        try await fixture.post(
+            #"{"name":"h1.tern-nbg1","location":"nbg1","labels":{"trivet":"tern"}}"#,
+            to: "/v1/primary_ips"
+        )
+        #expect(await fixture.apply() == "")
+        let spare = try await fixture.account.cloud.spareAddresses()
+        #expect(spare.map(\.name) == ["h1.tern-nbg1"])
+        #expect(try await fixture.account.plan(for: fixture.account.estate.hosts).notes == spare.map(\.note))
+        for address in spare { try await fixture.account.cloud.delete(address) }
+        #expect(try await fixture.counts() == [1, 1, 1, 1])
     }
 
     @Test func `a server that somebody made under the same name is left alone`() async throws {

@@ -24,6 +24,12 @@ resource "hcloud_network_subnet" "private" {
   ip_range     = hcloud_network.private.ip_range
 }
 
+# Without it, two hosts may share a physical machine and fail together.
+resource "hcloud_placement_group" "spread" {
+  name = "spread"
+  type = "spread"
+}
+
 resource "hcloud_server" "host" {
   for_each    = local.hosts
   name        = each.key
@@ -32,6 +38,10 @@ resource "hcloud_server" "host" {
   image       = "debian-13"
   ssh_keys    = [var.ssh_key]
   user_data   = "#cloud-config\nmanage_etc_hosts: false\n"
+
+  placement_group_id = hcloud_placement_group.spread.id
+  delete_protection  = true
+  rebuild_protection = true
 
   # Another key would destroy the server.
   lifecycle {
@@ -52,6 +62,11 @@ resource "hcloud_volume" "disk" {
   name      = each.key
   size      = 100
   server_id = hcloud_server.host[each.key].id
+
+  delete_protection = true
+  lifecycle {
+    prevent_destroy = true
+  }
 }
 
 resource "local_file" "estate" {

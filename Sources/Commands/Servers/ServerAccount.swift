@@ -75,14 +75,15 @@ struct ServerAccount: Sendable {
     }
 
     func plan(for hosts: [Host]) async throws -> ServerPlan {
-        async let catalogue = cloud.catalogue()
+        async let (catalogue, spareAddresses) = (cloud.catalogue(), cloud.spareAddresses())
         return try await ServerPlan(
             estate,
             spec,
             hosts: hosts,
             servers: servers(),
             catalogue: catalogue,
-            known: Set(known.servers.keys)
+            known: Set(known.servers.keys),
+            spareAddresses: spareAddresses
         )
     }
 

@@ -39,6 +39,7 @@ struct ServerCommand: AsyncParsableCommand {
         func run() async throws {
             let account = try await account(estate)
             let servers = try await account.servers().filter(\.isOwn).sorted { $0.name < $1.name }
+            for address in try await account.cloud.spareAddresses() { Terminal.say("note: \(address.note)") }
             guard !servers.isEmpty || format == .json else {
                 return Terminal.say("The estate has no servers yet: `trivet apply` orders them.")
             }
@@ -57,6 +58,9 @@ struct ServerCommand: AsyncParsableCommand {
                     "\($0); for the next server \($1)"
                 }
             ).sorted() { print(lack) }
+            for note in Set(servers.compactMap { catalogue.retirementNote(of: $0.type, at: $0.location) }).sorted() {
+                print(note)
+            }
         }
     }
 
@@ -65,6 +69,7 @@ struct ServerCommand: AsyncParsableCommand {
             abstract: "Delete a server that the estate does not need any more, with its volumes.",
             discussion: """
                 It was replaced, or its host has left the estate file, the Swarm and Ceph. You type its name.
+                It also deletes a public address of the estate that no server has.
 
                 EXAMPLES
                   trivet server delete heron
@@ -72,12 +77,19 @@ struct ServerCommand: AsyncParsableCommand {
         )
 
         @OptionGroup var estate: EstateOption
-        @Argument(help: "The server's name, or that of its former host.") var name: String
+        @Argument(help: "The server's name, that of its former host, or a public address without a server.") var name:
+            String
         @Option(help: ArgumentHelp("The name once more, in the place of the question.", valueName: "name")) var confirm:
             String?
 
         func run() async throws {
             let account = try await account(estate)
+            if let address = try await account.cloud.spareAddresses().first(where: { $0.address == name }) {
+                Terminal.say("  - the public address \(name): somebody else may get it")
+                try requireConfirmation()
+                try await account.cloud.delete(address)
+                return Terminal.say("\(name) is deleted.")
+            }
             let all = try await account.servers().filter(\.isOwn)
             guard let server = all.first(where: { $0.name == name || $0.host == name }) else {
                 throw Failure.unknown(
@@ -97,18 +109,20 @@ struct ServerCommand: AsyncParsableCommand {
             Terminal.say(
                 "  - \(server.name), with its disk, \(server.volumes.count) volume(s) and its public address: all on them is lost for good"
             )
-            guard
-                confirm ?? (Terminal.isInteractive ? Terminal.ask("Type its name, \(name), to delete it:") : nil)
-                    == name
-            else {
-                throw Failure(
-                    .declined,
-                    "nothing was deleted",
-                    next: Terminal.isInteractive ? nil : "add --confirm \(name)"
-                )
-            }
+            try requireConfirmation()
             try await account.delete(server)
             Terminal.say("\(server.name) is deleted.")
+        }
+
+        private func requireConfirmation() throws {
+            let typed =
+                confirm ?? (Terminal.isInteractive ? Terminal.ask("Type its name, \(name), to delete it:") : nil)
+            guard typed != name else { return }
+            throw Failure(
+                .declined,
+                "nothing was deleted",
+                next: Terminal.isInteractive ? nil : "add --confirm \(name)"
+            )
         }
 
         private func need(of server: CloudServer, _ account: ServerAccount) async throws -> String? {

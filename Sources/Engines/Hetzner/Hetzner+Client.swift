@@ -14,7 +14,8 @@ package enum Hetzner {
     package struct Client: Sendable {
         private let wire: Wire
         private let token: String
-        private let pause: @Sendable (_ seconds: Int, _ why: String?) async throws -> Void
+        /// Waits before a request is repeated, and tells the operator the reason if there is one.
+        package let pause: @Sendable (_ seconds: Int, _ why: String?) async throws -> Void
 
         package init(token: String, address: String, pause: @escaping @Sendable (Int, String?) async throws -> Void) {
             wire = Wire(http: .shared, base: address, deadline: .seconds(20))
@@ -104,7 +105,8 @@ package enum Hetzner {
             let value =
                 answer.status == 204 ? .null : try? JSONDecoder().decode(JSONValue.self, from: Data(answer.body))
             guard let value, answer.status < 500 else {
-                throw Failure(code: "lost", message: "status \(answer.status)")
+                let reason = value?["error"]["message"].text.map { ": \($0.prefix(500))" } ?? ""
+                throw Failure(code: "lost", message: "status \(answer.status)\(reason)")
             }
             guard answer.status < 300 else { throw Self.failure(value) }
             return value

@@ -13,6 +13,9 @@ package protocol Cloud: Sendable {
     func retire(_ server: CloudServer) async throws
     /// With its volumes and its public address.
     func delete(_ server: CloudServer) async throws
+    /// The estate's public addresses that no server has. They cost money all the same.
+    func spareAddresses() async throws -> [CloudAddress]
+    func delete(_ address: CloudAddress) async throws
     /// Switches it off, and makes the image that later servers begin from.
     func snapshot(_ server: CloudServer) async throws
 }
@@ -43,6 +46,20 @@ package struct CloudServer: Sendable, Equatable, Codable {
     package var entered: Int?
 }
 
+/// A public address that is ordered apart from its server, and outlives it.
+package struct CloudAddress: Sendable, Equatable {
+    package var id: String
+    package var name: String
+    package var address: String
+
+    /// The name of the address that an order uses. An address cannot leave its location.
+    static func name(for order: ServerOrder) -> String { "\(order.name)-\(order.location)" }
+
+    package var note: String {
+        "the public address \(address) has no server, and costs until `trivet server delete \(address)`"
+    }
+}
+
 package struct ServerOrder: Sendable {
     package var name: String
     package var host: String?
@@ -71,6 +88,8 @@ package struct CloudCatalogue: Sendable {
         var disk: Int
         var price: Double
         var isAvailable = true
+        /// The day from which the provider no longer sells it here, such as `2027-03-01`.
+        var retirement: String?
     }
 
     /// Those that this program runs on.
@@ -78,6 +97,8 @@ package struct CloudCatalogue: Sendable {
     var currency: String
     var gigabytePrice = 0.0
     var imageGigabytePrice = 0.0
+    /// The network zone of each location. A private network reaches only the locations of one zone.
+    var zones: [String: String] = [:]
     var addressPrices: [String: Double] = [:]
     /// The estate's newest prepared image, and the disk that it needs.
     var image: (id: String, disk: Int)?
@@ -95,6 +116,17 @@ package struct CloudCatalogue: Sendable {
         return "\(cents / 100).\(cents % 100 / 10)\(cents % 10) \(currency)"
     }
 
+    /// A location that the provider does not know is in no other zone.
+    func isSameZone(_ location: String, _ other: String) -> Bool {
+        zones[location] == nil || zones[other] == nil || zones[location] == zones[other]
+    }
+
+    /// Warns of a type that can still be ordered, but not for long.
+    package func retirementNote(of type: String, at location: String) -> String? {
+        guard let offer = offer(type, at: location), offer.isAvailable, let day = offer.retirement else { return nil }
+        return "\(type) can be ordered in \(location) only until \(day); after that, a replacement needs another `type`"
+    }
+
     /// Why it cannot be ordered, and what else fits; nil where it can.
     package func lack(of type: String, at location: String) -> (what: String, next: String)? {
         let (wanted, like) = (offer(type, at: location), offers.first { $0.type == type })
@@ -105,11 +137,13 @@ package struct CloudCatalogue: Sendable {
             fitting.filter { $0.location == location }.prefix(3).map {
                 "`type: \($0.type)` (\($0.cores) cores, \($0.memory) GB, \(text($0.price)))"
             }
-            + fitting.filter { $0.type == type }.map { "`location: \($0.location)`" }
+            + fitting.filter { $0.type == type && isSameZone($0.location, location) }.map {
+                "`location: \($0.location)`"
+            }
         return (
             wanted == nil
                 ? "\(location) has no server type \(type) for this program's processor"
-                : "\(type) is sold out in \(location)",
+                : "\(type) is \(wanted?.retirement == nil ? "sold out" : "no longer sold") in \(location)",
             others.isEmpty
                 ? "nothing else fits: check both names, or try again later"
                 : "write \(others.joined(separator: " or "))"

@@ -19,7 +19,8 @@ package struct ServerPlan: Sendable {
         hosts: [Host],
         servers: [CloudServer],
         catalogue: CloudCatalogue,
-        known: Set<String>
+        known: Set<String>,
+        spareAddresses: [CloudAddress] = []
     ) {
         plan = Plan(estate: estate.name, steps: [])
         var sum = 0.0
@@ -46,6 +47,13 @@ package struct ServerPlan: Sendable {
             ) {
                 plan.obstacles.append(obstacle.on(host.name))
                 continue
+            }
+            if server == nil, let obstacle = Self.otherZone(of: order, than: servers, orders, catalogue) {
+                plan.obstacles.append(obstacle.on(host.name))
+                continue
+            }
+            if let note = catalogue.retirementNote(of: order.type, at: order.location), !notes.contains(note) {
+                notes.append(note)
             }
             if let server {
                 order.name = server.name
@@ -87,9 +95,31 @@ package struct ServerPlan: Sendable {
             sum += cost
         }
         price = catalogue.text(sum)
+        notes += spareAddresses.filter { !orders.map(CloudAddress.name).contains($0.name) }.map(\.note)
         notes += servers.filter { $0.isOwn && $0.host.flatMap(estate.host(named:)) == nil }.map {
             "the server \($0.name) is no host of the estate, and costs until `trivet server delete \($0.name)`"
         }
+    }
+
+    /// A server in another zone would be paid for, and could not join the private network.
+    private static func otherZone(
+        of order: ServerOrder,
+        than servers: [CloudServer],
+        _ earlier: [ServerOrder],
+        _ catalogue: CloudCatalogue
+    ) -> Failure? {
+        let members =
+            servers.filter { $0.isOwn && $0.privateAddress != nil }.map(\.location)
+            + earlier.filter { $0.network != nil }.map(\.location)
+        guard order.network != nil, let home = members.first, !catalogue.isSameZone(order.location, home) else {
+            return nil
+        }
+        let near = catalogue.zones.keys.filter { catalogue.isSameZone($0, home) }.sorted()
+        return Failure(
+            .refused,
+            "a server in \(order.location) cannot join the private network of the servers in \(home)",
+            next: "write a `location` of the same network zone: \(near.joined(separator: ", "))"
+        )
     }
 
     private static func obstacle(

@@ -7,6 +7,8 @@ fail() { echo "$*" >&2; exit 1; }
 
 # Written last by an installation.
 installed=/etc/trivet-installed
+# Printed after a successful post-install script, and after a successful installimage.
+finished='The new system is set up.' exited='installimage has finished.'
 
 # look WANTED KEPT…: `system DEVICE WORDS` for the disk that Debian gets, `kept NAME WORDS` for each of Ceph's; or `installed`. Without WANTED
 # it is the first by serial number, since the names of NVMe disks change between boots.
@@ -65,8 +67,19 @@ by_installimage() {
         [ ! -d /sys/firmware/efi ] || echo 'PART /boot/efi esp 256M'
         printf '%s\n' 'PART /boot ext3 1024M' 'PART / ext4 all' "IMAGE $image"
     } > /root/trivet.conf
-    TERM=${TERM:-dumb} installimage -a -c /root/trivet.conf -x /root/post-install
+    run_installimage /root
 }
+
+# run_installimage DIRECTORY: installimage ignores the status of the post-install script, and writes its own errors only to debug.txt.
+# Without -K it would let root log in with the rescue system's password.
+run_installimage() {
+    { TERM=${TERM:-dumb} installimage -a -c "$1/trivet.conf" -x "$1/post-install" -K "$(login_keys)" && echo "$exited"; } | tee "$1/trivet.log"
+    grep -qF "$exited" "$1/trivet.log" || fail "installimage failed. The end of $1/debug.txt:
+$(tail -n 8 "$1/debug.txt" 2>&1)"
+    grep -qF "$finished" "$1/trivet.log" || fail 'Debian was installed, but setting up its SSH keys and network failed'
+}
+
+login_keys() { echo "$(getent passwd "${SUDO_USER:-root}" | cut -d: -f6)/.ssh/authorized_keys"; }
 
 # part DEVICE NUMBER: a rescue system without udev makes no node for it.
 part() {
@@ -128,8 +141,9 @@ by_debootstrap() {
 
 # Prints what runs in the new system. It keeps the rescue system's host keys, so that nobody compares fingerprints twice.
 finishing() {
-    printf '#!/bin/sh\nset -e\nmkdir -p -m 700 /root/.ssh\n'
-    echo "echo $(cat "$(getent passwd "${SUDO_USER:-root}" | cut -d: -f6)/.ssh/authorized_keys" | base64 -w0) | base64 -d > /root/.ssh/authorized_keys"
+    # installimage leaves a copy of the script, with the private host keys, in the new system.
+    printf '#!/bin/sh\nset -e\nrm -f /post-install\nmkdir -p -m 700 /root/.ssh\n'
+    echo "echo $(base64 -w0 "$(login_keys)") | base64 -d > /root/.ssh/authorized_keys"
     echo "rm -f /etc/ssh/ssh_host_*; echo $(cd / && tar ch etc/ssh/ssh_host_* | base64 -w0) | base64 -d | tar x -C /"
     # The card has another name there.
     [ -z "$VLAN" ] || cat << SCRIPT
@@ -145,5 +159,5 @@ printf '%s\n' '[Unit]' 'Description=Private network' 'After=network.target' 'Bef
     'TimeoutStartSec=60' 'ExecStart=/usr/local/sbin/trivet-vlan' '[Install]' 'WantedBy=multi-user.target' > /etc/systemd/system/trivet-vlan.service
 systemctl enable trivet-vlan
 SCRIPT
-    echo "touch $installed"
+    echo "touch $installed; echo '$finished'"
 }

@@ -1,5 +1,6 @@
 internal import Engines
 internal import Estate
+internal import FoundationEssentials
 
 extension HetznerCloud {
     #if arch(arm64)
@@ -20,22 +21,11 @@ extension HetznerCloud {
 
     package func catalogue() async throws -> CloudCatalogue {
         try await persisting("reading the prices", attempts: 1) {
-            async let (types, images) = (client.list("server_types"), images())
+            async let (types, images, locations) = (client.list("server_types"), images(), client.list("locations"))
             let pricing = try await client.call(.get, "/pricing")["pricing"]
-            let offers = try await types.filter { $0["architecture"] == Self.architecture }.flatMap { type in
-                type["prices"].items.map { price in
-                    CloudCatalogue.Offer(
-                        type: type["name"].text ?? "",
-                        location: price["location"].text ?? "",
-                        cores: type["cores"].whole,
-                        memory: type["memory"].whole,
-                        disk: type["disk"].whole,
-                        price: price["price_monthly"].gross,
-                        isAvailable: type["locations"].items.contains {
-                            $0["name"] == price["location"] && $0["available"] != false
-                        }
-                    )
-                }
+            let offers = try await types.filter { $0["architecture"] == Self.architecture }.flatMap(Self.offers)
+            let zones = try await locations.reduce(into: [String: String]()) { zones, location in
+                zones[location["name"].text ?? ""] = location["network_zone"].text
             }
             let addresses = pricing["primary_ips"].items.first { $0["type"] == "ipv4" }?["prices"].items ?? []
             let image = try await images.filter { $0["status"] == "available" }.max {
@@ -46,11 +36,39 @@ extension HetznerCloud {
                 currency: pricing["currency"].text ?? "",
                 gigabytePrice: pricing["volume"]["price_per_gb_month"].gross,
                 imageGigabytePrice: pricing["image"]["price_per_gb_month"].gross,
+                zones: zones,
                 addressPrices: addresses.reduce(into: [:]) {
                     $0[$1["location"].text ?? ""] = $1["price_monthly"].gross
                 },
                 image: image.map { ($0.id, $0["disk_size"].whole) }
             )
+        }
+    }
+
+    /// A retired type may still be called available, so its date decides too.
+    private static func offers(of type: JSONValue) -> [CloudCatalogue.Offer] {
+        type["prices"].items.map { price in
+            let place = type["locations"].items.first { $0["name"] == price["location"] }
+            let retirement = place?["deprecation"]["unavailable_after"].text.map { String($0.prefix(10)) }
+            let isRetired = retirement.map { $0 <= Date().ISO8601Format().prefix(10) } ?? false
+            return CloudCatalogue.Offer(
+                type: type["name"].text ?? "",
+                location: price["location"].text ?? "",
+                cores: type["cores"].whole,
+                memory: type["memory"].whole,
+                disk: type["disk"].whole,
+                price: price["price_monthly"].gross,
+                isAvailable: place != nil && place?["available"] != false && !isRetired,
+                retirement: retirement
+            )
+        }
+    }
+
+    package func spareAddresses() async throws -> [CloudAddress] {
+        try await persisting("listing the public addresses", attempts: 1) {
+            try await client.list("primary_ips", own).filter { $0["assignee_id"] == .null }.map { found in
+                CloudAddress(id: found.id, name: found["name"].text ?? "", address: found["ip"].text ?? "")
+            }
         }
     }
 

@@ -16,7 +16,7 @@ package struct HetznerCloud: Cloud {
 
     package func provide(_ order: ServerOrder) async throws -> CloudServer {
         try await persisting("ordering \(order.name)") {
-            var found = try await ensure("server", order.name) { try await description(of: order) }
+            var found = try await ensureServer(order)
             let path = "/servers/\(found.id)"
             try await client.wait(
                 for: client.call(.get, "\(path)/actions", query: [("status", "running")])["actions"].items
@@ -85,6 +85,13 @@ package struct HetznerCloud: Cloud {
         }
     }
 
+    package func delete(_ address: CloudAddress) async throws {
+        try await persisting("deleting \(address.address)") {
+            guard try await spareAddresses().contains(address) else { return }
+            try await client.change(.delete, "/primary_ips/\(address.id)")
+        }
+    }
+
     package func snapshot(_ server: CloudServer) async throws {
         try await persisting("making the image") {
             let path = "/servers/\(server.id)/actions"
@@ -106,6 +113,23 @@ package struct HetznerCloud: Cloud {
         }
     }
 
+    /// Hetzner sometimes refuses what its catalogue offers. The plan would then name no alternative, so this error does.
+    private func ensureServer(_ order: ServerOrder) async throws -> JSONValue {
+        do {
+            return try await ensure("server", order.name) { try await description(of: order) }
+        } catch let failure as Hetzner.Failure where ["resource_unavailable", "placement_error"].contains(failure.code)
+        {
+            var catalogue = try await catalogue()
+            catalogue.offers = catalogue.offers.map { offer in
+                var offer = offer
+                if (offer.type, offer.location) == (order.type, order.location) { offer.isAvailable = false }
+                return offer
+            }
+            guard let lack = catalogue.lack(of: order.type, at: order.location) else { throw failure }
+            throw Failure(.refused, lack.what, words: "\(failure.message) (\(failure.code))", next: lack.next)
+        }
+    }
+
     /// It starts only once it has its private address.
     private func description(of order: ServerOrder) async throws -> JSONValue {
         var body: JSONValue = [
@@ -120,8 +144,8 @@ package struct HetznerCloud: Cloud {
         let group = try await ensure("placement_group", estate) { ["type": "spread"] }
         if group["servers"].items.count < 10 { body["placement_group"] = group["id"] }
         // It outlives its server, and cannot leave its location.
-        let address = try await ensure("primary_ip", "\(order.name)-\(order.location)") {
-            ["type": "ipv4", "location": .string(order.location), "assignee_type": "server", "auto_delete": false]
+        let address = try await ensure("primary_ip", CloudAddress.name(for: order)) {
+            ["type": "ipv4", "location": .string(order.location), "auto_delete": false]
         }
         body["public_net"] = ["enable_ipv4": true, "enable_ipv6": true, "ipv4": address["id"]]
         return body
@@ -145,13 +169,22 @@ package struct HetznerCloud: Cloud {
     }
 
     private func network(_ range: AddressRange, at location: String) async throws -> JSONValue {
-        try await ensure("network", estate) {
-            let zone = try await client.list("locations", [("name", location)]).first?["network_zone"] ?? .null
-            return [
+        let zone = try await client.list("locations", [("name", location)]).first?["network_zone"] ?? .null
+        let network = try await ensure("network", estate) {
+            [
                 "ip_range": .string("\(range)"),
                 "subnets": [["type": "cloud", "ip_range": .string("\(range)"), "network_zone": zone]],
             ]
         }
+        guard network["subnets"].items.contains(where: { $0["network_zone"] == zone }) else {
+            throw Failure(
+                .refused,
+                "the estate's private network is in another network zone than \(location)",
+                next:
+                    "write a `location` of its zone; or, if no server uses the network \(estate), delete it in Hetzner's console"
+            )
+        }
+        return network
     }
 
     /// Finds it by its name, which the project gives once, or makes it.
@@ -198,6 +231,7 @@ package struct HetznerCloud: Cloud {
     func persisting<Value>(_ what: String, attempts: Int = 6, _ body: () async throws -> Value) async throws -> Value {
         do { return try await body() } catch let failure as Hetzner.Failure {
             if attempts > 1, ["lost", "uniqueness_error"].contains(failure.code) {
+                try await client.pause(2, failure.code == "lost" ? failure.message : nil)
                 return try await persisting(what, attempts: attempts - 1, body)
             }
             let next =
@@ -207,7 +241,7 @@ package struct HetznerCloud: Cloud {
                 case "resource_limit_exceeded":
                     "ask for a higher limit in Hetzner's console (Limits), then run the same command again"
                 case "resource_unavailable", "placement_error":
-                    "it is sold out there: `trivet plan` names other types and locations"
+                    "it is sold out there: try again later"
                 default: "run the same command again: it orders nothing twice"
                 }
             throw Failure(
