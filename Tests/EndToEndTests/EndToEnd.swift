@@ -16,6 +16,7 @@ enum EndToEnd {
     @Suite struct FromOutside {}
     @Suite("a stranger in a container") struct Stranger {}
     @Suite struct WrongFiles {}
+    @Suite struct Access {}
     @Suite struct Operating {}
     @Suite struct Drift {}
     @Suite struct Deploying {}
