@@ -160,11 +160,19 @@ struct ServerAccountTests {
             to: "/v1/primary_ips"
         )
         #expect(await fixture.apply() == "")
-        let spare = try await fixture.account.cloud.spareAddresses()
+        let spare = try await fixture.account.spareAddresses()
         #expect(spare.map(\.name) == ["h1.tern-nbg1"])
         #expect(try await fixture.account.plan(for: fixture.account.estate.hosts).notes == spare.map(\.note))
         for address in spare { try await fixture.account.cloud.delete(address) }
         #expect(try await fixture.counts() == [1, 1, 1, 1])
+    }
+
+    @Test func `the address of a host whose order failed is not offered for deletion`() async throws {
+        let fixture = try await Fixture()
+        try await fixture.post(#"{"faults":{"POST /servers":["resource_unavailable"]}}"#)
+        #expect(await fixture.apply().contains("sold out"))
+        #expect(try await fixture.counts() == [0, 0, 1, 1])
+        #expect(try await fixture.account.spareAddresses().isEmpty)
     }
 
     @Test func `a server that somebody made under the same name is left alone`() async throws {

@@ -14,6 +14,7 @@ import Testing
         _ listing: String,
         simulation: String = "",
         memory: Int = 4 << 30,
+        allowsLowMemory: Bool = false,
         isApplied: Bool = false
     ) throws -> [Failure] {
         let text =
@@ -26,6 +27,7 @@ import Testing
         let steps = items.map {
             Plan.Step(host: "box", system: $0.system, resource: $0.resource.id, change: change, stage: 0)
         }
+        design.selection.allowsLowMemory = allowsLowMemory
         design.facts["box"]?.memoryBytes = memory
         design.facts["box"]?.manifest =
             isApplied ? items.map { Facts.Record(system: $0.system, resource: $0.resource.id) } : []
@@ -45,6 +47,7 @@ import Testing
         (#"listener LISTEN 0 511 [::]:80 [::]:* users:(("nginx",pid=7,fd=6))"#, "nginx listens on port 80"),
         (#"listener LISTEN 0 511 *:80 *:* users:(("caddy",pid=7,fd=6))"#, "caddy listens on port 80"),
         (#"listener LISTEN 0 80 127.0.0.1:3306 0.0.0.0:* users:(("docker-proxy",pid=7,fd=6))"#, "port 3306"),
+        (#"listener LISTEN 0 511 *:5000 *:* users:(("docker-registry",pid=7,fd=6))"#, "port 5000"),
         ("database mysql\ndatabase wordpress", "would take over: wordpress"),
         ("firewall ufw", "another firewall (ufw)"),
         (
@@ -91,6 +94,7 @@ import Testing
 
     @Test func `a server of 512 MB is refused, and one of 1 GB is taken`() throws {
         #expect(try obstacles(Self.debian, memory: 460 << 20).first?.what.contains("of memory") == true)
+        #expect(try obstacles(Self.debian, memory: 460 << 20, allowsLowMemory: true) == [])
         #expect(try obstacles(Self.debian, memory: 940 << 20) == [])
     }
 

@@ -31,8 +31,10 @@ package struct CommandExample: Sendable {
         done("init --name weather-watch"),
         refusal("add /nowhere --name tried --route tried.example --set A=b --yes --format json"),
         done("check --format json", "check --show site"),
-        done("plan --only base --skip firewall --host kestrel --exit-code --full --take-over --format json"),
-        done("apply --only base --skip firewall --host kestrel --take-over --yes --timeout 60"),
+        done(
+            "plan --only base --skip firewall --host kestrel --allow-low-memory --exit-code --full --take-over --format json"
+        ),
+        done("apply --only base --skip firewall --host kestrel --allow-low-memory --take-over --yes --timeout 60"),
         done("deploy almanac --yes --timeout 60"),
         done("secret set tried --from /etc/hostname", "secret list --format json", "secret remove tried --force"),
         done("trust kestrel --replace --yes"),

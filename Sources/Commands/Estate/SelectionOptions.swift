@@ -25,9 +25,11 @@ struct SelectionOptions: ParsableArguments {
         completion: .estate(.hosts)
     )
     var hosts: [String] = []
+    @Flag(help: "Accept new hosts that have less memory than Trivet asks for.") var allowLowMemory = false
 
     func selection() throws -> Selection {
-        let selection = Selection(only: try systems(only), skip: try systems(skip), hosts: Set(hosts))
+        var selection = Selection(only: try systems(only), skip: try systems(skip), hosts: Set(hosts))
+        selection.allowsLowMemory = allowLowMemory
         guard AllSystems.names.contains(where: selection.has) else {
             throw Failure(.invalid, "no system is left to look at", next: "leave out --skip, or name others in it")
         }

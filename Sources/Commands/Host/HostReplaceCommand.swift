@@ -86,6 +86,9 @@ struct HostReplaceCommand: AsyncParsableCommand {
     private func replace(_ intent: Design, _ sessions: Sessions) async throws {
         let remains = try await look(intent, sessions)
         let replacement = HostReplacement(host: name, hasCeph: intent.estate.storage.engine == .ceph)
+        // The dead machine may have been just as small, and an outage is no time to refuse its successor.
+        var intent = intent
+        intent.selection.allowsLowMemory = true
         var run = ApplyRun(intent: intent, sessions: sessions, yes: yes, timeout: timeout)
         run.confirmation = .name(name)
         run.review = { plan in

@@ -15,7 +15,7 @@ extension ServerAccount {
             let account = try await of(workspace)
         else { return nil }
         do {
-            let servers = try await account.plan(for: hosts)
+            let servers = try await account.plan(for: hosts, allowsLowMemory: selection.allowsLowMemory)
             for note in servers.notes { Terminal.say("note: \(note)") }
             return servers.orders.isEmpty && servers.plan.obstacles.isEmpty ? nil : (account, servers)
         } catch let failure as Failure where hosts.allSatisfy({ $0.ssh != ServerSpec.nowhere($0.name) }) {

@@ -74,8 +74,21 @@ struct ServerAccount: Sendable {
         return all
     }
 
-    func plan(for hosts: [Host]) async throws -> ServerPlan {
-        async let (catalogue, spareAddresses) = (cloud.catalogue(), cloud.spareAddresses())
+    /// The public addresses that no server has and no host waits for. A host's address is free while its server is being replaced.
+    func spareAddresses() async throws -> [CloudAddress] {
+        let awaited = estate.hosts.compactMap { host in
+            host.server.map {
+                CloudAddress.name(
+                    ofServer: ServerPlan.name(of: host.name, in: estate),
+                    at: $0.location ?? spec.location
+                )
+            }
+        }
+        return try await cloud.spareAddresses().filter { !awaited.contains($0.name) }
+    }
+
+    func plan(for hosts: [Host], allowsLowMemory: Bool = false) async throws -> ServerPlan {
+        async let (catalogue, spare) = (cloud.catalogue(), spareAddresses())
         return try await ServerPlan(
             estate,
             spec,
@@ -83,7 +96,8 @@ struct ServerAccount: Sendable {
             servers: servers(),
             catalogue: catalogue,
             known: Set(known.servers.keys),
-            spareAddresses: spareAddresses
+            spareAddresses: spare,
+            allowsLowMemory: allowsLowMemory
         )
     }
 

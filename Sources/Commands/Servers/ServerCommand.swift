@@ -39,7 +39,7 @@ struct ServerCommand: AsyncParsableCommand {
         func run() async throws {
             let account = try await account(estate)
             let servers = try await account.servers().filter(\.isOwn).sorted { $0.name < $1.name }
-            for address in try await account.cloud.spareAddresses() { Terminal.say("note: \(address.note)") }
+            for address in try await account.spareAddresses() { Terminal.say("note: \(address.note)") }
             guard !servers.isEmpty || format == .json else {
                 return Terminal.say("The estate has no servers yet: `trivet apply` orders them.")
             }
@@ -84,7 +84,7 @@ struct ServerCommand: AsyncParsableCommand {
 
         func run() async throws {
             let account = try await account(estate)
-            if let address = try await account.cloud.spareAddresses().first(where: { $0.address == name }) {
+            if let address = try await account.spareAddresses().first(where: { $0.address == name }) {
                 Terminal.say("  - the public address \(name): somebody else may get it")
                 try requireConfirmation()
                 try await account.cloud.delete(address)

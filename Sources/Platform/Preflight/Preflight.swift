@@ -16,6 +16,7 @@ package struct Preflight: Sendable {
     private let facts: Facts
     private let steps: [Plan.Step]
     private let items: [Item]
+    private let allowsLowMemory: Bool
 
     /// - Parameter items: all that the host is to have.
     package init?(_ host: Host, plan: Plan, items: [Item], design: Design) {
@@ -24,6 +25,7 @@ package struct Preflight: Sendable {
         self.facts = facts
         self.items = items
         estate = design.estate
+        allowsLowMemory = design.selection.allowsLowMemory
         steps = plan.steps.filter { $0.host == host.name && $0.change.action != .remove }
     }
 
@@ -68,11 +70,15 @@ extension Preflight {
         steps.contains { $0.resource.name == name } && !facts.manifest.contains { $0.resource.name == name }
     }
 
+    /// An interrupted apply may have left a system's program running. The system's files are in the manifest by then.
+    private func ownProgram(_ program: String, of system: SystemName) -> Set<String> {
+        facts.manifest.contains { $0.system == system } ? [program] : []
+    }
+
     private var newPorts: [NewPort] {
         var ports: [NewPort] = []
         if brings("caddy.service") {
-            // An interrupted apply may have left Trivet's own Caddy running.
-            let own: Set<String> = facts.manifest.contains { $0.system == EdgeSystem.name } ? ["caddy"] : []
+            let own = ownProgram("caddy", of: EdgeSystem.name)
             ports.append(
                 NewPort(number: estate.edge.port, purpose: "the edge", takesOver: own, alternative: "edge.port")
             )
@@ -85,7 +91,7 @@ extension Preflight {
                 NewPort(
                     number: port,
                     purpose: "the registry",
-                    takesOver: ["docker-registry"],
+                    takesOver: ownProgram("docker-registry", of: RegistrySystem.name),
                     alternative: "registry.port"
                 )
             )
@@ -102,8 +108,9 @@ extension Preflight {
 
 /// The obstacles.
 extension Preflight {
+    /// A second remedy, for a server whose applications are still needed.
     private var adopt: String {
-        "to bring its applications along, apply to a fresh server and run `trivet adopt \(host.ssh)`"
+        "To keep its applications, apply to a fresh server and bring them over with `trivet adopt`"
     }
 
     private func system(_ server: ServerInventory) -> Failure? {
@@ -116,16 +123,15 @@ extension Preflight {
         )
     }
 
-    /// Ceph's monitor and metadata server need about 1 GB together, and each disk another one.
     private var memory: Failure? {
-        let disks = estate.storage.engine == .ceph ? host.disks.count : 0
-        let needed = disks == 0 ? 1 : 2 + disks
+        let needed = StorageSystem.memoryNeeded(by: host, of: estate)
         // The kernel keeps up to a fifth of a small server's memory to itself.
-        guard isNewHost, facts.memoryBytes > 0, facts.memoryBytes < needed * Self.gigabyte * 4 / 5 else { return nil }
+        let isShort = facts.memoryBytes > 0 && facts.memoryBytes < needed * Self.gigabyte * 4 / 5
+        guard isNewHost, isShort, !allowsLowMemory else { return nil }
         return Failure(
             .refused,
-            "it has \(ByteCount.text(facts.memoryBytes)) of memory, and needs \(needed) GB\(disks == 0 ? "" : " with its Ceph disks")",
-            next: "use a larger server\(disks == 0 ? "" : ", or name fewer disks in hosts.\(host.name).disks")"
+            "it has \(ByteCount.text(facts.memoryBytes)) of memory, and needs \(needed) GB\(needed == 1 ? "" : " with its Ceph disks")",
+            next: "use a larger server, or add --allow-low-memory"
         )
     }
 
@@ -134,7 +140,7 @@ extension Preflight {
         return Failure(
             .refused,
             "it has \(ByteCount.text(free)) of free disk space, and needs \(Self.freeSpace / Self.gigabyte) GB",
-            next: "free some space or enlarge the disk; `df -h /usr /var/lib` on the host shows where it is short"
+            next: "free some space or enlarge the disk. `df -h /usr /var/lib` on the host shows where it is short"
         )
     }
 
@@ -144,7 +150,7 @@ extension Preflight {
             .refused,
             "it has another Docker (\(server.otherDocker.joined(separator: ", "))), which installing Debian's would remove",
             next:
-                "\(adopt); or give up its containers with `apt-get remove \(server.otherDocker.joined(separator: " "))`"
+                "if its containers can go, run `apt-get remove \(server.otherDocker.joined(separator: " "))` on the host. \(adopt)"
         )
     }
 
@@ -160,7 +166,7 @@ extension Preflight {
             .refused,
             "it has a database server with data that Trivet would take over: \(server.databases.joined(separator: ", "))",
             next:
-                "\(adopt); or dump the data, purge the server, move \(DatabaseNames.data) away, and use `trivet db load` later"
+                "dump the data for `trivet db load`, purge the server and move \(DatabaseNames.data) away. \(adopt)"
         )
     }
 
@@ -176,7 +182,7 @@ extension Preflight {
         return Failure(
             .refused,
             "it has another firewall (\(firewall)), which would block what Trivet opens",
-            next: "\(remedy); Trivet's firewall replaces it, with `network.admin` and `network.open`"
+            next: "\(remedy). Trivet's firewall replaces it, with `network.admin` and `network.open`"
         )
     }
 
@@ -188,7 +194,7 @@ extension Preflight {
                 Failure(
                     .refused,
                     "\(listener.program) listens on port \(port.number), which \(port.purpose) needs",
-                    next: "stop and disable it\(alternative); \(adopt)"
+                    next: "stop and disable it\(alternative). \(adopt)"
                 )
             }
         }

@@ -52,11 +52,11 @@ package struct CloudAddress: Sendable, Equatable {
     package var name: String
     package var address: String
 
-    /// The name of the address that an order uses. An address cannot leave its location.
-    static func name(for order: ServerOrder) -> String { "\(order.name)-\(order.location)" }
+    /// The name of a server's address. An address cannot leave its location.
+    package static func name(ofServer server: String, at location: String) -> String { "\(server)-\(location)" }
 
     package var note: String {
-        "the public address \(address) has no server, and costs until `trivet server delete \(address)`"
+        "the public address \(address) is billed but unused; `trivet server delete \(address)` releases it"
     }
 }
 
@@ -90,6 +90,7 @@ package struct CloudCatalogue: Sendable {
         var isAvailable = true
         /// The day from which the provider no longer sells it here, such as `2027-03-01`.
         var retirement: String?
+        var isRetired = false
     }
 
     /// Those that this program runs on.
@@ -143,7 +144,7 @@ package struct CloudCatalogue: Sendable {
         return (
             wanted == nil
                 ? "\(location) has no server type \(type) for this program's processor"
-                : "\(type) is \(wanted?.retirement == nil ? "sold out" : "no longer sold") in \(location)",
+                : "\(type) is \(wanted?.isRetired == true ? "no longer sold" : "sold out") in \(location)",
             others.isEmpty
                 ? "nothing else fits: check both names, or try again later"
                 : "write \(others.joined(separator: " or "))"

@@ -20,7 +20,8 @@ package struct ServerPlan: Sendable {
         servers: [CloudServer],
         catalogue: CloudCatalogue,
         known: Set<String>,
-        spareAddresses: [CloudAddress] = []
+        spareAddresses: [CloudAddress] = [],
+        allowsLowMemory: Bool = true
     ) {
         plan = Plan(estate: estate.name, steps: [])
         var sum = 0.0
@@ -48,7 +49,8 @@ package struct ServerPlan: Sendable {
                 plan.obstacles.append(obstacle.on(host.name))
                 continue
             }
-            if server == nil, let obstacle = Self.otherZone(of: order, than: servers, orders, catalogue) {
+            let smallType = allowsLowMemory ? nil : Self.lowMemory(of: offer, for: host, of: estate)
+            if server == nil, let obstacle = Self.otherZone(of: order, than: servers, orders, catalogue) ?? smallType {
                 plan.obstacles.append(obstacle.on(host.name))
                 continue
             }
@@ -95,10 +97,21 @@ package struct ServerPlan: Sendable {
             sum += cost
         }
         price = catalogue.text(sum)
-        notes += spareAddresses.filter { !orders.map(CloudAddress.name).contains($0.name) }.map(\.note)
+        notes += spareAddresses.map(\.note)
         notes += servers.filter { $0.isOwn && $0.host.flatMap(estate.host(named:)) == nil }.map {
             "the server \($0.name) is no host of the estate, and costs until `trivet server delete \($0.name)`"
         }
+    }
+
+    /// The host would be refused only after it has been paid for.
+    private static func lowMemory(of offer: CloudCatalogue.Offer?, for host: Host, of estate: Estate) -> Failure? {
+        let needed = StorageSystem.memoryNeeded(by: host, of: estate)
+        guard let offer, offer.memory < needed else { return nil }
+        return Failure(
+            .refused,
+            "a \(offer.type) has \(offer.memory) GB of memory, and the host needs \(needed) GB",
+            next: "write a larger `type`, or add --allow-low-memory"
+        )
     }
 
     /// A server in another zone would be paid for, and could not join the private network.

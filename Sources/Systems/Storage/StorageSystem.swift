@@ -71,6 +71,11 @@ package enum StorageSystem: System {
 
         """
 
+    /// The memory in GB that a host needs without applications. Ceph's monitor and metadata server need one more, and so does each disk.
+    package static func memoryNeeded(by host: Host, of estate: Estate) -> Int {
+        estate.storage.engine == .ceph && !host.disks.isEmpty ? 2 + host.disks.count : 1
+    }
+
     /// Three, five from seven hosts on; the first of the file, so that the choice is stable.
     static func monitors(of estate: Estate) -> Int { estate.hosts.count < 7 ? 3 : 5 }
 

@@ -59,7 +59,8 @@ extension HetznerCloud {
                 disk: type["disk"].whole,
                 price: price["price_monthly"].gross,
                 isAvailable: place != nil && place?["available"] != false && !isRetired,
-                retirement: retirement
+                retirement: retirement,
+                isRetired: isRetired
             )
         }
     }

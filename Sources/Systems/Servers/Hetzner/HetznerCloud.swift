@@ -144,7 +144,7 @@ package struct HetznerCloud: Cloud {
         let group = try await ensure("placement_group", estate) { ["type": "spread"] }
         if group["servers"].items.count < 10 { body["placement_group"] = group["id"] }
         // It outlives its server, and cannot leave its location.
-        let address = try await ensure("primary_ip", CloudAddress.name(for: order)) {
+        let address = try await ensure("primary_ip", CloudAddress.name(ofServer: order.name, at: order.location)) {
             ["type": "ipv4", "location": .string(order.location), "auto_delete": false]
         }
         body["public_net"] = ["enable_ipv4": true, "enable_ipv6": true, "ipv4": address["id"]]
