@@ -7,10 +7,12 @@ package struct ServiceReturn: Sendable {
     private let host: String
     /// Services and routes that were broken before. The reboot is not expected to repair them.
     private let excused: Set<String>
+    private let before: EstateStatus?
 
     /// - Parameter before: the estate before the host was drained. A status from the middle of an interrupted reboot excuses nothing.
     package init(to host: String, before: EstateStatus?) {
         self.host = host
+        self.before = before
         guard let before, Quorum(hosts: before.hosts).rebooting.isEmpty else {
             excused = []
             return
@@ -46,6 +48,10 @@ package struct ServiceReturn: Sendable {
         let quorum = Quorum(hosts: status.hosts)
         // The agents read the Swarm with some delay.
         if quorum.rebooting.contains(host) { return ["the agents to see the end of the reboot"] }
+        // An agent whose Docker does not answer yet lists nothing.
+        let lacksServices = status.services.isEmpty && before?.services.isEmpty == false
+        let lacksRoutes = routes.isEmpty && before?.routes.isEmpty == false
+        if quorum.isLost || lacksServices || lacksRoutes { return ["the Swarm to list its services"] }
         // The operator had drained it before, so nothing comes back to it.
         if quorum.drained.contains(host) { return [] }
         return Self.missing(in: status, routes: routes).filter { !excused.contains($0) }

@@ -36,18 +36,20 @@ import Testing
             journal: try Journal(path: path, host: "a"),
             run: { command in
                 if command == HostReboot.boot { return CommandResult(status: 0, output: "boot\n") }
-                if command == PackageUpdates.download { return CommandResult(status: 0) }
+                if command == PackageUpdates.downloadOutside { return CommandResult(status: 0) }
                 return command == PackageUpdates.look ? CommandResult(status: 0, output: answer) : nil
             }
         )
         var memory = OwnUpgrades.Memory()
         await upgrades.pass(&memory, isOpen: true)
+        #expect(memory.updates == nil, "the next pass would decide by an old list of updates")
         // The installation failed, so it has begun.
         return memory.isOver
     }
 
     @Test func `a host is drained for updates that APT still has, not for those of an old status`() async throws {
         #expect(try await Self.begins(whenAPTSays: "Inst docker.io [1] (2 Debian:13/stable [amd64])\n"))
+        #expect(try await Self.begins(whenAPTSays: "Inst runc [1] (2 Debian:13/stable [amd64])\n"))
         #expect(try await !Self.begins(whenAPTSays: ""))
     }
 }

@@ -52,6 +52,12 @@ struct ServiceReturnTests {
         #expect(missing(before: Self.status(running: 0, isUpgrading: true), now: Self.status(running: 0)).count == 2)
     }
 
+    @Test func `an agent that cannot list the services yet does not end the wait`() {
+        var now = Self.status(running: 1)
+        (now.services, now.routes) = ([], [])
+        #expect(missing(before: Self.status(running: 1), now: now) == ["the Swarm to list its services"])
+    }
+
     @Test func `services that stay away are a failure`() async {
         let hosts = FakeHosts(
             ["box"],
@@ -71,6 +77,6 @@ struct ServiceReturnTests {
 
     @Test func `an interrupted upgrade is not called a reboot`() {
         let problems = Quorum(hosts: Self.status(running: 0, isUpgrading: true).hosts).problems
-        #expect(problems == ["box is being upgraded, `trivet host upgrade box` goes on with it"])
+        #expect(problems == ["box is being upgraded; `trivet host upgrade box` continues if that was interrupted"])
     }
 }

@@ -46,8 +46,8 @@ struct OwnUpgrades: Service {
         guard let estate = await status() else { return }
         guard OwnUpgrade.isTurn(of: settings.host, in: estate, isOpen: isOpen && !memory.isOver) else { return }
         while let step = await next(estate, memory), await perform(step, estate, &memory) {}
-        // An upgrade without a drain has no last step that would forget what APT said.
-        if memory.updates?.isComplete == true, !memory.hasBegun { memory.updates = nil }
+        // The next pass may be days later, and must not decide about a drain by an old list.
+        if !memory.hasBegun { memory.updates = nil }
     }
 
     private func node(_ estate: EstateStatus) -> String? {
@@ -90,7 +90,7 @@ struct OwnUpgrades: Service {
             memory.updates = await run(PackageUpdates.look).map(PackageUpdates.init)
             return memory.updates != nil
         case .download:
-            let result = await run(PackageUpdates.download)
+            let result = await run(PackageUpdates.downloadOutside)
             memory.hasDownloaded = result?.succeeded == true
             if !memory.hasDownloaded { await giveUp(after: result, &memory) }
             return memory.hasDownloaded

@@ -147,7 +147,7 @@ package enum Systemd {
     package static func act(_ verb: String, _ unit: String) async throws {
         var attempts = 0
         while true {
-            let result = try await Shell.run(Command("systemctl", [verb, unit], timeout: 180))
+            let result = try await Shell.run(Command("systemctl", [verb, unit], timeout: 420))
             guard !result.succeeded else { return }
             let log = try await Shell.run(Command("journalctl", ["-u", unit, "-n", "12", "--no-pager", "-o", "cat"]))
             attempts += 1

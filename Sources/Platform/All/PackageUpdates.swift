@@ -114,16 +114,19 @@ extension PackageUpdates {
     /// Goes on where an installation was cut off.
     package static let install = call("install", timeout: 3600)
 
-    /// The same outside of the agent, which is a service with few rights and may be restarted meanwhile.
-    package static let installOutside: Command = {
+    package static let downloadOutside = outside(download)
+    package static let installOutside = outside(install)
+
+    /// Runs a command outside of the agent, which is a service with few rights and may be restarted meanwhile.
+    private static func outside(_ command: Command) -> Command {
         let options = ["--quiet", "--wait", "--pipe", "--collect", "--unit=trivet-upgrade", "--setenv=LC_ALL=C.UTF-8"]
         let waiting = "while systemctl is-active --quiet trivet-upgrade; do sleep 1; done; exec systemd-run \"$@\""
         return Command(
             "sh",
-            ["-c", waiting, "sh"] + options + [install.executable] + install.arguments,
-            timeout: install.timeout
+            ["-c", waiting, "sh"] + options + [command.executable] + command.arguments,
+            timeout: command.timeout
         )
-    }()
+    }
 
     private static func call(_ function: String, timeout: Double) -> Command {
         var command = ShellFile(PackageResources.packages_sh)

@@ -25,13 +25,18 @@ look() {
     upgrade nice -n 19 apt-get -s -o Debug::NoLocking=1
 }
 
+finish_interrupted() { [ -z "$(dpkg --audit)" ] || DEBIAN_FRONTEND=noninteractive dpkg --force-confold --configure -a || true; }
+
 # Reads Debian's lists. What was cut off is finished first: without Docker nobody could speak for the Swarm.
 refresh() {
-    [ -z "$(dpkg --audit)" ] || DEBIAN_FRONTEND=noninteractive dpkg --force-confold --configure -a || true
+    finish_interrupted
     apt-get update -qq -o DPkg::Lock::Timeout=300
 }
 
-download() { upgrade apt-get -y -q --download-only --allow-change-held-packages -o DPkg::Lock::Timeout=300; }
+download() {
+    finish_interrupted
+    upgrade apt-get -y -q --download-only --allow-change-held-packages -o DPkg::Lock::Timeout=300
+}
 
 # Goes on where an installation was cut off.
 install() {

@@ -55,7 +55,7 @@ package struct Quorum: Sendable, Equatable {
 
     private func continuation(of host: String) -> String {
         upgrading.contains(host)
-            ? "\(host) is being upgraded, `trivet host upgrade \(host)` goes on with it"
+            ? "\(host) is being upgraded; `trivet host upgrade \(host)` continues if that was interrupted"
             : "\(host) is being rebooted, `trivet host reboot \(host)` goes on with it"
     }
 
