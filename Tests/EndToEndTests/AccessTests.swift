@@ -90,6 +90,26 @@ extension EndToEnd.Access {
         }
     }
 
+    @Test(.drill) func `a shared connection to a host that is its own jump host does not confirm new rules`()
+        async throws
+    {
+        try await withServer { lab in
+            let host = lab.hosts[0]
+            let sharing =
+                "Host \(host.outside)\n  ControlMaster auto\n  ControlPersist 90\n  ControlPath /tmp/trivet-test-jump"
+            try prepend("Host box\n  HostName \(host.private)\n  ProxyJump \(host.outside)\n\(sharing)", to: lab)
+            try lab.edit("trivet.yaml", "root@\(host.outside)", "box")
+            let master = "ssh -F \(lab.directory)/ssh_config \(host.outside) true > /dev/null 2>&1"
+            try await Shell.check(Command("sh", ["-c", master]))
+            try await lab.trivet("trust", "--yes").expect(0)
+            try await lab.trivet("apply", "--yes", "--only", "firewall").expect(0)
+            try lab.edit("trivet.yaml", "admin: [\(lab.internet)]", "admin: [198.51.100.7]")
+            try await lab.trivet("apply", "--yes", "--only", "firewall").expect(1).says(
+                "the previous rules were restored"
+            )
+        }
+    }
+
     @Test(.drill) func `a host restores its firewall by itself when the operator's machine dies meanwhile`()
         async throws
     {

@@ -11,7 +11,7 @@ final class FirewallTrialTests: Sendable {
     private let timer = Mutex<Command?>(nil)
 
     init() throws {
-        let nft = "#!/bin/sh\ncat \"$2\" > \(directory)/kernel\n"
+        let nft = "#!/bin/sh\n[ $1 = --check ] || cat \"$2\" > \(directory)/kernel\n"
         try HostFile.write("\(directory)/nft", Array(nft.utf8), mode: "0755", owner: nil, group: nil)
     }
 

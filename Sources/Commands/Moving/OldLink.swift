@@ -28,7 +28,7 @@ struct OldLink: Sendable {
         guard found.succeeded else {
             throw Failure(
                 .invalid,
-                "`\(login)` is no SSH login",
+                "`\(login)` is not a valid SSH login",
                 next: "write root@old.example, or with a port root@old.example:2222"
             )
         }

@@ -39,7 +39,7 @@ enum StacksReader {
         stack.from = mapping["from"]?.text(
             "the old server, such as `from: root@old.example`",
             where: { SSHTarget(login: $0) != nil },
-            { "`\($0)` is no SSH login" }
+            { "`\($0)` is not a valid SSH login" }
         )
         return stack
     }

@@ -25,6 +25,10 @@ struct FirewallTrial: Sendable {
         if !HostFile.exists(previousRules) {
             try HostFile.write(previousRules, Array(script(current ?? "").utf8), mode: "0600", owner: nil, group: nil)
         }
+        try await check(
+            Command(nft, ["--check", "-f", previousRules]),
+            what: "the current firewall rules could not be restored, so they stay"
+        )
         let delay = Int(TimeoutFactor.stretch(Self.seconds))
         let timer = [
             "--quiet", "--collect", "--unit=\(Self.unit)", "--on-active=\(delay)", "--timer-property=AccuracySec=1s",

@@ -33,6 +33,12 @@ package struct Connector: Sendable {
     /// Logs in over a new TCP connection, even where the operator's configuration shares connections.
     func freshLogin(to host: Host) -> Command { ssh(to: host.ssh, settings: ["ControlPath=none"], running: "true") }
 
+    /// The operator's configuration with connection sharing turned off. Unlike an option, a configuration also reaches jump hosts.
+    var unsharedConfiguration: String {
+        let files = configuration.map { [$0] } ?? ["~/.ssh/config", "/etc/ssh/ssh_config"]
+        return "ControlPath none\n" + files.map { "Include \"\($0)\"\n" }.joined()
+    }
+
     /// Connects as a session would, writes the server's host key into `file`, and leaves without logging in.
     ///
     /// `ssh-keyscan` reads no configuration. `ssh` follows aliases, ports and jump hosts, and stores the key under the name that it
@@ -47,7 +53,7 @@ package struct Connector: Sendable {
         return ssh(to: target, settings: settings, running: "true")
     }
 
-    /// A command line of `ssh` or `ssh-copy-id` that a person can paste, and that takes the same way as Trivet.
+    /// A command line of `ssh` or `ssh-copy-id` that a person can paste, with the configuration that Trivet uses.
     package func pasteable(_ program: String, to target: SSHTarget) -> String {
         Command(program, configurationArguments + target.arguments).description
     }

@@ -1,4 +1,5 @@
 import Estate
+import FoundationEssentials
 import Planning
 
 extension HostSession {
@@ -23,7 +24,21 @@ extension HostSession {
     ///
     /// - Returns: the last message of `ssh`, or nil once a connection has reached the host's SSH server.
     private func refusalOfNewLogin() async throws -> String? {
-        try await Stopwatch().poll(within: .seconds(FirewallTrial.seconds / 2), every: .seconds(1)) {
+        var connector = connector
+        let scratch = FileManager.default.temporaryDirectory.path + "/trivet-ssh-\(UUID().uuidString)"
+        defer { try? HostFile.remove(scratch) }
+        // A host that is its own jump host must be entered anew too. Any other jump host may need its shared connection for a second factor.
+        if facts?.isClientTheHostItself == true {
+            try HostFile.write(
+                scratch,
+                Array(connector.unsharedConfiguration.utf8),
+                mode: "0600",
+                owner: nil,
+                group: nil
+            )
+            connector.configuration = scratch
+        }
+        return try await Stopwatch().poll(within: .seconds(FirewallTrial.seconds / 2), every: .seconds(1)) {
             var login = connector.freshLogin(to: host)
             login.timeout = FirewallTrial.seconds / 3
             let result = try? await Shell.run(login)

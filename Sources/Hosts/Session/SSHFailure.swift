@@ -23,7 +23,7 @@ package enum SSHFailure {
         let next =
             status == 255
             ? "try it by hand: \(login)"
-            : "if the server names another user, write that one into hosts.\(host.name).ssh; or try it by hand: \(login)"
+            : "if the server names another user, write that one into hosts.\(host.name).ssh. Otherwise try it by hand: \(login)"
         return Failure(
             .unreachable,
             cause?.what ?? "the connection to \(host.ssh) ended (ssh status \(status))",
@@ -35,7 +35,8 @@ package enum SSHFailure {
 
     /// Whether the host's own SSH server answered and refused the login.
     static func isRefusedLogin(_ words: String) -> Bool {
-        words.contains("Permission denied (") && !words.contains(proxyEnded)
+        ["Permission denied (", "Too many authentication failures"].contains { words.contains($0) }
+            && !words.contains(proxyEnded)
     }
 
     static func noSudo(_ user: String, host: Host) -> Failure {

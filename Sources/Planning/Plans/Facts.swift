@@ -66,6 +66,11 @@ package struct Facts: Sendable, Equatable, Codable {
         self.kernelHasCeph = kernelHasCeph
     }
 
+    /// Whether the operator's connection comes from the host itself, through a tunnel or because the host is its own jump host.
+    package var isClientTheHostItself: Bool {
+        client.map { $0 == "::1" || $0.hasPrefix("127.") || interface(with: $0) != nil } ?? false
+    }
+
     /// The ports that the firewall keeps open for SSH. Port 22 is always among them.
     package var sshPorts: [Int] { [22] + otherSSHPorts }
 

@@ -177,7 +177,6 @@ package enum FirewallSystem: System {
     }
 
     private static func admits(_ client: String, to estate: Estate, facts: Facts) -> Bool {
-        let isFromHostItself = client == "::1" || client.hasPrefix("127.") || facts.interface(with: client) != nil
-        return isFromHostItself || estate.network.isAdmin(client) || estate.hosts.contains { $0.address == client }
+        facts.isClientTheHostItself || estate.network.isAdmin(client) || estate.hosts.contains { $0.address == client }
     }
 }
