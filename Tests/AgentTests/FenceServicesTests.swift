@@ -173,6 +173,26 @@ struct FenceServicesTests {
         #expect(known["h3"]?.client == "10.78.0.3:0/77" && known["h3"]?.state == .missing)
     }
 
+    @Test func `a lost host's backup client is blocklisted before the next metadata server would wait for it`()
+        async throws
+    {
+        let docker = Self.docker(["h1": "ready", "h2": "ready", "h3": "down"])
+        let fixture = try WatcherTests.Fixture(Docker.Client.patient(docker.path))
+        defer {
+            docker.stop()
+            JournalTests.remove(fixture.path)
+        }
+        let (tools, known) = (CephCommands(settledAfter: 0), KnownFiles())
+        var files = FilesStatus(.working, client: "10.78.0.3:0/77")
+        files.otherClients = ["10.78.0.3:0/99"]
+        known.put(files, of: "h3")
+        let reporter = Self.reporter(fixture, tools, Self.neighbours(docker, silent: ["10.78.0.3"]), known)
+        var lost = LostHosts()
+        for _ in 0..<4 { await reporter.pass(&lost) }
+        let blocks = ["10.78.0.3:0/99", "10.78.0.3:0/77"].map { CephOrder.block($0, seconds: CephFenceActions.forGood) }
+        #expect(tools.told.withLock { $0 } == blocks + [CephOrder("mds fail", ["role_or_gid": .text("h3")])])
+    }
+
     @Test func `Ceph is told of a lost host once: its client, its disk, its metadata server, its other clients`()
         async throws
     {

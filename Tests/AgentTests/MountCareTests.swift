@@ -15,6 +15,7 @@ struct MountCareTests {
             var mount: MountedFiles? = MountedFiles(type: "fuse.ceph-fuse", device: "0:50")
             var identity: MountIdentity? = MountIdentity(client: "10.0.0.1:0/1", isBlocklisted: false)
             var touch = MountTouch.works
+            var kernelClients: [String] = []
             var steps: [String] = []
             var starts = 0
             /// Clients that Ceph has blocklisted, whether they know or not.
@@ -30,6 +31,7 @@ struct MountCareTests {
         func identity(of mount: MountedFiles) -> MountIdentity? { state.withLock { $0.identity } }
         func touch() async -> MountTouch { state.withLock { $0.touch } }
         func osds() -> [Int] { [2] }
+        func kernelClients() -> [String] { state.withLock { $0.kernelClients } }
 
         func stop() async {
             state.withLock { state in
@@ -197,6 +199,14 @@ struct MountCareTests {
         fixture.mount.change { $0.identity = MountIdentity(client: "10.0.0.1:0/2", isBlocklisted: false) }
         await fixture.care.pass(&memory)
         #expect(fixture.processes.left.isEmpty)
+    }
+
+    @Test func `a backup's client is reported beside the mount's, and another host's is not`() async throws {
+        let fixture = try Fixture()
+        defer { fixture.end() }
+        fixture.mount.change { $0.kernelClients = ["10.0.0.1:0/1", "10.0.0.1:0/9", "10.0.0.11:0/5"] }
+        let status = await fixture.watch.look()
+        #expect(status.client == "10.0.0.1:0/1" && status.otherClients == ["10.0.0.1:0/9"])
     }
 
     @Test func `a backup that reads a snapshot is not a user of the volume`() {

@@ -79,7 +79,8 @@ struct LossReporter: Service {
         let osds = (files?.osds ?? []).map(String.init)
         let down = osds.isEmpty ? [] : [CephOrder("osd down", ["ids": .list(osds)])]
         let block = (files?.client).map { [CephOrder.block($0, seconds: CephFenceActions.forGood)] } ?? []
-        let answers = try await tell(down + block + [CephOrder("mds fail", ["role_or_gid": .text(host)])])
+        let others = (files?.otherClients ?? []).map { CephOrder.block($0, seconds: CephFenceActions.forGood) }
+        let answers = try await tell(down + others + block + [CephOrder("mds fail", ["role_or_gid": .text(host)])])
         guard let answers, block.isEmpty || answers.dropLast().last?.status == 0 else {
             throw Failure(.refused, answers?.map(\.words).joined(separator: "; ") ?? "Ceph's monitors do not answer")
         }

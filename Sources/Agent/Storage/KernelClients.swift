@@ -34,6 +34,11 @@ final class KernelClients: Sendable {
         return status(of: client)
     }
 
+    /// The addresses of all clients that Ceph still accepts.
+    func living() -> [String] {
+        ((try? FileSystem.names(in: directory)) ?? []).compactMap(status).filter { !$0.isBlocklisted }.map(\.client)
+    }
+
     /// An agent may start while the mount hangs. If only one client is logged in as the mount's Ceph user, it must be the mount's.
     private func onlyClientOfMountUser() -> String? {
         let login = "name=\(CephNames.user.dropFirst("client.".count))"

@@ -10,6 +10,8 @@ protocol MountProbe: Sendable {
     func mount() -> MountedFiles?
     /// The Ceph client behind it; nil when nobody says.
     func identity(of mount: MountedFiles) async -> MountIdentity?
+    /// The addresses of all the kernel's CephFS clients, including those of backups.
+    func kernelClients() -> [String]
     func touch() async -> MountTouch
     func osds() -> [Int]
 }
@@ -68,6 +70,8 @@ struct HostMountProbe: MountProbe {
     func identity(of mount: MountedFiles) async -> MountIdentity? {
         mount.isKernelClient ? await kernel.identity(of: mount) : fuseClient()
     }
+
+    func kernelClients() -> [String] { kernel.living() }
 
     /// Asks the file system and then the directory, which alone may be answered from a cache.
     func touch() async -> MountTouch {

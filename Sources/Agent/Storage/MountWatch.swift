@@ -28,6 +28,10 @@ actor MountWatch {
     func look() async -> FilesStatus {
         var fresh = await seen()
         fresh.osds = probe.osds()
+        // Hosts in containers see the clients of the whole machine, so only those at this host's address count.
+        let address = fresh.client.map { "\($0.prefix { $0 != ":" }):" }
+        let others = probe.kernelClients().filter { $0 != fresh.client && address.map($0.hasPrefix) == true }
+        fresh.otherClients = others.isEmpty ? nil : others
         if fresh.state != .working { fresh.since = status.state == fresh.state ? status.since : now() }
         status = fresh
         return fresh

@@ -145,7 +145,9 @@ extension CephFormation {
                     "if nothing on it is needed: `trivet host wipe \(member.host) \(path)`, then `trivet apply` again"
             )
         }
-        guard let osd = host.osds.first(where: { $0.path == path }) else {
+        // An OSD is linked to the stable name of a disk that the estate may know by another.
+        let diskless = Names.isUnstableDevice(path) ? host.osds.first { $0.device == nil } : nil
+        guard let osd = host.osds.first(where: { $0.path == path }) ?? diskless else {
             return Failure(
                 .refused,
                 "there is no disk \(path)",

@@ -22,6 +22,8 @@ package struct FilesStatus: Sendable, Equatable, Codable {
     package var client: String?
     /// Ceph's OSDs on this host.
     package var osds: [Int]?
+    /// The host's other kernel clients, such as a backup's, or nil when there are none.
+    package var otherClients: [String]?
 
     package init(
         _ state: State,

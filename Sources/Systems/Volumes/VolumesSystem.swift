@@ -100,6 +100,8 @@ package enum VolumesSystem: System {
             // Each mount gets a new client, even while a process still uses an earlier one.
             "noshare",
         ]
+        let flush =
+            "grep -q \" \(VolumeConfig.root) \" /proc/self/mountinfo && sync --file-system \(VolumeConfig.root) & wait"
         let abort = abortKernelMount.joined(separator: " ")
         let service = """
             Type=oneshot
@@ -108,7 +110,7 @@ package enum VolumesSystem: System {
             ExecStart=/usr/bin/mount -t ceph \(source):/ \(VolumeConfig.root) -o \(options.joined(separator: ","))
             Restart=on-failure
             # A sync that waits for Ceph ignores signals, so the timeout ends only the shell that waits for it.
-            ExecStop=-/usr/bin/timeout --foreground 60 /bin/sh -c 'sync --file-system \(VolumeConfig.root) & wait'
+            ExecStop=-/usr/bin/timeout --foreground 60 /bin/sh -c '\(flush)'
             ExecStop=-\(abort)
             TimeoutStopSec=90
             """
