@@ -43,6 +43,8 @@ package struct Survey: Sendable {
         plan.steps.sort { $0.stage < $1.stage }
         plan.obstacles += AllSystems.obstacles(to: plan, in: design)
         plan.obstacles += await PreflightCheck.obstacles(to: plan, blueprint, in: design, hosts)
+        let warnings = await NetworkMTUCheck.warnings(in: design, hosts)
+        plan.warnings = warnings.isEmpty ? nil : warnings
         return Survey(blueprint: blueprint, plan: plan)
     }
 

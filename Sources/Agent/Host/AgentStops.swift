@@ -35,7 +35,7 @@ struct AgentStops: AgentPart {
     func health() async -> SystemHealth? {
         let causes = stops.filter { now().timeIntervalSince($0.at) < 3600 }.compactMap(\.cause)
         guard causes.count >= Self.tooMany, let last = causes.last else { return nil }
-        let note = "the agent of \(host) failed \(causes.count) times within an hour; the last time, \(last)"
+        let note = "the agent of \(host) failed \(causes.count) times within an hour. The last time, \(last)"
         return SystemHealth(notes: ["\(note). Check the host's load and `journalctl -u trivet-agent`"])
     }
 

@@ -9,6 +9,7 @@ enum PlanText {
             text += Paint.bold(place ?? "the whole estate") + "\n"
             text += systems(plan.steps.filter { $0.host == place }, full: full) + "\n"
         }
+        for warning in plan.warnings ?? [] { text += Paint.yellow("! \(warning)") + "\n\n" }
         return text + summary(plan)
     }
 

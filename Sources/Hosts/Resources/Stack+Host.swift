@@ -48,10 +48,7 @@ extension Stack: HostResource {
             let networks = try await Shell.check(Command("docker", ["network", "ls", "--format", "{{.Name}}"])).lines
             for network in proxyNetworks where !networks.contains(network) { document.replaceNetwork(network) }
         }
-        if let networkMTU {
-            document.setNetworkMTU(networkMTU)
-            await warnOfNetworksWithoutMTU(report: report)
-        }
+        if let networkMTU { document.setNetworkMTU(networkMTU) }
         let logins = logins?.reveal() ?? "{}"
         try HostFile.write("\(directory)/docker/config.json", Array(logins.utf8), mode: "0600")
         try await freePorts(there, report: report)
@@ -62,18 +59,6 @@ extension Stack: HostResource {
             try await deploy(document, ["--prune"], report: report)
         }
         await removeUnused()
-    }
-
-    /// Docker never changes an existing network, so one from before Trivet set the MTU keeps losing large packets.
-    private func warnOfNetworksWithoutMTU(report: Reporter) async {
-        let format = "{{if not (index .Options \"\(StackDocument.mtuOption)\")}}{{.Name}}{{end}}"
-        let listed = try? await Shell.run(Command("docker", ["network", "inspect", "--format", format] + networks))
-        for network in listed?.lines ?? [] {
-            await report(
-                "warning: the network \(network) has no MTU, so large responses between hosts may hang. "
-                    + "Apply once without the stack \(name), then with it again; its volumes stay"
-            )
-        }
     }
 
     /// In memory only: the files may hold secrets, and nothing of them stays after the deployment.

@@ -37,6 +37,8 @@ package struct Plan: Sendable, Equatable, Codable {
     package var unseen: [Failure]
     /// Why this plan may not be applied as it is.
     package var obstacles: [Failure]
+    /// Faults that the plan found and cannot repair. They do not stop it. Nil when there are none.
+    package var warnings: [String]?
 
     package init(estate: String, steps: [Step], unseen: [Failure] = [], obstacles: [Failure] = []) {
         self.estate = estate

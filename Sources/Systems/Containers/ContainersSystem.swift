@@ -78,7 +78,7 @@ package enum ContainersSystem: System {
     }
 
     /// The MTU that each of a stack's networks must name itself, because Debian 12's Docker has no default for it.
-    static func mtuOfStackNetworks(in design: Design) -> Int? {
+    package static func mtuOfStackNetworks(in design: Design) -> Int? {
         design.facts.values.contains { $0.release == "bookworm" } ? shortMTU(in: design) : nil
     }
 
