@@ -6,7 +6,7 @@ extension EndToEnd.OlderDebian {
     @Test func `on Debian 12 Ceph forms from bare disks, and a volume follows its service when the host dies`()
         async throws
     {
-        let lab = try await Labs.up(Labs.older, "--hosts", "3", "--release", "bookworm")
+        let lab = try await Labs.up(Labs.older, "--hosts", "3", "--release", "bookworm", "--mtu", "1400")
         try await lab.trivet("init").expect(0)
         for host in lab.names {
             let address = try lab.host(host).private
@@ -22,6 +22,7 @@ extension EndToEnd.OlderDebian {
         let host = try #require(try await lab.places(of: "hello_web").first)
         try await lab.on(host, "echo kept > /srv/trivet/volumes/hello_files/note && sync -f /srv/trivet").expect(0)
         let others = lab.names.filter { $0 != host }
+        try await expectLargeResponse(from: host, on: others[0], in: lab)
         try await lab.lab("kill", host)
         try await eventually("another host serves what was written", within: .seconds(150)) {
             for edge in others {
@@ -36,5 +37,19 @@ extension EndToEnd.OlderDebian {
         try await lab.becomesWell(within: .seconds(180))
         try await lab.trivet("plan", "--exit-code").expect(0)
         try await Labs.down(Labs.older)
+    }
+
+    /// The private network drops fragments, so a response over the overlay arrives only if that has the right MTU.
+    private func expectLargeResponse(from server: String, on client: String, in lab: TestLab) async throws {
+        try await lab.on(server, "head -c 1000000 /dev/zero > /srv/trivet/volumes/hello_files/large").expect(0)
+        let format = "{{.NetworkSettings.Networks.hello_default.IPAddress}}"
+        let address = try await lab.output(on: server, "docker inspect -f '\(format)' $(docker ps -qf name=hello_web)")
+        // The anchor is a container in the stack's network on every host.
+        let inside = "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' $(docker ps -qf name=trivet-anchor))"
+        try await eventually("a large response crosses the overlay", within: .seconds(90), every: .seconds(2)) {
+            try await lab.on(client, "\(inside) curl -s -m 5 http://\(address)/files/large | wc -c").lines == [
+                "1000000"
+            ]
+        }
     }
 }
