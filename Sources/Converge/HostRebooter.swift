@@ -124,8 +124,7 @@ package struct HostRebooter: Sendable {
         case .look:
             turn.updates = (try? await hosts.run(PackageUpdates.look, on: host)).map(PackageUpdates.init)
         case .download:
-            await report("downloading its packages")
-            try await download(hosts)
+            try await download(hosts, report: report)
             turn.hasDownloaded = true
         case .begin(let note):
             if seen.note == nil { try await permit(hosts) }
@@ -135,16 +134,10 @@ package struct HostRebooter: Sendable {
             await report("telling Ceph that its disks come back")
             try await CephMonitors.order([HostCephState.holding(host, true)], through: hosts)
         case .upgrade:
-            if seen.note != nil { await leaveDatabase(hosts) }
-            await report("upgrading \(last.updates?.packages.map(\.name).joined(separator: ", ") ?? "its packages")")
-            try await upgrade(hosts, isDrained: seen.note != nil)
+            try await upgrade(hosts, seen, report: report)
             turn.updates = nil
         case .reboot:
-            await leaveDatabase(hosts)
-            await report("rebooting")
-            // It may be gone before it has answered.
-            _ = try? await hosts.run(HostReboot.reboot, on: host)
-            try await time.sleep(.seconds(1))
+            try await reboot(hosts, report: report)
             turn.updates = nil
         case .release: try await CephMonitors.order([HostCephState.holding(host, false)], through: hosts)
         case .finish(let resuming):
@@ -166,12 +159,24 @@ package struct HostRebooter: Sendable {
         _ = try? await hosts.agent(AgentRequest("POST", "/v1/database/leave", body: "{}"), on: host, within: 20)
     }
 
-    private func download(_ hosts: any HostAccess) async throws {
+    private func reboot(_ hosts: any HostAccess, report: Reporter) async throws {
+        await leaveDatabase(hosts)
+        await report("rebooting")
+        // It may be gone before it has answered.
+        _ = try? await hosts.run(HostReboot.reboot, on: host)
+        try await time.sleep(.seconds(1))
+    }
+
+    private func download(_ hosts: any HostAccess, report: Reporter) async throws {
+        await report("downloading its packages")
         let next = "the host was not drained; run the same command again"
         try await hosts.run(PackageUpdates.download, on: host, "downloading its packages failed", next: next)
     }
 
-    private func upgrade(_ hosts: any HostAccess, isDrained: Bool) async throws {
+    private func upgrade(_ hosts: any HostAccess, _ seen: HostReboot.Seen, report: Reporter) async throws {
+        let isDrained = seen.note != nil
+        if isDrained { await leaveDatabase(hosts) }
+        await report("upgrading \(seen.updates?.packages.map(\.name).joined(separator: ", ") ?? "its packages")")
         let result = try await hosts.run(PackageUpdates.install, on: host)
         let left = PackageUpdates(try await hosts.run(PackageUpdates.look, on: host))
         guard !result.succeeded || !left.isInstalled else { return }

@@ -44,10 +44,8 @@ package enum FirewallSystem: System {
             \t\tiifname "lo" accept
             \(inside.map { "\t\tiifname \"\($0)\" ip saddr @hosts accept\n" } ?? "")\
             \t\tmeta l4proto { \(ping) } accept
-            \t\tudp dport 546 ip6 saddr fe80::/10 accept
-            \t\tiifname != \(containers) udp sport 67 udp dport 68 accept
-            \t\ttcp dport \(set(sshPorts)) ip saddr @admin accept
-            \(adminIPv6(estate.network, sshPorts: sshPorts))\
+            \(dhcpAnswers)\
+            \(ssh(estate.network, ports: sshPorts))\
             \(estate.edge.acme == nil ? "" : "\t\ttcp dport \(set(web)) accept\n")\
             \(visitors(estate) { "\($0.transport) dport \($0.numbers)" })\
             \t\tiifname \(containers) ip daddr \(estate.network.service) tcp dport \(RouterSystem.port) accept
@@ -76,9 +74,16 @@ package enum FirewallSystem: System {
             """
     }
 
-    /// One rule for each range, because nftables refuses a set whose ranges overlap.
-    private static func adminIPv6(_ network: Network, sshPorts: [Int]) -> String {
-        network.adminIPv6.map { range in "\t\ttcp dport \(set(sshPorts)) ip6 saddr \(range) accept\n" }.joined()
+    private static let dhcpAnswers = """
+        \t\tudp dport 546 ip6 saddr fe80::/10 accept
+        \t\tiifname != \(containers) udp sport 67 udp dport 68 accept
+
+        """
+
+    /// Each IPv6 range has a rule of its own, because nftables refuses an anonymous set whose ranges overlap.
+    private static func ssh(_ network: Network, ports: [Int]) -> String {
+        let sources = ["ip saddr @admin"] + network.adminIPv6.map { "ip6 saddr \($0)" }
+        return sources.map { source in "\t\ttcp dport \(set(ports)) \(source) accept\n" }.joined()
     }
 
     /// `network.open`. What goes to a task is forwarded, by the port that it was sent to. A service on the host's own network takes it

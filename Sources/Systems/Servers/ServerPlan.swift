@@ -27,80 +27,98 @@ package struct ServerPlan: Sendable {
         var sum = 0.0
         for host in hosts {
             guard let spec = host.server else { continue }
-            var order = ServerOrder(
-                name: Self.name(of: host.name, in: estate),
-                host: host.name,
-                type: spec.type ?? cloud.type,
-                location: spec.location ?? cloud.location,
-                image: cloud.image,
-                volumes: spec.volumes
-            )
-            order.network = estate.network.privateRange.flatMap { $0.contains(host.address) ? ($0, host.address) : nil }
+            var order = Self.order(for: host, spec, in: estate, cloud, catalogue)
             let offer = catalogue.offer(order.type, at: order.location)
-            if let image = catalogue.image, image.disk <= offer?.disk ?? 0 { order.image = image.id }
             let server = servers.first { $0.isOwn && $0.host == host.name }
-            if let obstacle = Self.obstacle(
+            var obstacle = Self.obstacle(
                 to: order,
                 server,
                 among: servers,
                 catalogue,
                 isKnown: known.contains(host.name)
-            ) {
+            )
+            if server == nil {
+                let smallType = allowsLowMemory ? nil : Self.lowMemory(of: offer, for: host, of: estate)
+                obstacle = obstacle ?? Self.otherZone(of: order, than: servers, orders, catalogue) ?? smallType
+            }
+            if let obstacle {
                 plan.obstacles.append(obstacle.on(host.name))
                 continue
             }
-            let smallType = allowsLowMemory ? nil : Self.lowMemory(of: offer, for: host, of: estate)
-            if server == nil, let obstacle = Self.otherZone(of: order, than: servers, orders, catalogue) ?? smallType {
-                plan.obstacles.append(obstacle.on(host.name))
-                continue
-            }
-            if let note = catalogue.retirementNote(of: order.type, at: order.location), !notes.contains(note) {
-                notes.append(note)
-            }
-            if let server {
-                order.name = server.name
-                if (server.type, server.location) != (order.type, order.location)
-                    || server.volumes.map(\.gigabytes) != Array(spec.volumes.prefix(server.volumes.count))
-                {
-                    notes.append(
-                        "\(host.name) stays a \(server.type) in \(server.location) with its volumes: the estate file counts for its next server"
-                    )
-                }
-                guard server.entered ?? -1 < spec.volumes.count else { continue }
-            }
-            let volumes = spec.volumes.dropFirst(server?.volumes.count ?? 0)
-            let cost = catalogue.price(of: server == nil ? offer : nil, gigabytes: volumes.reduce(0, +))
-            var details = volumes.map { "a volume of \($0) GB" }
-            if server == nil, let offer {
-                details.insert(
-                    "\(offer.cores) cores, \(offer.memory) GB, \(cloud.image)\(order.image == cloud.image ? "" : " from the prepared image")",
-                    at: 0
-                )
-                details += order.network.map { ["\($0.address) in the private network \($0.range)"] } ?? []
-            }
-            let summary = server == nil ? "order a \(order.type) in \(order.location)" : "complete it"
-            let change = Change(
-                server == nil ? .create : .change,
-                summary + (cost > 0 ? ", \(catalogue.text(cost)) a month" : ""),
-                details: details
-            )
-            plan.steps.append(
-                Plan.Step(
-                    host: host.name,
-                    system: ServersSystem.name,
-                    resource: ResourceID(kind: "server", name: order.name),
-                    change: change,
-                    stage: 0
-                )
-            )
-            orders.append(order)
-            sum += cost
+            noteDifferences(of: order, from: server, catalogue)
+            guard server?.entered ?? -1 < spec.volumes.count else { continue }
+            order.name = server?.name ?? order.name
+            sum += add(order, completing: server, cloud, catalogue)
         }
         price = catalogue.text(sum)
         notes += spareAddresses.map(\.note)
         notes += servers.filter { $0.isOwn && $0.host.flatMap(estate.host(named:)) == nil }.map {
             "the server \($0.name) is no host of the estate, and costs until `trivet server delete \($0.name)`"
         }
+    }
+
+    private static func order(
+        for host: Host,
+        _ spec: ServerSpec,
+        in estate: Estate,
+        _ cloud: CloudSpec,
+        _ catalogue: CloudCatalogue
+    ) -> ServerOrder {
+        var order = ServerOrder(
+            name: name(of: host.name, in: estate),
+            host: host.name,
+            type: spec.type ?? cloud.type,
+            location: spec.location ?? cloud.location,
+            image: cloud.image,
+            volumes: spec.volumes
+        )
+        order.network = estate.network.privateRange.flatMap { $0.contains(host.address) ? ($0, host.address) : nil }
+        let offer = catalogue.offer(order.type, at: order.location)
+        if let image = catalogue.image, image.disk <= offer?.disk ?? 0 { order.image = image.id }
+        return order
+    }
+
+    private mutating func noteDifferences(of order: ServerOrder, from server: CloudServer?, _ catalogue: CloudCatalogue)
+    {
+        if let note = catalogue.retirementNote(of: order.type, at: order.location), !notes.contains(note) {
+            notes.append(note)
+        }
+        guard let server else { return }
+        let hasSameVolumes = server.volumes.map(\.gigabytes) == Array(order.volumes.prefix(server.volumes.count))
+        guard (server.type, server.location) != (order.type, order.location) || !hasSameVolumes else { return }
+        notes.append(
+            "\(order.host ?? order.name) stays a \(server.type) in \(server.location) with its volumes: the estate file counts for its next server"
+        )
+    }
+
+    /// Adds an order and its step of the plan.
+    ///
+    /// - Parameter server: the server that exists already and lacks only volumes or its first login.
+    /// - Returns: the monthly price of what is new.
+    private mutating func add(
+        _ order: ServerOrder,
+        completing server: CloudServer?,
+        _ cloud: CloudSpec,
+        _ catalogue: CloudCatalogue
+    ) -> Double {
+        let offer = server == nil ? catalogue.offer(order.type, at: order.location) : nil
+        let volumes = order.volumes.dropFirst(server?.volumes.count ?? 0)
+        let cost = catalogue.price(of: offer, gigabytes: volumes.reduce(0, +))
+        var details = volumes.map { "a volume of \($0) GB" }
+        if let offer {
+            let source = order.image == cloud.image ? "" : " from the prepared image"
+            details.insert("\(offer.cores) cores, \(offer.memory) GB, \(cloud.image)\(source)", at: 0)
+            details += order.network.map { ["\($0.address) in the private network \($0.range)"] } ?? []
+        }
+        let summary = server == nil ? "order a \(order.type) in \(order.location)" : "complete it"
+        let price = cost > 0 ? ", \(catalogue.text(cost)) a month" : ""
+        let change = Change(server == nil ? .create : .change, summary + price, details: details)
+        let resource = ResourceID(kind: "server", name: order.name)
+        plan.steps.append(
+            Plan.Step(host: order.host, system: ServersSystem.name, resource: resource, change: change, stage: 0)
+        )
+        orders.append(order)
+        return cost
     }
 
     /// The host would be refused only after it has been paid for.
