@@ -70,7 +70,7 @@ struct FirewallTrial: Sendable {
         )
     }
 
-    /// It fails where there is no timer, which does not matter.
+    /// `systemctl` fails when no timer exists, so its status is ignored.
     private func stopTimer() async throws { _ = try await run(Command("systemctl", ["stop", "\(Self.unit).timer"])) }
 
     private func check(_ command: Command, what: String) async throws {

@@ -27,7 +27,7 @@ extension HostSession {
         var connector = connector
         let scratch = FileManager.default.temporaryDirectory.path + "/trivet-ssh-\(UUID().uuidString)"
         defer { try? HostFile.remove(scratch) }
-        // A host that is its own jump host must be entered anew too. Any other jump host may need its shared connection for a second factor.
+        // A host that is its own jump host needs a new connection for the jump too. Any other jump host may need its shared connection for a second factor.
         if facts?.isClientTheHostItself == true {
             try HostFile.write(
                 scratch,

@@ -12,7 +12,7 @@ package struct Lab: Sendable, Equatable, Codable {
     package var hosts: [String]
     /// Of the private network's packets, in bytes; nil for the usual 1500.
     package var mtu: Int?
-    /// Nil when all hosts are containers.
+    /// The hosts that are virtual machines, or nil when all are containers.
     package var virtualMachines: VirtualMachines?
 
     package init(name: LabName, number: Int, system: BaseSystem, disk: String, hosts: [String], mtu: Int? = nil) {

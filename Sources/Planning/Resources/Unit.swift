@@ -14,7 +14,7 @@ package struct Unit: ResourceValue {
         package var unread: [String]?
         /// Whether what the unit made in the kernel is still there.
         package var isWhole: Bool
-        /// What is missing, where the check of `whole` printed that.
+        /// The reason that the failed check of `whole` printed, if any.
         package var lack: String?
 
         package init(

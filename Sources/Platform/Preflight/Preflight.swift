@@ -50,7 +50,7 @@ package struct Preflight: Sendable {
     }
 }
 
-/// What is new on the host.
+/// The parts of the plan that are new on the host.
 extension Preflight {
     /// A port that a unit is about to listen on, and the programs that Trivet takes over when it finds them there.
     private struct NewPort {

@@ -1,7 +1,7 @@
 package import Planning
 import Systems
 
-/// What a server has that may stand in Trivet's way.
+/// The software, data and free space of a server, as far as they may conflict with Trivet.
 package struct ServerInventory: Sendable, Equatable {
     /// A program that listens on a TCP port.
     package struct Listener: Sendable, Equatable {
