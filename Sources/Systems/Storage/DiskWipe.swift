@@ -47,10 +47,13 @@ package enum DiskWipe {
                 )
             )
         }
-        if let use = found.contents.first(where: { $0.hasPrefix("mounted at") || $0.hasPrefix("in use") }) {
-            return .failure(
-                Failure(.refused, "\(disk) is in use", words: use, next: "unmount it, then run the same command again")
-            )
+        let uses = found.contents.filter { $0.hasPrefix("mounted at") || $0.hasPrefix("in use") }
+        guard uses.isEmpty else {
+            let remedy = """
+                if nothing on it is needed, release it (`umount`, `swapoff`, `vgchange -an` for LVM, `mdadm --stop` for RAID), \
+                then run the same command again
+                """
+            return .failure(Failure(.refused, "\(disk) is in use", words: uses.joined(separator: "\n"), next: remedy))
         }
         let mark = serial.lines.first.map { Mark.serial($0) } ?? .size(found.bytes)
         return .success(

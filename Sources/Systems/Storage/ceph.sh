@@ -133,20 +133,21 @@ number_of() {
     number=$(printf '%d:%d' "0x${number%:*}" "0x${number#*:}")
 }
 
+# Prints a disk's partitions, and whatever uses the disk or one of them.
+layers() {
+    lsblk --noheadings --raw --output TYPE,NAME,MOUNTPOINT "$1" | awk '
+        NR > 1 { print ($1 == "part" ? "partition " $2 : "in use by " $1 " " $2) }
+        $3 == "[SWAP]" { print "in use as swap" }
+        $3 ~ "^/" { print "mounted at " $3 }'
+}
+
 # Says what is on the disk $1 and says nothing of an empty one. Whoever has a disk open is not asked.
 contents() {
-    number_of "$1"
     known=$(
         wipefs --no-act --noheadings --output TYPE,LABEL "$1" 2>/dev/null | while read -r type label; do
             echo "$type${label:+ called $label}"
         done | sort -u
-        for part in "/sys/dev/block/$number"/*/partition; do
-            [ ! -e "$part" ] || { part=${part%/partition}; echo "partition ${part##*/}"; }
-        done
-        for holder in "/sys/dev/block/$number/holders"/*; do
-            [ ! -e "$holder" ] || echo "in use by ${holder##*/}"
-        done
-        awk -v number="$number" '$3 == number { print "mounted at " $5 }' /proc/self/mountinfo
+        layers "$1"
     )
     if [ -n "$known" ]; then echo "$known"
     elif ! cmp -s -n 1048576 "$1" /dev/zero; then echo "data of an unknown kind"; fi
@@ -168,6 +169,8 @@ wipe() {
         systemctl disable -q --now "ceph-osd@${place##*-}"
         rm -rf "$place"
     done
+    # This opens the disk exclusively, so it fails before anything is erased if the kernel uses any partition.
+    wipefs --no-act -qa "$1"
     number_of "$1"
     for part in "/sys/dev/block/$number"/*/partition; do
         [ ! -e "$part" ] || { part=${part%/partition}; wipefs -qa "/dev/${part##*/}"; }
