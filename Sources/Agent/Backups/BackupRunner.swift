@@ -12,8 +12,21 @@ struct BackupRunner: Sendable {
     let settings: @Sendable () -> BackupSettings?
     var logs = "/var/lib/trivet/backups"
     var volumes: @Sendable () throws -> VolumeConfig
+    var unit: any BackupUnit = SystemdBackupUnit()
+    /// A job has the lowest weight, so on a busy host it may need many seconds to write its first line. It counts as running meanwhile.
+    private let newest = NewsBoard<Heading?>(nil)
 
-    private static let unit = "trivet-backup.service"
+    /// The first line of a job's log.
+    private struct Heading: Equatable {
+        var log: String
+        var line: String
+
+        init(_ job: BackupJob) throws {
+            let text = String(decoding: try StatusCoding.encoder().encode(job), as: UTF8.self)
+            log = BackupRunner.name(job)
+            line = "\(BackupRecord.begin) \(Int(Date().timeIntervalSince1970)) \(text)"
+        }
+    }
 
     func start(_ job: BackupJob) async throws {
         guard let settings = settings() else {
@@ -21,49 +34,40 @@ struct BackupRunner: Sendable {
         }
         let command = try command(job, settings)
         try FileManager.default.createDirectory(atPath: logs, withIntermediateDirectories: true)
-        let log = "\(logs)/\(Self.name(job))"
-        // Half of them are for what people ask for meanwhile; a restore is waited for.
-        let processors = ProcessInfo.processInfo.activeProcessorCount / (job.isRestore ? 1 : 2)
-        let options = [
-            "--quiet", "--collect", "--unit=\(Self.unit)", "--nice=19",
-            // By its nice value it gives way to nobody in another control group.
-            "--property=CPUWeight=10", "--setenv=LC_ALL=C.UTF-8",
-            "--setenv=HOME=/root", "--setenv=GOMAXPROCS=\(max(1, processors))",
-            "--setenv=RESTIC_PROGRESS_FPS=0.2", "--property=IOSchedulingClass=idle", "--property=MemoryMax=1G",
-            "--property=StandardOutput=truncate:\(log)", "--property=StandardError=inherit",
-        ]
-        let text = String(decoding: try StatusCoding.encoder().encode(job), as: UTF8.self)
-        // systemd would put its own variables in the place of the scripts'.
-        let framed = (["sh", "-c", Self.frame, "trivet-backup", text, command.executable] + command.arguments).map {
-            $0.replacing("$", with: "$$")
-        }
         var words = ""
         // systemd knows the last job for a moment longer than it runs.
         for _ in 0..<20 {
-            let result = try await Shell.run(Command("systemd-run", options + ["--"] + framed))
-            guard !result.succeeded else { return }
-            if let current = await records().first(where: \.isRunning) {
-                throw Planning.Failure(
-                    .locked,
-                    "another job of the backups runs: \(current.job)",
-                    host: host,
-                    next: "`trivet backup status` tells how far it is"
-                )
-            }
+            if let current = await records().first(where: \.isRunning) { throw busy("runs: \(current.job)") }
+            let heading = try Heading(job)
+            let framed =
+                ["sh", "-c", Self.frame, "trivet-backup", heading.line, command.executable] + command.arguments
+            let result = try await unit.start(job, running: framed, log: "\(logs)/\(heading.log)")
+            guard !result.succeeded else { return newest.put(heading) }
             words = Failure.tail(result.errors)
             try await Task.sleep(for: .milliseconds(250))
         }
-        let now = Int(Date().timeIntervalSince1970)
-        // What follows the jobs learns of it in the same way.
-        let record = "\(BackupRecord.begin) \(now) \(text)\n\(words)\n\(BackupRecord.end) \(now) 1\n"
-        try HostFile.write(log, Array(record.utf8))
+        guard await !unit.isAlive() else { throw busy("is starting or ending") }
+        // Whoever follows the jobs reads their logs, so the failure is written there too.
+        let heading = try Heading(job)
+        let record = "\(heading.line)\n\(words)\n\(BackupRecord.end) \(Int(Date().timeIntervalSince1970)) 1\n"
+        try HostFile.write("\(logs)/\(heading.log)", Array(record.utf8))
+        newest.put(nil)
         throw Planning.Failure(.refused, "\(job) could not begin", host: host, words: words)
+    }
+
+    private func busy(_ state: String) -> Planning.Failure {
+        Planning.Failure(
+            .locked,
+            "another job of the backups \(state)",
+            host: host,
+            next: "`trivet backup status` tells how far it is"
+        )
     }
 
     /// The unit itself never fails: its log says more, also of a job that systemd ended. Only a host that died leaves no end.
     private static let frame = """
         trap : TERM
-        printf '\(BackupRecord.begin) %s %s\\n' "$(date +%s)" "$1"
+        printf '%s\\n' "$1"
         shift
         "$@"
         status=$?
@@ -88,15 +92,18 @@ struct BackupRunner: Sendable {
 
     private func read() -> [BackupRecord] {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: logs)) ?? []
-        let texts = names.sorted().compactMap { name in HostFile.text("\(logs)/\(name)") }
-        return texts.compactMap { BackupRecord(log: $0, host: host, isAlive: true) }
+        var texts: [String: String] = [:]
+        for name in names { texts[name] = HostFile.text("\(logs)/\(name)") }
+        if let heading = newest.value, texts[heading.log]?.hasPrefix(heading.line) != true {
+            texts[heading.log] = heading.line
+        }
+        return texts.sorted { $0.key < $1.key }.compactMap { BackupRecord(log: $0.value, host: host, isAlive: true) }
     }
 
     func records() async -> [BackupRecord] {
         var known = read()
         while known.contains(where: \.isRunning) {
-            let state = (try? await Systemd.show(Self.unit, ["ActiveState"]))?["ActiveState"]
-            let isAlive = ["active", "activating", "deactivating"].contains(state)
+            let isAlive = await unit.isAlive()
             let unfinished = known.filter(\.isRunning).map(\.began)
             known = read()
             // One may have ended, and another begun, since the logs were read.
