@@ -140,7 +140,7 @@ let package = Package(
         ),
         module(
             "Systems",
-            ["SystemsCommon", "RouterProtocol", "Engines", "Planning", "Estate"],
+            ["SystemsCommon", "RouterProtocol", "Engines", "Planning", "Estate", "Timeouts"],
             files: [
                 "Backups/backups.sh", "Containers/lead.sh", "Database/load.sh", "Database/member.sh",
                 "Monitoring/Rules/alerts.yml",
@@ -171,17 +171,20 @@ let package = Package(
         tests("Estate", exclude: ["Golden"]),
         tests("Planning", ["Estate"]),
         tests("Hosts", ["Engines", "Planning", "Estate", "Timeouts"]),
-        tests("Systems", ["TestSupport", "Platform", "Engines", "Planning", "Estate"], exclude: ["Golden"]),
+        tests(
+            "Systems",
+            ["TestSupport", "Platform", "Engines", "Planning", "Estate", "Timeouts"],
+            exclude: ["Golden"]
+        ),
         tests("Console", ["Platform", "Systems", "Hosts", "Planning", "Estate"]),
         tests("Converge", ["TestSupport", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate"]),
         tests("Trust", ["Platform", "Systems", "Hosts", "Planning", "Estate", crypto]),
-        tests("Engines", ["TestSupport", httpClient, nioCore, nioHTTP, nioPosix]),
+        tests("Engines", ["TestSupport", "Timeouts", httpClient, nioCore, nioHTTP, nioPosix]),
         tests(
             "Agent",
             [
-                "TestSupport", "Systemd", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", httpClient,
-                nioCore,
-                nioEmbedded, nioPosix, nioTLS,
+                "TestSupport", "Systemd", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "Timeouts",
+                httpClient, nioCore, nioEmbedded, nioPosix, nioTLS,
             ],
             exclude: ["Golden"]
         ),

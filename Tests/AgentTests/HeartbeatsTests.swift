@@ -8,6 +8,7 @@ import Synchronization
 import Systems
 import TestSupport
 import Testing
+import Timeouts
 
 struct HeartbeatsTests {
     struct Enough: Error {}
@@ -63,6 +64,16 @@ struct HeartbeatsTests {
         let listener = HeartbeatListener(peers: peers, patience: .milliseconds(300))
         #expect(await listener.listen(to: peers.all[0]) { _ in heard.withLock { $0 += 1 } } == end)
         #expect(heard.withLock { $0 } == signs)
+    }
+
+    @Test func `the timeout factor gives a peer longer for its next heartbeat`() async {
+        let stub = StubServer { _ in .beginning(Array("\n".utf8)) }
+        defer { stub.stop() }
+        let peers = PeersTests.peers([stub])
+        let listener = HeartbeatListener(peers: peers, patience: .milliseconds(100))
+        let start = ContinuousClock.now
+        let end = await TimeoutFactor.$override.withValue(20) { await listener.listen(to: peers.all[0]) { _ in } }
+        #expect(end == .silent && .now - start >= .seconds(2))
     }
 
     @Test(arguments: [

@@ -2,6 +2,7 @@ import Engines
 import Synchronization
 import TestSupport
 import Testing
+import Timeouts
 
 struct CephTests {
     /// Plays the command line tools and writes down what was asked of them.
@@ -25,6 +26,12 @@ struct CephTests {
     }
 
     static func saying(_ text: String) -> Tools { Tools { _ in Ceph.Output(status: 0, output: text) } }
+
+    @Test func `the timeout factor also reaches the timeout of Ceph's own tool`() async throws {
+        let tools = Self.saying(CephSamples.well)
+        _ = try await TimeoutFactor.$override.withValue(4) { try await tools.client.status() }
+        #expect(tools.commands == ["ceph --name client.trivet-fence --connect-timeout 12 --format json status"])
+    }
 
     @Test func `the status of a cluster that is well is read`() async throws {
         let tools = Self.saying(CephSamples.well)

@@ -1,6 +1,7 @@
 import Estate
 import Planning
 import Testing
+import Timeouts
 
 @testable import Systems
 
@@ -29,6 +30,11 @@ import Testing
         #expect(cluster.muted == ["X"])
         #expect(CephFormation(goal: CephWorld.goal).missing(cluster) == ["4 of 64 placement groups"])
         #expect(CephCluster([]) == nil)
+    }
+
+    @Test func `the timeout factor gives the monitors longer to answer`() {
+        let command = TimeoutFactor.$override.withValue(4) { CephSpeaker.command([], patience: 5) }
+        #expect(command.input?.contains(#""patience":20"#) == true)
     }
 
     @Test func `orders have the form of Ceph's own protocol`() throws {

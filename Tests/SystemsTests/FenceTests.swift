@@ -56,6 +56,12 @@ import Testing
         #expect(cutOff.next(Self.seen(), now: .seconds(72)) == true)
     }
 
+    @Test func `a slow host waits for the others as much longer as its timeout factor says`() {
+        var cutOff = CutOff(timeoutFactor: 4)
+        let verdicts = [0, 39, 40].map { second in cutOff.next(Self.seen(), now: .seconds(second)) }
+        #expect(verdicts == [false, false, true])
+    }
+
     @Test func `while a leader is elected nobody is cut off who sees a majority`() {
         var cutOff = CutOff()
         for second in 0..<60 { #expect(cutOff.next(Self.seen(answering: 2), now: .seconds(second)) == false) }

@@ -5,6 +5,7 @@ internal import NIOCore
 internal import RouterProtocol
 internal import Synchronization
 internal import Systems
+internal import Timeouts
 
 /// An agent tells each peer that listens every second that it lives, by a line; a line that is not empty says what has
 /// changed on its host. That costs both sides far less than questions and answers.
@@ -115,14 +116,14 @@ struct HeartbeatListener: Sendable {
 
     /// Woken only when the last heartbeat is late. A host is gone 3 s after it, which is at least 2 s after the next one was due.
     private func silence(of peer: Peers.Peer, after last: LastHeartbeat) async -> End {
+        let late = TimeoutFactor.stretch(min(patience, .milliseconds(2300)))
+        let silent = TimeoutFactor.stretch(patience)
         while true {
             let seen = last.at
-            guard (try? await Task.sleep(until: seen + min(patience, .milliseconds(2300)))) != nil else {
-                return .ended
-            }
+            guard (try? await Task.sleep(until: seen + late)) != nil else { return .ended }
             guard last.at == seen else { continue }
             if await peers.isGone(peer), last.at == seen { return .gone }
-            guard (try? await Task.sleep(until: seen + patience)) != nil else { return .ended }
+            guard (try? await Task.sleep(until: seen + silent)) != nil else { return .ended }
             if last.at == seen { return .silent }
         }
     }

@@ -3,6 +3,7 @@ internal import Engines
 internal import FoundationEssentials
 internal import NIOCore
 internal import Systems
+internal import Timeouts
 
 /// The agents on the other hosts.
 struct Peers: Sendable {
@@ -104,11 +105,12 @@ struct Peers: Sendable {
     func isGone(_ peer: Peer) async -> Bool {
         guard let port = peer.base.split(separator: ":").last.flatMap({ Int($0) }) else { return false }
         // Three tries within 0.7 s: a lost packet proves nothing.
+        let end = TimeoutFactor.stretch(Duration.milliseconds(700))
         return await withTaskGroup(of: Bool.self) { group in
-            for delay: Int64 in [0, 300, 600] {
+            for delay in [Duration.zero, .milliseconds(300), .milliseconds(600)] {
                 group.addTask {
-                    guard (try? await Task.sleep(for: .milliseconds(delay))) != nil else { return false }
-                    return await UpstreamCheck(deadline: .milliseconds(700 - delay)).isSilent(peer.address, port)
+                    guard (try? await Task.sleep(for: delay)) != nil else { return false }
+                    return await UpstreamCheck(deadline: TimeAmount(end - delay)).isSilent(peer.address, port)
                 }
             }
             defer { group.cancelAll() }

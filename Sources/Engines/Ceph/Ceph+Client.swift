@@ -1,4 +1,5 @@
 internal import FoundationEssentials
+internal import Timeouts
 
 /// The Ceph of the estate, through its own command line tools `ceph` and `rados`.
 package enum Ceph {
@@ -47,7 +48,7 @@ extension Ceph.Client {
     @discardableResult
     func ceph(_ words: [String]) async throws -> String {
         // It waits that long for the monitors only; a daemon that is gone is waited for without end.
-        let patience = max(1, Int(deadline.components.seconds) - 1)
+        let patience = max(1, Int(deadline.components.seconds) - 1) * TimeoutFactor.current
         let options = ["--name", "client.\(user)", "--connect-timeout", "\(patience)", "--format", "json"]
         return try await perform("ceph", options + words, operation("ceph", words))
     }

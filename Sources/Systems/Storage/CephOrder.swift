@@ -1,5 +1,6 @@
 import FoundationEssentials
 package import Planning
+import Timeouts
 
 /// A command for Ceph's monitors, in the form of their own protocol: `ceph osd pool create x 8` is
 /// `{"prefix": "osd pool create", "pool": "x", "pg_num": 8}`.
@@ -65,8 +66,9 @@ package enum CephSpeaker {
     {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+        let speech = Speech(user: user, patience: patience * TimeoutFactor.current, orders: orders)
         // A value of strings and numbers always encodes.
-        let data = (try? encoder.encode(Speech(user: user, patience: patience, orders: orders))) ?? Data()
+        let data = (try? encoder.encode(speech)) ?? Data()
         return Command(
             "python3",
             ["-c", program],

@@ -20,10 +20,10 @@ package struct CutOff: Sendable, Equatable {
     }
 
     /// So long the others are waited for.
-    package static let patience = Duration.seconds(10)
+    package let patience: Duration
     private var since: Duration?
 
-    package init() {}
+    package init(timeoutFactor: Int = 1) { patience = .seconds(10) * timeoutFactor }
 
     /// True from when it is certain until others are seen again.
     ///
@@ -35,6 +35,6 @@ package struct CutOff: Sendable, Equatable {
         }
         let start = since ?? now
         since = start
-        return now - start >= Self.patience
+        return now - start >= patience
     }
 }
