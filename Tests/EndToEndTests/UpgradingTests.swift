@@ -8,7 +8,7 @@ extension EndToEnd.Upgrading {
     @Test(
         .enabled(if: UnderTest.released != nil, "TRIVET_RELEASED names a directory with released programs"),
         arguments: [0, 1, 2],
-        ["trivet_0.1.0_amd64.deb", "trivet-4d3c65d.xz"]
+        ["trivet-6d9db1a.deb", "trivet_0.1.0_amd64.deb", "trivet-4d3c65d.xz"]
     )
     func `an estate of a released version is upgraded with clients on it, whichever host is off`(
         off: Int,
