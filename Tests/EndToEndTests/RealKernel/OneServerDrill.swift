@@ -43,7 +43,7 @@ private struct OneServerDrill {
         try await lab.succeed("trust", "--yes").says("(ED25519)", "pinned")
         try await lab.succeed("plan").says("install docker.io", "apparmor", "remove systemd-timesyncd")
         try await lab.succeed("apply", "--yes").says("Done.")
-        try await lab.becomesWell(within: RealKernel.patience)
+        try await lab.settles()
     }
 
     func deployFirstStack() async throws {
@@ -92,7 +92,7 @@ private struct OneServerDrill {
         struct Usage: Decodable { var memory: Int? }
         let usage = try await lab.succeed("ps", "--format", "json").decoded(as: [Usage].self)
         #expect(usage.first?.memory ?? 0 > 0)
-        try await lab.becomesWell(within: RealKernel.patience)
+        try await lab.settles()
     }
 
     func reboot() async throws {
@@ -133,7 +133,7 @@ private struct OneServerDrill {
         let rows = try await lab.succeed("db", "shell", "guestbook", input: "SELECT id FROM guests;").output
         #expect(before.isSubset(of: Self.numbers(in: rows)))
         #expect(before.isSubset(of: Self.numbers(in: try await page("/files/journal"))))
-        try await lab.becomesWell(within: RealKernel.patience)
+        try await lab.settles()
         #expect(try await lab.output(on: server, "systemctl --failed --no-legend") == "")
     }
 

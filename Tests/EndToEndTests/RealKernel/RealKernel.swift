@@ -42,6 +42,9 @@ extension TestLab {
         return result.lines.joined(separator: "\n")
     }
 
+    /// Waits until all is well. It asks seldom, because each `trivet status` takes an emulated processor for seconds.
+    func settles() async throws { try await becomesWell(within: RealKernel.patience, every: .seconds(30)) }
+
     /// Builds the drills' application as `registry.internal:5000/guestbook`.
     func buildGuestbook() async throws {
         let context = "\(directory)/guestbook"

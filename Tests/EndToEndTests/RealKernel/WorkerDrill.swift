@@ -135,7 +135,7 @@ private struct WorkerDrill {
         RealKernel.note("the kernel's client stalled for \(counter.longestPause(since: start))")
         #expect(try await mountClient() == client)
         try await lab.succeed("lab", "start", "--name", lab.name, victim)
-        try await lab.becomesWell(within: RealKernel.patience)
+        try await lab.settles()
     }
 
     func cutLink() async throws {
@@ -143,7 +143,7 @@ private struct WorkerDrill {
             try await lab.lab("cut", worker)
             let ended = try await eventually(
                 "the worker ends its writer while it is cut off",
-                within: .seconds(240),
+                within: RealKernel.patience,
                 every: .seconds(2)
             ) {
                 try await lab.on(worker, "pgrep -x 'count|sync'").status == 1
@@ -202,10 +202,10 @@ extension WorkerDrill {
         RealKernel.note("\(name): no write for \(counter.longestPause(since: start))")
         #expect(try await blocklist().contains(client))
         try await repair()
-        try await eventually("the worker has a new client", within: RealKernel.patience, every: .seconds(3)) {
+        try await eventually("the worker has a new client", within: RealKernel.patience, every: .seconds(15)) {
             try await mountClient() != client
         }
-        try await lab.becomesWell(within: RealKernel.patience)
+        try await lab.settles()
         try await counter.expectNothingLostOrOverlapping(asking: "kestrel")
     }
 
@@ -214,7 +214,7 @@ extension WorkerDrill {
     private func bringCounterToWorker() async throws -> String {
         try await labelManagers("--label-add shunned=yes")
         var container = ""
-        try await eventually("the counter runs on the worker", within: RealKernel.patience, every: .seconds(3)) {
+        try await eventually("the counter runs on the worker", within: RealKernel.patience, every: .seconds(10)) {
             container = try await lab.on(worker, "docker ps -qf name=ledger_counter").lines.first ?? ""
             return counter.acknowledgements.last?.writer == container
         }
@@ -241,7 +241,7 @@ extension WorkerDrill {
             try await activeMetadataServer(asking: target) == target
         }
         for host in others { try await lab.output(on: host, "systemctl start ceph-mds@\(host)") }
-        try await lab.becomesWell(within: RealKernel.patience)
+        try await lab.settles()
         return target
     }
 

@@ -38,8 +38,8 @@ extension TestLab {
     }
 
     /// On failure it says what `trivet status` does.
-    func becomesWell(within limit: Duration) async throws {
-        try await eventually("all is well", within: limit) {
+    func becomesWell(within limit: Duration, every pause: Duration = .milliseconds(300)) async throws {
+        try await eventually("all is well", within: limit, every: pause) {
             try await isWell()
         } orSaying: {
             (try? await trivet("status", timeout: 30).words) ?? ""
