@@ -12,10 +12,7 @@ import Testing
         async throws
     {
         try await withRouter { client, members in
-            // The connection to the reader is made behind the client's back.
-            var answer = try await client.ask("SELECT 1")
-            for _ in 0..<500 where answer != [["b", "0"]] { answer = try await client.ask("SELECT 1") }
-            #expect(answer == [["b", "0"]])
+            try await client.awaitReader()
             _ = try await client.ask("INSERT INTO t VALUES (1)")
             // Nobody waits: until the reader has the write, the writer answers.
             let second = try await client.ask("SELECT 2")
@@ -208,8 +205,7 @@ import Testing
         async throws
     {
         try await withRouter(causal: .estate) { client, members in
-            var answer = try await client.ask("SELECT 1")
-            for _ in 0..<500 where answer != [["b", "0"]] { answer = try await client.ask("SELECT 1") }
+            try await client.awaitReader()
             _ = try await client.ask("INSERT INTO t VALUES (1)")
             // The member itself sees to it that the read shows the write; nobody need know which one has it.
             let own = try await client.ask("SELECT 2")
@@ -305,5 +301,17 @@ extension RouterStage.Client {
                     .always { _ in channel.close(promise: nil) }
                 }
         }.get()
+    }
+}
+
+extension RouterStage.Client {
+    /// Asks until the reader answers. The router connects to it in the background, which takes longer on a busy machine.
+    fileprivate func awaitReader() async throws {
+        var answer = try await ask("SELECT 1")
+        for _ in 0..<500 where answer != [["b", "0"]] {
+            try await Task.sleep(for: .milliseconds(10))
+            answer = try await ask("SELECT 1")
+        }
+        try #require(answer == [["b", "0"]])
     }
 }
