@@ -19,7 +19,7 @@ struct SelfFence: Service {
     var clock = ContinuousClock()
     /// Seconds in which what was killed ends, unless it waits for the files.
     private static let patience = 4
-    private static var fresh: CutOff { CutOff(timeoutFactor: TimeoutFactor.current) }
+    private static var newCutOff: CutOff { CutOff(timeoutFactor: TimeoutFactor.current) }
 
     struct Memory {
         var isFenced = false
@@ -31,7 +31,7 @@ struct SelfFence: Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            var cutOff = Self.fresh
+            var cutOff = Self.newCutOff
             var memory = Memory()
             let start = clock.now
             while (try? await Beat.wait(clock: clock)) != nil {
@@ -49,7 +49,7 @@ struct SelfFence: Service {
         if !memory.isFenced {
             await journal.note(
                 what: JournalEntry.What.cutOff,
-                detail: "no other host is seen for \(Self.fresh.patience.components.seconds) s; ended: "
+                detail: "no other host is seen for \(Self.newCutOff.patience.components.seconds) s; ended: "
                     + (ended.isEmpty ? "nothing, no container had a volume" : ended.joined(separator: ", "))
             )
         }
