@@ -15,6 +15,8 @@ struct ServerAccountTests {
     final class Fixture: Sendable {
         let cloud: StandIn
         let account: ServerAccount
+        /// The account's clock, which advances only while it waits.
+        let time: Stopwatch
 
         /// - Parameter status: how the first session with a server ends.
         init(hosts: Int = 1, token: String = "write", status: Int32 = 0, lastServer: String = "hetzner") async throws {
@@ -32,11 +34,12 @@ struct ServerAccountTests {
             let store = SecretStore(directory: directory, key: key)
             _ = try await (key.create(), Authority.create(estate: "tern", directory: directory, store: store))
             let clock = Mutex(Duration.zero)
+            time = Stopwatch(now: { clock.withLock { $0 } }, sleep: { length in clock.withLock { $0 += length } })
             var account = try ServerAccount(
                 Workspace(named: directory),
                 secrets: await store.load().merging(["hetzner": Secret(token)]) { $1 },
                 endpoint: "http://\(cloud.server)/v1",
-                time: Stopwatch(now: { clock.withLock { $0 } }, sleep: { length in clock.withLock { $0 += length } })
+                time: time
             )
             account.run = { CommandResult(status: $0.executable == "ssh" ? status : 0, output: "ssh-ed25519 AAAA ada") }
             self.account = account
@@ -95,6 +98,13 @@ struct ServerAccountTests {
         try await fixture.post(#"{"faults":{"\#(request)":["rate_limit_exceeded","lose"]}}"#)
         #expect(await fixture.apply() == "")
         #expect(try await fixture.counts() == [1, 1, 1, 1])
+    }
+
+    @Test func `a write that meets a fault at Hetzner is repeated only after a pause`() async throws {
+        let fixture = try await Fixture()
+        try await fixture.post(#"{"faults":{"POST /primary_ips":["maintenance","maintenance","unauthorized"]}}"#)
+        #expect(await fixture.apply() != "")
+        #expect(fixture.time.now() >= .seconds(4))
     }
 
     @Test func `an apply that is cut off after each of its writes makes everything once`() async throws {

@@ -59,6 +59,18 @@ extension EndToEnd.Drift {
         }
     }
 
+    @Test func `a unit that was disabled by hand is enabled with a single reload of systemd`() async throws {
+        let lab = try await Labs.shared.weather()
+        try await lab.restoring {
+            try await lab.on("merlin", "systemctl disable trivet-agent").expect(0)
+            let reloads = "journalctl --sync; journalctl _PID=1 -o cat | grep -cx 'Reloading[.]*'"
+            let before = try #require(Int(try await lab.on("merlin", reloads).expect(0).lines[0]))
+            try await lab.trivet("apply", "--yes").expect(0).says("unit trivet-agent.service: enable")
+            #expect(try await lab.on("merlin", reloads).lines == ["\(before + 1)"])
+            #expect(try await lab.unit("trivet-agent.service", "UnitFileState", on: "merlin") == "enabled")
+        }
+    }
+
     @Test func `Docker stopped by hand is named by status and plan, and started by apply`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {

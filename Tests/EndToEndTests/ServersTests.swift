@@ -121,6 +121,8 @@ extension EndToEnd.Servers {
             "trivet host wipe kestrel /dev/sda"
         )
         try await lab.trivet("host", "install", "kestrel", "--yes").expect(0).says("already")
+        // The script holds the private host keys.
+        try await lab.on("kestrel", "test ! -e /post-install").expect(0)
         try await lab.on("kestrel", "wipefs /dev/vdb; cat /usr/local/sbin/trivet-vlan").says(
             "installed",
             "vlan4000 mtu 1400"

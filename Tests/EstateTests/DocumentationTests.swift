@@ -32,6 +32,17 @@ import Testing
         #expect(result.stacks.contains { !$0.volumes.isEmpty })
     }
 
+    @Test func `comes with a Terraform example that spreads its servers and protects their volumes`() throws {
+        let root = Golden.directory.split(separator: "/").dropLast(3).joined(separator: "/")
+        let blocks = try #require(Golden.text(at: "/\(root)/examples/terraform/main.tf")).split(
+            separator: "\nresource "
+        )
+        let server = try #require(blocks.first { $0.hasPrefix("\"hcloud_server\"") })
+        let volume = try #require(blocks.first { $0.hasPrefix("\"hcloud_volume\"") })
+        #expect(server.contains("placement_group_id = hcloud_placement_group.spread.id"))
+        #expect(volume.contains("delete_protection = true") && volume.contains("prevent_destroy = true"))
+    }
+
     @Test func `says of service keys what is kept, ignored and refused`() {
         #expect(ServiceKeyRow.all.filter { !$0.keys.isEmpty }.count == 3)
     }
