@@ -2,6 +2,7 @@ internal import FoundationEssentials
 internal import Hosts
 internal import Planning
 internal import Systems
+internal import Timeouts
 
 /// The one unit in which a host's backup jobs run.
 protocol BackupUnit: Sendable {
@@ -21,6 +22,7 @@ struct SystemdBackupUnit: BackupUnit {
             "--quiet", "--collect", "--unit=\(name)", "--description=Trivet backup job", "--nice=19",
             // By its nice value it gives way to nobody in another control group.
             "--property=CPUWeight=10", "--setenv=LC_ALL=C.UTF-8",
+            "--setenv=\(TimeoutFactor.variable)=\(TimeoutFactor.current)",
             "--setenv=HOME=/root", "--setenv=GOMAXPROCS=\(max(1, processors))",
             "--setenv=RESTIC_PROGRESS_FPS=0.2", "--property=IOSchedulingClass=idle", "--property=MemoryMax=1G",
             "--property=StandardOutput=truncate:\(log)", "--property=StandardError=inherit",

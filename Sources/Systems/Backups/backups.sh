@@ -3,6 +3,7 @@
 # Names in capitals are given by the caller.
 
 restic=${RESTIC:-/etc/trivet/backup/restic}
+factor=${TRIVET_TIMEOUT_FACTOR:-1}
 data=/var/lib/mysql
 # The logs of changes: trivet.000001, and trivet.index, which lists them.
 changes=trivet
@@ -15,7 +16,7 @@ missing=84 present=85 broken_off=90 behind=91 no_room=92 differs=93 no_changes=9
 
 # Answers as the server's root, on its socket.
 sql() {
-    timeout 10 mariadb --no-defaults --batch --raw --skip-column-names --connect-timeout=3 --user=root \
+    timeout $((10 * factor)) mariadb --no-defaults --batch --raw --skip-column-names --connect-timeout=$((3 * factor)) --user=root \
         --socket=/run/mysqld/mysqld.sock -e "$1"
 }
 

@@ -1,6 +1,7 @@
 package import FoundationEssentials
 package import Estate
 package import Planning
+import Timeouts
 
 /// What is done on a host for its MariaDB: calls of the functions in `member.sh`.
 package enum DatabaseCommands {
@@ -68,8 +69,10 @@ package enum DatabaseCommands {
     }
 
     /// Answers statements as the server's root, on its socket.
-    static func client(within seconds: Int = 10) -> String {
-        "timeout \(seconds) mariadb --no-defaults --batch --raw --skip-column-names --connect-timeout=3 --user=root --socket=\(DatabaseNames.socket)"
+    ///
+    /// - Parameter factor: stretches the timeouts. A command in a file takes the estate's, so that the file does not depend on who applies it.
+    static func client(within seconds: Int = 10, factor: Int = TimeoutFactor.current) -> String {
+        "timeout \(seconds * factor) mariadb --no-defaults --batch --raw --skip-column-names --connect-timeout=\(3 * factor) --user=root --socket=\(DatabaseNames.socket)"
     }
 
     static func call(_ function: String, _ arguments: String..., timeout: Double = 900) -> Command {

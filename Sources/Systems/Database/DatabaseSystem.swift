@@ -43,7 +43,7 @@ package enum DatabaseSystem: System {
             .file(File(DatabaseNames.settings, SealedText(settings))),
             .file(File(DatabaseNames.dropIn, SealedText(spec.engine == .galera ? member : alone))),
             config(of: design.estate, spec),
-            .file(File(renewalPath, SealedText(renewal))),
+            .file(File(renewalPath, SealedText(renewal(factor: design.estate.timeoutFactor)))),
             .unit(
                 Unit(
                     "trivet-database-tls.service",
@@ -78,20 +78,25 @@ package enum DatabaseSystem: System {
     private static let renewalPath = "/etc/systemd/system/trivet-database-tls.service"
     /// New certificates need no restart of the server. One that does not run reads them when it starts; one that is outside of its cluster
     /// answers nothing else, and reads them all the same.
-    private static let renewal = """
-        [Unit]
-        Description=MariaDB reads its certificates again
-        After=mariadb.service
+    ///
+    /// On a new host Debian's server still runs without Trivet's settings. It then generates an RSA key, which can take many seconds.
+    private static func renewal(factor: Int) -> String {
+        let client = DatabaseCommands.client(within: 60, factor: factor)
+        return """
+            [Unit]
+            Description=MariaDB reads its certificates again
+            After=mariadb.service
 
-        [Service]
-        Type=oneshot
-        RemainAfterExit=yes
-        ExecStart=/bin/sh -c '! systemctl -q is-active mariadb || \(DatabaseCommands.client()) -e "SET wsrep_on = OFF; FLUSH SSL"'
+            [Service]
+            Type=oneshot
+            RemainAfterExit=yes
+            ExecStart=/bin/sh -c '! systemctl -q is-active mariadb || \(client) -e "SET wsrep_on = OFF; FLUSH SSL"'
 
-        [Install]
-        WantedBy=multi-user.target
+            [Install]
+            WantedBy=multi-user.target
 
-        """
+            """
+    }
 
     /// Only one of a cluster's own agents knows when it may start: a member that starts by itself may throw away what it
     /// has and the others have not. Data comes as slowly as it must.

@@ -93,6 +93,10 @@ extension RouterSystem {
         settings.tls = .init(authority: authority, certificate: certificate, key: key)
         settings.limits.backends = max(10, min(300, share))
         settings.slow = spec.slowLog.map { .init(after: $0) }
+        let factor = Double(design.estate.timeoutFactor)
+        settings.watch.deadline *= factor
+        settings.deadlines.connect *= factor
+        settings.deadlines.hung *= factor
         return sealed(settings, passwords)
     }
 
