@@ -63,4 +63,27 @@ struct IsolationKeeperTests {
         #expect(await !keeper.keepSilent(wasDeaf: true))
         #expect(scripts.withLock { $0.last }?.contains("drop") == false)
     }
+
+    @Test func `an isolated host stays reachable at every port of SSH`() async throws {
+        let gates = try CephGateTests.Fixture()
+        defer { gates.end() }
+        var settings = AgentSettings(estate: "home", host: "h3", address: "10.78.0.3", peers: [], edgePort: 80)
+        settings.otherSSHPorts = [2222]
+        let peers = [1, 2].map { number in Peers.Peer(name: "h\(number)", address: "10.78.0.\(number)", base: "") }
+        let suspects = Suspects()
+        for peer in peers { _ = suspects.set(peer.address, isSuspect: true, isGone: true) }
+        let rules = Mutex("")
+        let keeper = IsolationKeeper(
+            settings: settings,
+            peers: Peers(all: peers),
+            suspects: suspects,
+            journal: gates.journal,
+            run: { command in
+                rules.withLock { $0 = command.input ?? "" }
+                return CommandResult(status: 0)
+            }
+        )
+        #expect(await keeper.keepSilent(wasDeaf: false))
+        #expect(rules.withLock { $0 }.contains("tcp dport != { 22, 2222, 9740 } drop"))
+    }
 }
