@@ -173,7 +173,7 @@ let package = Package(
         tests("Hosts", ["Engines", "Planning", "Estate", "Timeouts"]),
         tests(
             "Systems",
-            ["TestSupport", "Platform", "Engines", "Planning", "Estate", "Timeouts"],
+            ["TestSupport", "Platform", "RouterProtocol", "Engines", "Planning", "Estate", "Timeouts"],
             exclude: ["Golden"]
         ),
         tests("Console", ["Platform", "Systems", "Hosts", "Planning", "Estate"]),

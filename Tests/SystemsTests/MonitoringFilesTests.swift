@@ -81,6 +81,12 @@ struct MonitoringFilesTests {
         Case(alert: .memoryShort, firing: memory(5), well: memory(10)),
         Case(alert: .outOfMemory, firing: ["node_vmstat_oom_kill 0+1"], well: ["node_vmstat_oom_kill 4"]),
         Case(alert: .clockWrong, firing: ["node_timex_offset_seconds -0.05"], well: ["node_timex_offset_seconds 0.01"]),
+        // Under chrony the kernel's offset is always 0. These are its values when the clock has no source, or is minutes off.
+        Case(
+            alert: .clockWrong,
+            firing: ["node_timex_sync_status 0", "node_timex_maxerror_seconds 16", "trivet_clock_foreign 0"],
+            well: ["node_timex_sync_status 0", "node_timex_maxerror_seconds 16", "trivet_clock_foreign 1"]
+        ),
         Case(alert: .unitFailed, firing: [unit(1)], well: [unit(0)]),
         Case(alert: .swarmNoLeader, firing: ["trivet_agent_table_fresh 0"], well: ["trivet_agent_table_fresh 1"]),
         Case(alert: .routeDown, firing: [route(0)], well: [route(1)]),
