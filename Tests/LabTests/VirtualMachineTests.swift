@@ -42,6 +42,13 @@ import Testing
         #expect(EstateReader.read(text, file: "trivet.yaml").value?.timeoutFactor == 9)
     }
 
+    @Test func `containers keep the time for the virtual machines beside them`() throws {
+        var lab = try lab(.kvm)
+        #expect(lab.members.map(lab.clockSettings) == ["local stratum 8 orphan\n", nil])
+        lab.virtualMachines = nil
+        #expect(lab.members.map(lab.clockSettings) == [nil, nil])
+    }
+
     @Test func `a virtual machine's disk has a stable name`() throws {
         let text = try EstateRewrite.rewrite(estate, for: try lab(.kvm))
         let disks = EstateReader.read(text, file: "trivet.yaml").value?.hosts.flatMap(\.disks)

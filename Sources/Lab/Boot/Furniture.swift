@@ -24,6 +24,12 @@ struct Furniture {
         try write(try resolver(), place.root + "/etc/resolv.conf")
         try copyHostKey(place)
         try authorize(place)
+        if let settings = lab.clockSettings(of: host) {
+            let directory = place.root + "/etc/chrony/conf.d"
+            try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+            // chrony reads it after `trivet.conf`, and keeps the last value.
+            try write(settings, directory + "/zz-trivet-lab.conf")
+        }
         let identity = UUID().uuidString.lowercased().filter { $0 != "-" } + "\n"
         try write(identity, place.root + "/etc/machine-id")
         try write(identity, place.machineID)

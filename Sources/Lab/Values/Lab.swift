@@ -34,6 +34,14 @@ package struct Lab: Sendable, Equatable, Codable {
     /// The directories of the base systems that its hosts need.
     package var bases: [String] { [base] + [virtualMachines?.image].compactMap(\.self) }
 
+    /// Additional settings for a host's chrony, if it needs any.
+    ///
+    /// A virtual machine boots with a clock that is up to a second off, which Ceph's monitors report as skew. Without a time server the
+    /// hosts follow one of their own, and containers cannot set their clock. A lower stratum makes a container the one to follow.
+    package func clockSettings(of host: LabHost) -> String? {
+        virtualMachines == nil || isVirtual(host) ? nil : "local stratum 8 orphan\n"
+    }
+
     /// Host names of a lab that is made without an estate.
     package static let birds = ["kestrel", "merlin", "osprey", "heron", "plover"]
     package static let sizes = 1...5

@@ -73,7 +73,10 @@ private struct StorageHostDrill {
     /// The Swarm's leader purges the trash through a second mount, which must not disturb its first one.
     func purgeVolume() async throws {
         #expect(try await lab.output(on: server, "docker node inspect -f '{{.ManagerStatus.Leader}}' self") == "true")
-        try await lab.output(on: server, "cd /srv/trivet/volumes && mkdir old && cp -r /etc/apt old && sync -f .")
+        try await lab.output(
+            on: server,
+            "cd /srv/trivet && mkdir -p volumes/old && cp -r /etc/apt volumes/old && sync -f ."
+        )
         try await lab.succeed("volume", "snapshot", "old")
         try await lab.succeed("volume", "remove", "old", "--yes")
         // The name holds the time of the removal.
