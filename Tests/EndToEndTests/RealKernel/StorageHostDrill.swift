@@ -82,9 +82,10 @@ private struct StorageHostDrill {
         // The name holds the time of the removal.
         try await lab.output(on: server, "cd /srv/trivet/.trash && mv old@* old@1")
         try await eventually("the volume is purged", within: RealKernel.patience, every: .seconds(10)) {
-            try await lab.output(on: "merlin", "ls /srv/trivet/.trash") == ""
+            try await lab.succeed("events").output.contains("volume purged")
         }
-        try await lab.succeed("events").says("volume purged").doesNotSay("files remounted")
+        #expect(try await lab.output(on: "merlin", "ls /srv/trivet/.trash") == "")
+        try await lab.succeed("events").doesNotSay("files remounted")
         #expect(try await lab.output(on: "merlin", "ceph osd blocklist ls 2> /dev/null") == "")
     }
 
