@@ -147,7 +147,7 @@ let package = Package(
                 "Monitoring/Rules/galera-alerts.yml", "Monitoring/Rules/mariadb-alerts.yml", "Registry/image.sh",
                 "Servers/install.sh", "Servers/servers.sh", "Stacks/seed.sh", "Updates/copies.sh", "Storage/ceph.sh",
                 "Storage/osd-disk.sh",
-                "Storage/speaker.py", "Volumes/transfer.sh",
+                "Storage/speaker.py", "Volumes/fsync-guard.bt", "Volumes/transfer.sh",
             ]
         ),
         module("SystemsCommon", ["Engines", "Planning", "Estate"]),

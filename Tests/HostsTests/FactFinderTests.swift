@@ -16,4 +16,13 @@ struct FactFinderTests {
         #expect(FactFinder.outward(ipv4, ipv6) == ["br-wan", "eth2"])
         #expect(FactFinder.outward("", "").isEmpty)
     }
+
+    @Test func `a kernel allows tracing only with the type information of modules and with direct calls`() {
+        let types = "CONFIG_DEBUG_INFO_BTF=y\nCONFIG_DEBUG_INFO_BTF_MODULES=y\n"
+        let calls = "CONFIG_DYNAMIC_FTRACE_WITH_DIRECT_CALLS=y\n"
+        #expect(FactFinder.allowsTracing(kernelConfig: types + calls))
+        #expect(!FactFinder.allowsTracing(kernelConfig: types + "CONFIG_HAVE_DYNAMIC_FTRACE_WITH_DIRECT_CALLS=y\n"))
+        #expect(!FactFinder.allowsTracing(kernelConfig: "# CONFIG_DEBUG_INFO_BTF_MODULES is not set\n" + calls))
+        #expect(!FactFinder.allowsTracing(kernelConfig: ""))
+    }
 }

@@ -4,11 +4,12 @@ import Systems
 import Testing
 
 @Suite struct KernelMountTests {
-    private func design(hasKernelClient: Bool) -> Design {
+    private func design(hasKernelClient: Bool, allowsTracing: Bool = true) -> Design {
         var estate = Fixtures.estate(hosts: 3)
         estate.storage.engine = .ceph
         var design = Fixtures.design(estate)
-        for host in estate.hosts { design.facts[host.name]?.kernelHasCeph = hasKernelClient && host.name == "a" }
+        design.facts["a"]?.kernelHasCeph = hasKernelClient
+        design.facts["a"]?.kernelAllowsTracing = allowsTracing
         return design
     }
 
@@ -37,6 +38,32 @@ import Testing
     {
         let start = try #require(try unit().first { $0.hasPrefix("ExecStart=") })
         #expect(start.contains(",noshare") && start.contains(",osdkeepalive=1") && !start.contains("recover_session"))
+    }
+
+    @Test func `the fsync guard runs before the kernel's client mounts, in an apply and at boot`() throws {
+        let design = design(hasKernelClient: true)
+        let resources = VolumesSystem.resources(for: design.estate.hosts[0], in: design)
+        let names = resources.map(\.id.name)
+        let order = ["fsync-guard", "/etc/trivet/fsync-guard.bt", "trivet-fsync-guard.service", "/srv/trivet"]
+        #expect(names.filter(order.contains) == order)
+        let units = resources.compactMap { resource -> String? in
+            guard case .file(let file) = resource, file.path.hasSuffix("/trivet-fsync-guard.service") else {
+                return nil
+            }
+            return file.content.shown
+        }
+        let unit = try #require(units.first)
+        #expect(unit.contains("\nBefore=trivet-mount.service\n") && unit.contains("\nType=notify\n"))
+    }
+
+    @Test func `a kernel that the fsync guard cannot trace gets ceph-fuse and no guard`() {
+        let design = design(hasKernelClient: true, allowsTracing: false)
+        let resources = VolumesSystem.resources(for: design.estate.hosts[0], in: design)
+        let types = resources.compactMap { resource in
+            if case .mount(let mount) = resource { mount.type } else { nil }
+        }
+        #expect(types == ["fuse.ceph-fuse"])
+        #expect(!resources.contains { $0.id.name.contains("fsync") })
     }
 
     @Test func `a metadata server waits longer for a kernel client than that stays with a lost monitor`() {

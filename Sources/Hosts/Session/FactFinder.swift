@@ -25,9 +25,13 @@ enum FactFinder {
             kernelHasCeph: kernelHasCeph()
         )
         facts.otherSSHPorts = await configuredPorts.union([connection?.serverPort ?? 22]).subtracting([22]).sorted()
-        // A container's kernel, with its profiles, belongs to the machine around it.
-        facts.kernelHasAppArmor =
-            HostFile.exists("/sys/kernel/security/apparmor/profiles") && !HostFile.exists("/run/systemd/container")
+        // A container's kernel belongs to the machine around it.
+        if !HostFile.exists("/run/systemd/container") {
+            facts.kernelHasAppArmor = HostFile.exists("/sys/kernel/security/apparmor/profiles")
+            facts.kernelAllowsTracing = allowsTracing(
+                kernelConfig: HostFile.text("/boot/config-\(kernelRelease)") ?? ""
+            )
+        }
         return facts
     }
 
@@ -68,9 +72,20 @@ enum FactFinder {
     /// Loaded, built in, or a module that waits to be; a plain Debian may have no tool yet to ask.
     private static func kernelHasCeph() -> Bool {
         let known = (HostFile.text("/proc/filesystems") ?? "").split(whereSeparator: \.isWhitespace)
-        let release = (HostFile.text("/proc/sys/kernel/osrelease") ?? "").filter { !$0.isNewline }
-        let module = "/lib/modules/\(release)/kernel/fs/ceph/ceph.ko"
+        let module = "/lib/modules/\(kernelRelease)/kernel/fs/ceph/ceph.ko"
         return known.contains("ceph") || ["", ".xz", ".zst", ".gz"].contains { HostFile.exists(module + $0) }
+    }
+
+    /// Tracing needs the type information of modules, and direct calls from traced functions. Linux has those on arm64 from 6.4 on.
+    static func allowsTracing(kernelConfig: String) -> Bool {
+        let lines = kernelConfig.utf8.split(separator: UInt8(ascii: "\n"))
+        return ["CONFIG_DEBUG_INFO_BTF_MODULES=y", "CONFIG_DYNAMIC_FTRACE_WITH_DIRECT_CALLS=y"].allSatisfy { option in
+            lines.contains { $0.elementsEqual(option.utf8) }
+        }
+    }
+
+    private static var kernelRelease: String {
+        (HostFile.text("/proc/sys/kernel/osrelease") ?? "").filter { !$0.isNewline }
     }
 
     private static func memory() -> Int {

@@ -10,7 +10,13 @@ printf '#!/bin/sh\nexit 101\n' > /usr/sbin/policy-rc.d
 chmod +x /usr/sbin/policy-rc.d
 install() { apt-get install -y -q --no-install-recommends -o Dpkg::Options::=--force-unsafe-io "$@"; }
 install udev ifupdown e2fsprogs zstd initramfs-tools grub-pc-bin
-[ "$kind" != plain ] || install systemd-timesyncd
+# Only hosts with their own kernel need bpftrace, so the base system does not have it.
+if [ "$kind" = plain ]; then
+    install systemd-timesyncd
+    install --download-only bpftrace
+else
+    install bpftrace
+fi
 # A small initramfs is built much sooner under emulation.
 printf '%s\n' MODULES=list COMPRESSLEVEL=1 > /etc/initramfs-tools/conf.d/trivet-lab
 printf '%s\n' virtio_pci virtio_blk ext4 >> /etc/initramfs-tools/modules

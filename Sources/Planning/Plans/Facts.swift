@@ -41,6 +41,8 @@ package struct Facts: Sendable, Equatable, Codable {
     package var memoryBytes: Int
     /// Whether its kernel can mount CephFS itself.
     package var kernelHasCeph: Bool
+    /// Whether BPF programs can watch the functions of its kernel's modules return.
+    package var kernelAllowsTracing = false
     /// Whether its kernel runs AppArmor, and the host may load profiles.
     package var kernelHasAppArmor = false
 
@@ -70,6 +72,9 @@ package struct Facts: Sendable, Equatable, Codable {
     package var isClientTheHostItself: Bool {
         client.map { $0 == "::1" || $0.hasPrefix("127.") || interface(with: $0) != nil } ?? false
     }
+
+    /// The kernel's CephFS client is safe only beside the fsync guard, which traces it. Other hosts use `ceph-fuse`.
+    package var usesKernelCephClient: Bool { kernelHasCeph && kernelAllowsTracing }
 
     /// The ports that the firewall keeps open for SSH. Port 22 is always among them.
     package var sshPorts: [Int] { [22] + otherSSHPorts }

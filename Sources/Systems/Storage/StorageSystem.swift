@@ -98,7 +98,9 @@ package enum StorageSystem: System {
             },
             settings: CephSettings.stored + [
                 CephGoal.Setting("global", "ms_bind_port_max", "\(estate.cephPorts.upperBound)"),
-                CephSettings.reconnectTimeout(hasKernelClients: design.facts.values.contains(where: \.kernelHasCeph)),
+                CephSettings.reconnectTimeout(
+                    hasKernelClients: design.facts.values.contains(where: \.usesKernelCephClient)
+                ),
             ],
             ratios: CephSettings.ratios,
             muted: CephSettings.muted,

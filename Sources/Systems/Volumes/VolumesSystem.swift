@@ -25,14 +25,13 @@ package enum VolumesSystem: System {
         case .ceph:
             let facts = design.facts[host.name]
             let monitors = design.estate.hosts.prefix(StorageSystem.monitors(of: design.estate)).map(\.address)
-            let client = facts?.kernelHasCeph == true ? kernel(monitors) : fuse(on: facts?.release)
-            let mounting = Mount(
-                VolumeConfig.root,
-                type: client.type,
-                text: unit(client, factor: design.estate.timeoutFactor)
-            )
+            let factor = design.estate.timeoutFactor
+            let usesKernel = facts?.usesKernelCephClient ?? false
+            let client = usesKernel ? kernel(monitors) : fuse(on: facts?.release)
+            let mounting = Mount(VolumeConfig.root, type: client.type, text: unit(client, factor: factor))
+            let guarding = usesKernel ? FsyncGuard.resources(factor: factor) : []
             // chattr, which makes an unmounted place refuse writes.
-            return [.packages(Packages("mount", ["e2fsprogs"])), .mount(mounting)]
+            return guarding + [.packages(Packages("mount", ["e2fsprogs"])), .mount(mounting)]
         }
     }
 

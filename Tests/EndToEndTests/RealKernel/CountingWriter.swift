@@ -62,9 +62,12 @@ struct CountingWriter {
 
     /// Expects every acknowledged line in the volume, and each writer's lines in one unbroken run.
     func expectNothingLostOrOverlapping(asking host: String) async throws {
-        let acknowledged = acknowledgements.map(\.line)
+        let acknowledged = acknowledgements
         let lines = try await lab.output(on: host, "cat /srv/trivet/volumes/ledger_lines/lines").split(separator: "\n")
-        #expect(Set(acknowledged).subtracting(lines.map(String.init)).sorted() == [])
+        let stored = Set(lines.map(String.init))
+        let lost = acknowledged.filter { !stored.contains($0.line) }
+        // The drill ends here, so that its lab stays for a look at the cause.
+        try #require(lost.isEmpty, "acknowledged and lost: \(lost). All acknowledgements are in \(log)")
         let writers = lines.map { $0.prefix { $0 != " " } }
         let runs = writers.indices.filter { $0 == 0 || writers[$0] != writers[$0 - 1] }.map { writers[$0] }
         #expect(runs.count == Set(runs).count, "writers took turns: \(runs)")

@@ -14,6 +14,7 @@ extension RealKernel {
                 try await Self.step("deployment") { try await drill.deploy(savingTo: vault) }
                 try await Self.step("stop during a backup") { try await drill.stopServiceDuringBackup() }
                 try await Self.step("quota and snapshot") { try await drill.useKeeperMount() }
+                try await Self.step("refused data") { try await drill.refuseUnflushedData() }
                 try await Self.step("lost metadata server") { try await drill.loseMetadataServer() }
                 try await Self.step("cut link") { try await drill.cutLink() }
                 try await Self.step("freeze") { try await drill.freeze() }
@@ -117,6 +118,36 @@ private struct WorkerDrill {
             "cd /srv/trivet/volumes/restored && ls .snap/before && getfattr --only-values -n ceph.quota.max_bytes ."
         #expect(try await lab.output(on: "kestrel", made) == "large\n1073741824")
         #expect(try await blocklist() == "")
+        #expect(try await counter.awaitWrites() == writer)
+    }
+
+    /// A container writes until its client is blocklisted, and then calls `fsync`, which must not succeed. The client belongs to a second
+    /// mount, so the agent does not end the container first.
+    func refuseUnflushedData() async throws {
+        let writer = try await counter.awaitWrites()
+        let program = """
+            exec 3>> /data/refused; accepted=0
+            while echo line >&3; do accepted=$((accepted + 1)); done
+            echo $accepted; exec busybox dd count=0 conv=fsync >&3
+            """
+        let script = """
+            mkdir -p /run/drill && mount -t ceph :/ /run/drill -o name=trivet,ms_mode=prefer-crc,noshare || exit
+            id=$(getfattr --only-values --absolute-names -n ceph.client_id /run/drill)
+            client=$(sed -n 's/^instance: .* (.)//p' /sys/kernel/debug/ceph/*."$id"/status)
+            docker run --rm -v /run/drill:/data registry.internal:5000/guestbook sh -c \(Command.quoted(program)) &
+            timeout 120 sh -c 'until [ -s /run/drill/refused ]; do sleep 1; done' || exit
+            ceph --id trivet-fence osd blocklist add "$client" >&2
+            wait $!
+            echo $?
+            umount --force /run/drill
+            ceph --id trivet-fence osd blocklist rm "$client" >&2
+            grep -c line /srv/trivet/refused; rm /srv/trivet/refused
+            """
+        let numbers = try await lab.output(on: worker, script).split(separator: "\n").compactMap { Int($0) }
+        try #require(numbers.count == 3)
+        let (accepted, status, stored) = (numbers[0], numbers[1], numbers[2])
+        #expect(stored < accepted, "Ceph refused nothing, so this step shows nothing")
+        #expect(status != 0, "fsync succeeded, and only \(stored) of \(accepted) lines are stored")
         #expect(try await counter.awaitWrites() == writer)
     }
 
