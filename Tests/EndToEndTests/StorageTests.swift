@@ -93,6 +93,32 @@ extension EndToEnd.Storage {
         }
     }
 
+    /// The client is a second one with the options of the host's own, so the host keeps its files.
+    @Test func `a client that is blocklisted between a write and its fsync loses nothing that it acknowledges`()
+        async throws
+    {
+        let lab = try await Labs.shared.weather()
+        let script = #"""
+            set -e
+            mkdir -p /run/second
+            $(sed -n 's|^ExecStart=\(.*\)/srv/trivet$|\1|p' /etc/systemd/system/trivet-mount.service) /run/second >&2
+            client=$(ceph tell mds.0 session ls | python3 -c 'import json, sys
+            print(*(s["inst"].split()[1] for s in json.load(sys.stdin) if s["client_metadata"].get("mount_point") == "/run/second"))')
+            exec 3> /run/second/line
+            python3 -c 'import os, sys, time
+            os.write(3, b"written")
+            os.system("ceph osd blocklist add " + sys.argv[1] + " 10")
+            time.sleep(2)
+            os.fsync(3)
+            print("acknowledged")' "$client" || true
+            umount --lazy /run/second
+            cat /srv/trivet/line
+            rm /srv/trivet/line
+            """#
+        let result = try await lab.on("kestrel", script).expect(0).says("blocklisting")
+        #expect(result.output.hasSuffix("written") || !result.output.contains("acknowledged"))
+    }
+
     /// The service runs elsewhere and answers there.
     private static func movesAway(from host: String, of lab: TestLab, asking: [String]? = nil) async throws {
         let edges = (asking ?? lab.names).filter { $0 != host }

@@ -56,13 +56,14 @@ import Testing
         #expect(unit.contains("\nBefore=trivet-mount.service\n") && unit.contains("\nType=notify\n"))
     }
 
-    @Test func `a kernel that the fsync guard cannot trace gets ceph-fuse and no guard`() {
+    @Test func `a kernel that the fsync guard cannot trace gets ceph-fuse, which caches no writes`() {
         let design = design(hasKernelClient: true, allowsTracing: false)
         let resources = VolumesSystem.resources(for: design.estate.hosts[0], in: design)
-        let types = resources.compactMap { resource in
-            if case .mount(let mount) = resource { mount.type } else { nil }
+        let mounts = resources.compactMap { resource in
+            if case .mount(let mount) = resource { mount } else { nil }
         }
-        #expect(types == ["fuse.ceph-fuse"])
+        #expect(mounts.map(\.type) == ["fuse.ceph-fuse"])
+        #expect(mounts.allSatisfy { $0.text.contains(" --client_oc_max_dirty=0 ") })
         #expect(!resources.contains { $0.id.name.contains("fsync") })
     }
 

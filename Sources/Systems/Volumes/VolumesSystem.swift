@@ -67,11 +67,13 @@ package enum VolumesSystem: System {
     /// would give it back, waiting for ever. Debian 12's has no such limit, and does not know the option.
     private static func fuse(on release: String?) -> Client {
         let threads = release == "bookworm" ? "" : "-o max_threads=1024 "
+        // A blocklisted client drops what it has cached, and a later fsync still succeeds. It must therefore cache no writes.
+        let options = "--client_fs \(CephNames.fileSystem) --client_oc_max_dirty=0 \(threads)"
         let service = """
             # What a client that died has left.
             ExecStartPre=-/usr/bin/umount --lazy --quiet \(VolumeConfig.root)
             Type=forking
-            ExecStart=/usr/bin/ceph-fuse --id trivet --client_fs \(CephNames.fileSystem) \(threads)\(VolumeConfig.root)
+            ExecStart=/usr/bin/ceph-fuse --id trivet \(options)\(VolumeConfig.root)
             Restart=always
             OOMScoreAdjust=-900
             LimitNOFILE=1048576
