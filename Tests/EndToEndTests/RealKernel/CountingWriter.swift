@@ -53,7 +53,9 @@ struct CountingWriter {
 
     /// The longest time without an acknowledgement since a moment, in seconds.
     func longestPause(since start: Date) -> String {
-        let times = acknowledgements.map(\.time).filter { $0 > start.timeIntervalSince1970 - 1 }
+        let all = acknowledgements.map(\.time)
+        // A pause may have begun before that moment.
+        let times = all[(all.lastIndex { $0 <= start.timeIntervalSince1970 } ?? 0)...]
         return String(
             format: "%.1f s",
             zip(times, times.dropFirst()).map { earlier, later in later - earlier }.max() ?? 0

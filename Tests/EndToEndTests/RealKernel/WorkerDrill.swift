@@ -215,6 +215,7 @@ private struct WorkerDrill {
             "\(console.suffix(3000))"
         )
         #expect(try await !lab.output(on: worker, "dmesg").contains("recovery required"))
+        #expect(try await lab.on(worker, "systemctl is-active trivet-fsync-guard").succeeded)
         try await bringCounterToWorker()
     }
 }
