@@ -142,8 +142,9 @@ extension EndToEnd.Drift {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
             let estate = try lab.read("trivet.yaml")
-            let stacks = try #require(estate.firstRange(of: "stacks:"))
-            try lab.write("trivet.yaml", estate[..<stacks.lowerBound] + "registry: off\n")
+            // The watch names a volume of the stacks that follow it, so it leaves with them.
+            let watch = try #require(estate.firstRange(of: "watch:"))
+            try lab.write("trivet.yaml", estate[..<watch.lowerBound] + "registry: off\n")
             try await lab.trivet("apply", "--yes").expect(0).says(
                 "docker-registry.service",
                 "stack site",
