@@ -125,10 +125,7 @@ by_debootstrap() {
     # A mirror may lack the security updates.
     chroot $root apt-get -q update || { echo 'add a source of security updates to /etc/apt/sources.list' >&2; sed -i /-security/d $root/etc/apt/sources.list; }
     chroot $root apt-get -qy install --no-install-recommends systemd-sysv dbus udev openssh-server iproute2 e2fsprogs zstd "linux-image-$architecture" "$grub"
-    # The firmware's order of booting stays, and with it the way to the rescue system. Without udev GRUB does not see that there are partitions.
-    if [ "$grub" = grub-pc ]; then chroot $root grub-install --modules=part_gpt "$1"; else chroot $root grub-install --modules=part_gpt --removable --no-nvram; fi
-    [ "$grub" != grub-pc ] || echo "grub-pc grub-pc/install_devices multiselect $1" | chroot $root debconf-set-selections
-    chroot $root update-grub
+    install_grub $root "$grub" "$1"
     echo "$NAME" > $root/etc/hostname
     echo '127.0.0.1 localhost' > $root/etc/hosts
     printf '[Match]\nPermanentMACAddress=%s\n[Network]\nAddress=%s\n[Route]\nGateway=%s\nGatewayOnLink=yes\n' "$hardware" \
@@ -137,6 +134,29 @@ by_debootstrap() {
     chroot $root systemctl enable systemd-networkd
     chroot $root sh -e < /root/post-install
     umount -R $root
+}
+
+# install_grub ROOT PACKAGE DEVICE: the firmware's order of booting stays, and with it the way to the rescue system.
+install_grub() {
+    grub_answers "$2" "$3" /dev/disk/by-id | chroot "$1" debconf-set-selections
+    # Without udev GRUB does not see that there are partitions.
+    if [ "$2" = grub-pc ]; then
+        chroot "$1" grub-install --modules=part_gpt "$3"
+    else
+        chroot "$1" grub-install --modules=part_gpt --force-extra-removable --no-nvram
+    fi
+    chroot "$1" update-grub
+}
+
+# grub_answers PACKAGE DEVICE DIRECTORY: prints the answers for debconf that make an upgrade of GRUB install it in the same place.
+grub_answers() {
+    if [ "$1" != grub-pc ]; then
+        printf '%s\n' "$1 grub2/force_efi_extra_removable boolean true" "$1 grub2/update_nvram boolean false"
+        return
+    fi
+    # After a reboot the kernel's name for the disk may be that of Ceph's disk, so a stable name in DIRECTORY is preferred.
+    stable=$(find -L "$3" -maxdepth 1 -samefile "$2" 2> /dev/null | sort | head -n 1)
+    echo "grub-pc grub-pc/install_devices multiselect ${stable:-$2}"
 }
 
 # Prints what runs in the new system. It keeps the rescue system's host keys, so that nobody compares fingerprints twice.
