@@ -169,6 +169,25 @@ import Testing
         #expect(Planner.retired(manifest: manifest, keeping: kept) { _ in false }.isEmpty)
     }
 
+    @Test func `a drop-in of a unit that stays goes before the unit that it could start again`() {
+        let ownDropIn = "/etc/systemd/system/old.service.d/trivet.conf"
+        let mountDropIn = "/etc/systemd/system/trivet-mount.service.d/old.conf"
+        let dockerDropIn = "/etc/systemd/system/docker.service.d/old.conf"
+        let left = [ownDropIn, mountDropIn, dockerDropIn].map { ResourceID(kind: "file", name: $0) }
+        let manifest = (left + [ResourceID(kind: "unit", name: "old.service")]).map { resource in
+            Facts.Record(system: Self.system, resource: resource)
+        }
+        let kept = [
+            Item(Self.system, .unit(Unit("docker.service"))),
+            Item(Self.system, .mount(Mount("/srv/trivet", type: "ceph", text: ""))),
+        ]
+        let retired = Planner.retired(manifest: manifest, keeping: kept) { _ in true }
+        #expect(
+            retired.map(\.resource.id.name)
+                == ["file \(dockerDropIn)", "file \(mountDropIn)", "unit old.service", "file \(ownDropIn)"]
+        )
+    }
+
     @Test func `a stack says which of its services change`() {
         let web = Stack.Service(name: "web", image: "i:2", replicas: 2, configuration: "new")
         let stack = Stack(name: "s", text: "", attachments: [], services: [web])

@@ -40,6 +40,7 @@ package enum Planner {
     }
 
     /// What Trivet made on a host and the estate no longer has, in an order in which it can go: units before their files.
+    /// Drop-ins of units that stay go first, because they could start a unit again that has just been stopped.
     package static func retired(
         manifest: [Facts.Record],
         keeping items: [Item],
@@ -47,11 +48,23 @@ package enum Planner {
     ) -> [Item] {
         let kept = Set(items.map(\.resource.id))
         let left = manifest.filter { !kept.contains($0.resource) && systems($0.system) }
+        let keptDropIns = kept.compactMap(dropInDirectory)
         let order = [Unit.kind, Mount.kind, ServiceAddress.kind, Firewall.kind]
-        func rank(_ id: ResourceID) -> Int { order.firstIndex(of: id.kind) ?? order.count }
+        func rank(_ id: ResourceID) -> Int {
+            if keptDropIns.contains(where: id.name.hasPrefix) { return -1 }
+            return order.firstIndex(of: id.kind) ?? order.count
+        }
         return left.enumerated()
             .sorted { (rank($0.element.resource), -$0.offset) < (rank($1.element.resource), -$1.offset) }
             .map { Item($0.element.system, .retired(Retired($0.element.resource))) }
+    }
+
+    private static func dropInDirectory(of id: ResourceID) -> String? {
+        switch id.kind {
+        case Unit.kind: "/etc/systemd/system/\(id.name).d/"
+        case Mount.kind: "/etc/systemd/system/\(Mount.unit).d/"
+        default: nil
+        }
     }
 }
 
