@@ -210,8 +210,8 @@ extension EndToEnd.Backups {
         func breaking(when sign: String, _ words: [String], by ruin: (String) async throws -> Void) async throws
             -> CommandResult
         {
-            let more = "head -c 300M /dev/urandom > /srv/trivet/volumes/site_pages/big-$(date +%s)"
-            try await lab.on("osprey", more).expect(0)
+            let file = "/srv/trivet/volumes/site_pages/big-$(date +%s)"
+            try await lab.on("osprey", "dd if=/dev/urandom of=\(file) bs=4M count=75 iflag=fullblock").expect(0)
             async let ended = Shell.run(lab.command(words, timeout: 400))
             var host: String?
             try await eventually("`trivet backup` says \(sign)", within: .seconds(60)) {

@@ -12,7 +12,9 @@ extension EndToEnd.Growing {
         try await lab.trivet("init").expect(0)
         try Self.write(lab, hosts: 3)
         try await lab.trivet("apply", "--yes", timeout: 500).expect(0)
-        try await lab.on(first, "head -c 60M /dev/urandom > \(Self.file); sync").expect(0)
+        try await lab.on(first, "dd if=/dev/urandom of=\(Self.file) bs=4M count=15 iflag=fullblock conv=fsync").expect(
+            0
+        )
         let sum = try await lab.on(first, "sha256sum \(Self.file)").expect(0).output
 
         try Self.write(lab, hosts: 4)
