@@ -38,6 +38,11 @@ extension EndToEnd.Growing {
             "\(last) has left the estate, and Ceph's data is still on it: osd.3"
         )
         try await lab.lab("kill", last)
+        // Ceph's figures lag by seconds. They still look well when the disk goes down, and then the groups pause.
+        try await eventually("the files serve without it", within: .seconds(120), every: .seconds(1)) {
+            let said = try await lab.trivet("storage").words
+            return said.contains("the files can be used") && said.contains("copies are missing")
+        }
         try await eventually("its removal is planned", within: .seconds(120), every: .seconds(2)) {
             try await lab.trivet("plan").words.contains("remove osd.3 of \(last)")
         } orSaying: {
