@@ -12,7 +12,9 @@ extension EndToEnd.MovingIn {
                 environment: TestLab.surroundings(lab.name),
                 timeout: 2400
             )
-            try await Shell.run(moving).expect(0).says("the old server is empty")
+            let result = try await Shell.run(moving)
+            for line in result.lines where line.contains("longest wait") { print("drill: \(line)") }
+            result.expect(0).says("the old server is empty")
         }
     }
 }
