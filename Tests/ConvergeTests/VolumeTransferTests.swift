@@ -70,6 +70,40 @@ import Testing
         #expect((result.output + result.errors).contains("No space left on device"), "\(result)")
     }
 
+    @Test(arguments: Way.allCases) func `zeros take no room in a volume`(way: Way) async throws {
+        #expect(try await kibibytesOfCopiedZeros(way, programs: [:]) == 0)
+    }
+
+    @Test(arguments: Way.allCases)
+    func `ceph-fuse is spared the small writes of the sparse mode if the source has no holes`(way: Way) async throws {
+        #expect(try await kibibytesOfCopiedZeros(way, programs: ["findmnt": "echo fuse.ceph-fuse"]) == 1024)
+    }
+
+    @Test(
+        arguments: Way.allCases,
+        ["echo ceph 1", "echo fuse.ceph-fuse 1", "echo ext4 1; echo ext4 1.5e-05", "exit 1"]
+    )
+    func `ceph-fuse gets the sparse mode if holes cannot be ruled out`(way: Way, find: String) async throws {
+        let programs = ["findmnt": "echo fuse.ceph-fuse", "find": find]
+        #expect(try await kibibytesOfCopiedZeros(way, programs: programs) == 0)
+    }
+
+    /// Copies 1 MiB of written zeros, which only the sparse mode turns into a hole.
+    ///
+    /// - Parameter programs: scripts that stand in for programs, by name.
+    private func kibibytesOfCopiedZeros(_ way: Way, programs: [String: String]) async throws -> Int? {
+        let place = try await Place()
+        defer { place.remove() }
+        #expect(try await place.run("head -c 1M /dev/zero > source/zeros && mkdir bin").status == 0)
+        for (name, script) in programs {
+            #expect(
+                try await place.run("echo '#!/bin/sh\n\(script)' > bin/\(name) && chmod +x bin/\(name)").status == 0
+            )
+        }
+        #expect(try await place.run("PATH=$PWD/bin:$PATH \(place.command(way, isNew: true))").status == 0)
+        return try await place.run("du -k volume/zeros | cut -f 1").lines.first.flatMap { Int($0) }
+    }
+
     @Test(arguments: Way.allCases) func `an exact copy deletes what only the volume has`(way: Way) async throws {
         let place = try await Place()
         defer { place.remove() }

@@ -178,7 +178,16 @@ folders() {
 roughly() { copy "$@" || [ $? = 24 ]; }
 reserve() { volume fill "$1"; }
 release() { volume filled "$1"; }
-first_pass() { reserve "$1"; step "$1: copied" roughly "$1" "$2"; step "$1: compared by checksums" roughly "$1" "$2" -c; release "$1"; }
+first_pass() {
+    local sparse=--sparse
+    if [[ $TO = here && $(findmnt -no FSTYPE -T /srv/trivet) = *fuse* ]] && there run sh -c "$NO_HOLES" "$2" < /dev/null; then
+        sparse=--no-sparse
+    fi
+    reserve "$1"
+    step "$1: copied" roughly "$1" "$2" "$sparse"
+    step "$1: compared by checksums" roughly "$1" "$2" -c
+    release "$1"
+}
 # Attributes cost a question to Ceph for each file.
 changes() { copy "$1" "$2" -nO --no-A --no-X --out-format=%n; }
 rehearse() { reserve "$1"; roughly "$@"; changes "$@" > /dev/null || true; release "$1"; }

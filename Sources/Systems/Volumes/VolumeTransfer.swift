@@ -22,7 +22,7 @@ package enum VolumeTransfer {
     ///   - isNew: send the source's own directory too, not only what ``contents(of:)`` lists.
     private static func options(isCheck: Bool, isNew: Bool, isExact: Bool) -> [String] {
         [
-            isCheck ? "-aHAXSc" : "-aHAXS", "--numeric-ids", "--no-human-readable", "--outbuf=L", "--info=progress2",
+            isCheck ? "-aHAXc" : "-aHAX", "--numeric-ids", "--no-human-readable", "--outbuf=L", "--info=progress2",
             "--out-format=%i %n", "--partial-dir=\(partial)", "--temp-dir=\(scratch)", "--exclude=/\(scratch)",
         ] + (isExact ? ["--delete"] : [])
             + (isNew ? [] : ["--recursive", "--files-from=-", "--from0", "--no-relative", "--ignore-missing-args"])
@@ -58,7 +58,11 @@ package enum VolumeTransfer {
             options(isCheck: isCheck, isNew: isNew, isExact: isExact) + [
                 "-e", "sh -c '\(channel)' trivet", directory(source), "there:\(name)",
             ]
-        let inner = file.script("send", [directory(source)] + words, values: ["NEW": isNew ? "yes" : ""])
+        let inner = file.script(
+            "send",
+            [directory(source)] + words,
+            values: ["NEW": isNew ? "yes" : "", "NO_HOLES": SparseFiles.provesNoHoles]
+        )
         guard asRoot else { return inner }
         let quoted = Command.quoted(inner)
         return """
@@ -91,7 +95,7 @@ package enum VolumeTransfer {
         [
             "NEW": target.isNew ? "yes" : "", "PLACE": target.place, "LOCK": target.lock, "LEASE": target.lease,
             "PATIENCE": "\(target.patience)", "TRACE": target.trace, "HELD": target.held,
-            "EXACT": target.isExact ? "yes" : "",
+            "EXACT": target.isExact ? "yes" : "", "NO_HOLES": SparseFiles.provesNoHoles,
         ]
     }
 }

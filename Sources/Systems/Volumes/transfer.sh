@@ -6,6 +6,9 @@ no_rsync=87 busy=88 no_source=89 too_late=90
 
 need_rsync() { command -v rsync > /dev/null || exit $no_rsync; }
 
+# sparse_option DIRECTORY: prints the option that its files need. The receiver may use --sparse in any case.
+sparse_option() { if sh -c "$NO_HOLES" "$1" < /dev/null; then echo --no-sparse; else echo --sparse; fi; }
+
 # list DIRECTORY: its contents become the input, as rsync reads a list. The owner and the mode of a volume's own directory let its service in:
 # sent with the source's, they would lock out the service of a volume that is in use.
 list() {
@@ -19,8 +22,9 @@ within() {
     need_rsync
     [ -d "$1" ] || exit $no_source
     [ -n "$NEW" ] || list "$1"
+    sparse=$(sparse_option "$1")
     shift
-    receive "$@"
+    receive "$sparse" "$@"
 }
 
 # send DIRECTORY WORDS…: at the source. Input and output lead to `take`, what it says goes to its error output.
@@ -29,8 +33,9 @@ send() {
     [ -d "$1" ] || exit $no_source
     exec 3<&0 4>&1 1>&2
     [ -n "$NEW" ] || list "$1"
+    sparse=$(sparse_option "$1")
     shift
-    exec rsync "$@"
+    exec rsync "$sparse" "$@"
 }
 
 # On the host, as root. It takes no word from the source but those that such a copy needs, and no path at all.
@@ -65,6 +70,8 @@ receive() {
     exec 9> "$LOCK"
     flock -w 100 9 || exit $busy
     watch
+    # Except with ceph-fuse, the sparse mode costs little and saves the room of preallocated files.
+    findmnt -no FSTYPE -T "$PLACE" | grep -q '^fuse' || set -- "$@" --sparse
     # shellcheck disable=SC2016 # the shell in there expands it
     exec unshare -m sh -c 'mount --bind "$0" "$0" && cd "$0" || exit 1
         grep -qF "$1" "$2" || exit "$3"; shift 3
