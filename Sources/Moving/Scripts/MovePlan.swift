@@ -71,7 +71,7 @@ package struct MovePlan: Sendable, Equatable, Codable {
                 "NAMES": Self.list(estate.stack(named: app)?.routes.map(\.hostName) ?? []),
                 "FOLDERS": Self.list(folders.map { "\($0.volume) \($0.isDatabase ? "-c" : "-t") \($0.path)" }),
                 "DATABASES": Self.list(databases), "NO_HOLES": SparseFiles.provesNoHoles,
-                "IMAGES": Self.list(images.map { "\($1) \($0)" }),
+                "HAND_OVER": CopiedFiles.handOver, "IMAGES": Self.list(images.map { "\($1) \($0)" }),
             ]
         )
     }

@@ -176,8 +176,11 @@ folders() {
 
 # Files may go while it runs.
 roughly() { copy "$@" || [ $? = 24 ]; }
-reserve() { volume fill "$1"; }
-release() { volume filled "$1"; }
+reserve() { reserved_at=$((EPOCHSECONDS - 1)); volume fill "$1"; }
+release() {
+    [ "$TO" = there ] || sh -c "$HAND_OVER" "/srv/trivet/volumes/$1" "$reserved_at"
+    volume filled "$1"
+}
 first_pass() {
     local sparse=--sparse
     if [[ $TO = here && $(findmnt -no FSTYPE -T /srv/trivet) = *fuse* ]] && there run sh -c "$NO_HOLES" "$2" < /dev/null; then

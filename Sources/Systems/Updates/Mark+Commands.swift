@@ -12,10 +12,12 @@ extension UpdateRun.Mark {
             [ -d "volumes/$1/.snap/$2" ]
             mkdir -p -m 700 .making
             rsync -aHAXS --numeric-ids --delete "volumes/$1/.snap/$2/" ".making/$3"
+            sh -c "$4" ".making/$3" 0
             sync -f ".making/$3"
             mv -T ".making/$3" "volumes/$3"
             """
-        return Command("sh", ["-ec", script, "trivet-copy", volume, snapshot, copy], timeout: 86_400)
+        let arguments = [volume, snapshot, copy, CopiedFiles.handOver]
+        return Command("sh", ["-ec", script, "trivet-copy"] + arguments, timeout: 86_400)
     }
 
     package func changedFiles(of volume: String, since: Date) -> Command {
