@@ -85,25 +85,25 @@ let package = Package(
                 "Lab", "Moving", "Agent", "Console", "Converge", "Router", "Platform", "Systems", "Trust", "Hosts",
                 "Engines",
                 "Planning",
-                "Estate", "Timeouts",
+                "Estate", "Escaping", "Timeouts",
                 argumentParser,
             ]
         ),
         module(
             "Lab",
-            ["Platform", "Systems", "Hosts", "Planning", "Estate"],
+            ["Platform", "Systems", "Hosts", "Planning", "Estate", "Escaping"],
             files: ["Base/plain.sh", "Base/prepared.sh", "Base/virtual.sh", "Boot/entry.sh"]
         ),
         module(
             "Moving",
-            ["Systems", "Engines", "Planning", "Estate", crypto],
+            ["Systems", "Engines", "Planning", "Estate", "Escaping", crypto],
             files: ["Scripts/inventory.sh", "Scripts/move.sh", "Scripts/old.sh"]
         ),
         module(
             "Agent",
             [
                 "CSQLite", "Router", "RouterProtocol", "Platform", "Systems", "Hosts", "Engines", "Systemd", "Planning",
-                "Estate", "Timeouts",
+                "Estate", "Escaping", "Timeouts",
                 hummingbird, hummingbirdCore,
                 hummingbirdTLS, httpClient, httpTypes, nioCore, nioPosix, nioSSL, nioTLS, lifecycle, logging, x509,
                 asn1, crypto, cryptoExtras,
@@ -113,17 +113,19 @@ let package = Package(
         module(
             "Console",
             [
-                "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", hummingbird, httpClient, httpTypes,
+                "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "Escaping", hummingbird, httpClient,
+                httpTypes,
                 nioCore,
                 logging,
             ],
             files: ["Look/icon.svg", "Look/script.js", "Look/style.css"]
         ),
-        module("Converge", ["Platform", "Systems", "Hosts", "Engines", "Planning", "Estate"]),
+        module("Converge", ["Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "Escaping"]),
         module(
             "Router",
             [
-                "RouterProtocol", "Systemd", "CZlib", nioCore, nioHTTP, nioPosix, nioSSL, system, crypto, logging,
+                "RouterProtocol", "Systemd", "Escaping", "CZlib", nioCore, nioHTTP, nioPosix, nioSSL, system, crypto,
+                logging,
                 lifecycle, unixSignals,
             ]
         ),
@@ -132,15 +134,15 @@ let package = Package(
         .systemLibrary(name: "CYAML", providers: [.apt(["libyaml-dev"])]),
         .systemLibrary(name: "CZlib", providers: [.apt(["zlib1g-dev"])]),
         module("Systemd"),
-        module("Trust", ["Platform", "Systems", "Hosts", "Planning", "Estate", x509, crypto, asn1]),
+        module("Trust", ["Platform", "Systems", "Hosts", "Planning", "Estate", "Escaping", x509, crypto, asn1]),
         module(
             "Platform",
-            ["Systems", "RouterProtocol", "Engines", "Planning", "Estate"],
+            ["Systems", "RouterProtocol", "Engines", "Planning", "Estate", "Escaping"],
             files: ["All/packages.sh", "Preflight/inventory.sh"]
         ),
         module(
             "Systems",
-            ["SystemsCommon", "RouterProtocol", "Engines", "Planning", "Estate", "Timeouts"],
+            ["SystemsCommon", "RouterProtocol", "Engines", "Planning", "Estate", "Escaping", "Timeouts"],
             files: [
                 "Backups/backups.sh", "Containers/lead.sh", "Database/load.sh", "Database/member.sh",
                 "Monitoring/Rules/alerts.yml",
@@ -153,13 +155,14 @@ let package = Package(
         module("SystemsCommon", ["Engines", "Planning", "Estate"]),
         module(
             "Hosts",
-            ["CLinux", "Engines", "Planning", "Estate", "Timeouts", subprocess, system, crypto],
+            ["CLinux", "Engines", "Planning", "Estate", "Escaping", "Timeouts", subprocess, system, crypto],
             files: ["Session/bootstrap.sh"]
         ),
         module("RouterProtocol"),
-        module("Engines", ["Timeouts", httpClient, nioCore, nioHTTP, nioPosix, nioSSL, system]),
-        module("Planning", ["Estate", "Timeouts", crypto]),
-        module("Estate", ["CYAML", "Timeouts", crypto]),
+        module("Engines", ["Escaping", "Timeouts", httpClient, nioCore, nioHTTP, nioPosix, nioSSL, system]),
+        module("Planning", ["Estate", "Escaping", "Timeouts", crypto]),
+        module("Estate", ["CYAML", "Escaping", "Timeouts", crypto]),
+        module("Escaping"),
         module("Timeouts"),
         .executableTarget(
             name: "growth",
@@ -167,7 +170,13 @@ let package = Package(
             path: "bench/Growth",
             swiftSettings: settings
         ),
-        .target(name: "TestSupport", path: "Tests/TestSupport", swiftSettings: settings),
+        .target(
+            name: "TestSupport",
+            dependencies: ["Hosts", "Planning"],
+            path: "Tests/TestSupport",
+            swiftSettings: settings
+        ),
+        tests("Escaping", ["TestSupport", "Hosts", "Planning", "Estate"]),
         tests("Estate", exclude: ["Golden"]),
         tests("Planning", ["Estate"]),
         tests("Hosts", ["Engines", "Planning", "Estate", "Timeouts"]),

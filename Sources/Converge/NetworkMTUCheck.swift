@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 import Planning
 import Systems
@@ -7,7 +8,7 @@ enum NetworkMTUCheck {
     private static let listing: Command = {
         let format = "{{if not (index .Options \"\(StackDocument.mtuOption)\")}}{{.Name}}{{end}}"
         let script =
-            "docker network ls -q --filter driver=overlay | xargs -r docker network inspect --format \(Command.quoted(format))"
+            "docker network ls -q --filter driver=overlay | xargs -r docker network inspect --format \(Quote.shell(format))"
         return Command("sh", ["-c", script], timeout: 20)
     }()
 

@@ -1,4 +1,5 @@
 package import AsyncHTTPClient
+internal import Escaping
 internal import NIOCore
 internal import NIOHTTP1
 internal import Timeouts
@@ -49,7 +50,7 @@ package struct Wire: Sendable {
     }
 
     package init(http: HTTPClient, socket: String, deadline: Duration) {
-        self.init(http: http, base: "http+unix://\(Self.escape(socket))", deadline: deadline)
+        self.init(http: http, base: "http+unix://\(Escape.url(socket))", deadline: deadline)
     }
 
     /// The whole answer within the deadline.
@@ -127,20 +128,6 @@ package struct Wire: Sendable {
 extension Wire {
     package static func query(_ items: [(String, String)]) -> String {
         guard !items.isEmpty else { return "" }
-        return "?" + items.map { "\(escape($0.0))=\(escape($0.1))" }.joined(separator: "&")
-    }
-
-    static func escape(_ text: String) -> String {
-        let plain = Set("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~".utf8)
-        let digits = Array("0123456789ABCDEF".utf8)
-        var escaped: [UInt8] = []
-        for byte in text.utf8 {
-            if plain.contains(byte) {
-                escaped.append(byte)
-            } else {
-                escaped += [UInt8(ascii: "%"), digits[Int(byte >> 4)], digits[Int(byte & 15)]]
-            }
-        }
-        return String(decoding: escaped, as: UTF8.self)
+        return "?" + items.map { "\(Escape.url($0.0))=\(Escape.url($0.1))" }.joined(separator: "&")
     }
 }

@@ -1,3 +1,4 @@
+import Escaping
 import FoundationEssentials
 import Hosts
 import Planning
@@ -87,7 +88,7 @@ package struct LabStore: Sendable {
 
     /// The lab whose files these are.
     package func around(_ directory: String) -> Lab? {
-        all().first { "\(directory)/".hasPrefix("\(paths.lab($0.name))/") }
+        all().first { "\(directory)/".hasBytePrefix("\(paths.lab($0.name))/") }
     }
 
     private func unknown(_ what: String) -> Failure {

@@ -1,3 +1,4 @@
+import Escaping
 package import FoundationEssentials
 
 /// How agents and the command line write these values.
@@ -21,7 +22,7 @@ package enum StatusCoding {
             return try decoder().decode(type, from: data)
         } catch {
             let text = String(decoding: data, as: UTF8.self)
-            let translated = firstFormat.reduce(text) { $0.replacing($1.key, with: $1.value) }
+            let translated = firstFormat.reduce(text) { $0.replacingBytes($1.key, with: $1.value) }
             guard translated != text else { throw error }
             return try decoder().decode(type, from: Data(translated.utf8))
         }

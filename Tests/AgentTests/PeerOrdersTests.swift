@@ -78,7 +78,7 @@ struct PeerOrdersTests {
         restore(BackupItem(.volume, "../pages")), restore(BackupItem(.volume, "pages@../merlin")),
         restore(BackupItem(.database, "forum"), into: "--tee=x"), restore(pages, backup("--help", "/x")),
         restore(pages, backup("4f0b", "/x/..")), restore(pages, backup("", "/x")),
-        .save(BackupItem(.volume, "../../etc")),
+        .save(BackupItem(.volume, "../../etc")), .save(BackupItem(.database, "../../etc")),
         .prove(BackupItem(.volume, "..")), .check(part: .max), .check(part: -1),
     ])
     func `a job whose names lead out of their place is refused on each host`(job: BackupJob) throws {

@@ -1,3 +1,4 @@
+import Escaping
 import FoundationEssentials
 import Hosts
 import Planning
@@ -17,11 +18,11 @@ import Testing
         let keeper = Command("sh", ["-c", client ?? "cat > \(file).part && mv \(file).part \(file)"])
         defer { try? FileManager.default.removeItem(atPath: "\(file).part") }
         let script = DatabaseLoad.script(form, into: keeper).replacing("/run/", with: "/tmp/")
-        let result = try await Shell.run(Command("sh", ["-c", "\(input) | sh -c \(Command.quoted(script))"]))
+        let result = try await Shell.run(Command("sh", ["-c", "\(input) | sh -c \(Quote.shell(script))"]))
         return (result.status, FileManager.default.contents(atPath: file).map { String(decoding: $0, as: UTF8.self) })
     }
 
-    private static func print(_ text: String) -> String { "printf %s \(Command.quoted(text))" }
+    private static func print(_ text: String) -> String { "printf %s \(Quote.shell(text))" }
 
     @Test func `what comes whole reaches the client`() async throws {
         let plain = try await Self.run(.plain, Self.print(Self.dump + DatabaseLoad.mark))
@@ -60,7 +61,7 @@ import Testing
         let script = DatabaseLoad.script(from: source, into: client).replacing("/run/", with: "/tmp/")
         // The input stays open until the script has ended, as the operator's end keeps it.
         let input = "PATH=\(directory):$PATH; { echo word; while [ ! -e \(directory)/over ]; do sleep 0.1; done; } | "
-        let whole = "\(input){ sh -c \(Command.quoted(script)); echo $? > \(directory)/over; }"
+        let whole = "\(input){ sh -c \(Quote.shell(script)); echo $? > \(directory)/over; }"
         try await Shell.check(Command("sh", ["-c", whole], timeout: 20))
         #expect(try String(contentsOfFile: "\(directory)/over", encoding: .utf8) == "\(status)\n")
         let kept = FileManager.default.contents(atPath: "\(directory)/given").map {

@@ -1,3 +1,4 @@
+import Escaping
 import Foundation
 import Hosts
 import Planning
@@ -150,7 +151,7 @@ import Testing
         let receiver = Command("sh", ["-c", VolumeTransfer.receiver(target)])
         let result = try await place.run(
             """
-            mkfifo in && { { echo \(Command.quoted(words)); exec sleep 50; } > in & holder=$!
+            mkfifo in && { { echo \(Quote.shell(words)); exec sleep 50; } > in & holder=$!
             \(receiver) < in; status=$?; kill $holder; exit $status; }
             """
         )

@@ -1,3 +1,4 @@
+import Escaping
 import FoundationEssentials
 import Hosts
 import Planning
@@ -46,7 +47,7 @@ extension EndToEnd.OneHost {
         let package = try #require(try await Shell.check(packing).lines.last)
         defer { try? FileManager.default.removeItem(atPath: package) }
         let receiving = lab.command(["lab", "shell", "--name", Labs.one, "kestrel", "--", "tee", "/root/trivet.deb"])
-        try await Shell.check(Command("sh", ["-c", "\(receiving) < \(Command.quoted(package)) > /dev/null"]))
+        try await Shell.check(Command("sh", ["-c", "\(receiving) < \(Quote.shell(package)) > /dev/null"]))
         try await lab.on("kestrel", "apt-get install -y -q /root/trivet.deb", timeout: 300).expect(0)
         try await lab.on("kestrel", "test -s /usr/share/man/man1/trivet.1.gz").expect(0)
         // It goes to every host, and its pages are most of an agent's memory.

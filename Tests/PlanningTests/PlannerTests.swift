@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 import FoundationEssentials
 import Planning
@@ -314,6 +315,6 @@ import Testing
         ("plain", "plain"), ("two words", "'two words'"), ("it's", "'it'\\''s'"), ("", "''"), ("$HOME", "'$HOME'"),
     ])
     func `a word is quoted for a shell only where it must be`(word: String, quoted: String) {
-        #expect(Command.quoted(word) == quoted)
+        #expect(Quote.shell(word) == quoted)
     }
 }

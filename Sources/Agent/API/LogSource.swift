@@ -1,5 +1,6 @@
 internal import AsyncHTTPClient
 internal import Engines
+internal import Escaping
 internal import FoundationEssentials
 internal import NIOCore
 internal import Synchronization
@@ -106,7 +107,7 @@ struct LogSource: Sendable {
             let detail = try await docker.container(id)
             var request = request
             request.options.hasTerminal = detail.config?.hasTerminal ?? false
-            let name = String((detail.name ?? detail.id).drop { $0 == "/" })
+            let name = (detail.name ?? detail.id).trimmingBytePrefix("/")
             let log = try await Log(request) { [docker] in try await docker.logs(container: detail.id, $0) }
             return .container(log, name: name)
         } catch let failure as Docker.Failure where !request.isLocal && failure.code == .notFound {

@@ -1,4 +1,5 @@
 internal import Engines
+internal import Escaping
 internal import Systems
 
 /// Names and paths of a job become arguments of programs that root runs. People type them, peers send them, and each host can write
@@ -8,6 +9,9 @@ extension BackupJob {
     var fault: String? {
         if let item, item.kind == .volume, ![item.volume, item.host ?? item.volume].allSatisfy(VolumeName.isValid) {
             return "`\(item.name)` cannot name a volume"
+        }
+        if let item, item.kind == .database, !Paths.staysInside(item.name) || item.name.unicodeScalars.count > 64 {
+            return "`\(item.name)` cannot name a database"
         }
         return switch self {
         case .check(let part) where !(0..<30).contains(part): "the repository is checked in parts 0 to 29, not \(part)"
@@ -36,12 +40,9 @@ extension BackupRestore {
         return isNamed ? nil : "`\(into)` cannot be the name of what is restored"
     }
 
-    /// Splits a path as the kernel does, by bytes: to Swift a slash with an accent is another character. Nil when a part is empty, `.` or
-    /// `..`.
+    /// The components of a path, or nil when one is empty, `.` or `..`.
     private static func names(in path: String) -> [String]? {
-        let names = path.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false).map {
-            String(decoding: $0, as: UTF8.self)
-        }
+        let names = path.splitBytes(at: "/", keepingEmpty: true)
         return names.contains { ["", ".", ".."].contains($0) } ? nil : names
     }
 }

@@ -1,3 +1,4 @@
+internal import Escaping
 internal import FoundationEssentials
 internal import Hosts
 internal import Planning
@@ -28,7 +29,7 @@ struct SystemdBackupUnit: BackupUnit {
             "--property=StandardOutput=truncate:\(log)", "--property=StandardError=inherit",
         ]
         // systemd would put its own variables in the place of the scripts'.
-        let escaped = words.map { $0.replacing("$", with: "$$") }
+        let escaped = words.map(Escape.dollars)
         return try await Shell.run(Command("systemd-run", options + ["--"] + escaped))
     }
 

@@ -1,4 +1,5 @@
 internal import Engines
+internal import Escaping
 internal import Estate
 internal import Planning
 internal import Systems
@@ -27,7 +28,7 @@ extension VolumeScripts {
     }
 
     func restore(_ restore: BackupRestore) -> Command {
-        let path = (restore.path ?? "").split(separator: "/")
+        let path = (restore.path ?? "").splitBytes(at: "/")
         let arguments = [
             restore.item.volume, restore.snapshot.id, restore.snapshot.folder, restore.path ?? "", restore.into,
             restore.isInPlace == true ? "./\(path.dropLast().joined(separator: "/"))" : "",

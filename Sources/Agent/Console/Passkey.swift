@@ -1,5 +1,6 @@
 internal import Crypto
 internal import CryptoExtras
+internal import Escaping
 internal import FoundationEssentials
 internal import Planning
 
@@ -36,7 +37,7 @@ struct PasskeyAnswer: Decodable, Sendable {
             authenticator.prefix(32).elementsEqual(SHA256.hash(data: Data(name.utf8))),
             authenticator[32] & 0b101 == 0b101
         else { return nil }
-        let text = said.challenge.replacing("-", with: "+").replacing("_", with: "/")
+        let text = said.challenge.replacingBytes("-", with: "+").replacingBytes("_", with: "/")
         let padding = String(repeating: "=", count: (4 - text.utf8.count % 4) % 4)
         return Data(base64Encoded: text + padding).map { String(decoding: $0, as: UTF8.self) }
     }

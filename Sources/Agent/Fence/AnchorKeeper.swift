@@ -1,4 +1,5 @@
 internal import Engines
+internal import Escaping
 internal import Estate
 internal import Hosts
 internal import Logging
@@ -67,7 +68,7 @@ struct AnchorKeeper: Service {
     static func networks(of services: [Docker.Service], among overlays: [Docker.Network]) -> Set<String> {
         let moving = services.filter { $0.spec.labels?[Labels.estate] != nil && $0.spec.mode?.replicated != nil }
         let roomy = overlays.filter { network in
-            network.subnets.allSatisfy { $0.contains(":") || Int($0.split(separator: "/").last ?? "") ?? 32 <= 24 }
+            network.subnets.allSatisfy { $0.contains(":") || Int($0.splitBytes(at: "/").last ?? "") ?? 32 <= 24 }
         }
         return Set(roomy.map(\.id)).intersection(moving.flatMap(\.networks))
     }

@@ -1,4 +1,5 @@
 internal import Engines
+internal import Escaping
 internal import Estate
 internal import FoundationEssentials
 internal import Hummingbird
@@ -99,7 +100,7 @@ struct ImageFetcher: Sendable {
 
     /// It becomes a part of Docker's addresses.
     private static func isPlain(_ image: String) -> Bool {
-        !image.contains("..")
+        !image.containsBytes("..")
             && image.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-._:/@".contains($0)) }
     }
 }

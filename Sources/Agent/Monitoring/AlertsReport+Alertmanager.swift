@@ -1,4 +1,5 @@
 internal import Engines
+internal import Escaping
 internal import Estate
 internal import FoundationEssentials
 internal import Planning
@@ -59,6 +60,6 @@ extension Alertmanager.Alert {
         guard next == AlertsReport.command, let target = labels["target"], let host = URL(string: target)?.host() else {
             return next
         }
-        return routes.contains { $0.host == host } ? "trivet routes \(host)" : "curl -v \(Command.quoted(target))"
+        return routes.contains { $0.host == host } ? "trivet routes \(host)" : "curl -v \(Quote.shell(target))"
     }
 }

@@ -1,5 +1,6 @@
 internal import AsyncHTTPClient
 internal import Engines
+internal import Escaping
 internal import Estate
 internal import FoundationEssentials
 internal import Hosts
@@ -126,7 +127,7 @@ struct MonitoringPart: AgentPart {
             guard let login = HostFile.text(MonitoringSystem.login), request.headers[.authorization] == login else {
                 return Answers.text("who asks must log in\n", status: .unauthorized)
             }
-            guard path.hasPrefix("/api/v1/") else {
+            guard path.hasBytePrefix("/api/v1/") else {
                 return Answers.text("there is no such question\n", status: .notFound)
             }
             let query = request.uri.query.map { "?\($0)" } ?? ""

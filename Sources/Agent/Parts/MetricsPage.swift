@@ -1,3 +1,5 @@
+import Escaping
+
 /// Prometheus' text format.
 struct MetricsPage {
     private(set) var text = ""
@@ -12,18 +14,7 @@ struct MetricsPage {
     mutating func add(_ page: String) { text += page }
 
     mutating func sample(_ labels: [(String, String)], _ value: Int) {
-        let inside = labels.map { "\($0.0)=\"\(Self.escape($0.1))\"" }.joined(separator: ",")
+        let inside = labels.map { "\($0.0)=\(Quote.prometheusLabel($0.1))" }.joined(separator: ",")
         text += inside.isEmpty ? "\(name) \(value)\n" : "\(name){\(inside)} \(value)\n"
-    }
-
-    private static func escape(_ text: String) -> String {
-        text.reduce(into: "") { escaped, character in
-            switch character {
-            case "\\": escaped += "\\\\"
-            case "\"": escaped += "\\\""
-            case "\n": escaped += "\\n"
-            default: escaped.append(character)
-            }
-        }
     }
 }

@@ -1,3 +1,4 @@
+internal import Escaping
 internal import FoundationEssentials
 internal import Glibc
 internal import Hosts
@@ -30,7 +31,7 @@ struct HostFacts: Sendable {
     /// `PRETTY_NAME="Debian GNU/Linux 13 (trixie)"`
     static func release(_ text: String) -> String? {
         let line = text.split(separator: "\n").first { $0.hasPrefix("PRETTY_NAME=") }
-        return line.map { String($0.dropFirst("PRETTY_NAME=".count).filter { $0 != "\"" }) }
+        return line.map { String($0.dropFirst("PRETTY_NAME=".count).replacingBytes("\"", with: "")) }
     }
 
     static func memory(_ text: String) -> Amount? {

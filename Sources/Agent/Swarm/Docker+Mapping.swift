@@ -1,4 +1,5 @@
 internal import Engines
+internal import Escaping
 internal import Estate
 internal import FoundationEssentials
 internal import Platform
@@ -151,7 +152,7 @@ extension Docker.Container {
             stack: stack,
             service: short,
             id: id,
-            name: String((names?.first ?? id).drop { $0 == "/" }),
+            name: (names?.first ?? id).trimmingBytePrefix("/"),
             image: String(ImageReference.origin(of: image ?? "").prefix { $0 != "@" }),
             state: state ?? "",
             health: health,

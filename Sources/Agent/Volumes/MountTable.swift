@@ -1,3 +1,4 @@
+internal import Escaping
 internal import FoundationEssentials
 internal import Systems
 
@@ -29,7 +30,7 @@ struct MountTable: Sendable, Equatable {
     /// Volumes that are mounted somewhere, such as in a container.
     var volumes: [String] {
         lines.compactMap { line in
-            let parts = line.root.split(separator: "/")
+            let parts = line.root.splitBytes(at: "/")
             guard parts.count >= 2, parts[parts.count - 2] == "volumes" else { return nil }
             return String(parts[parts.count - 1])
         }

@@ -1,3 +1,4 @@
+internal import Escaping
 internal import Estate
 internal import Hosts
 internal import Planning
@@ -70,7 +71,7 @@ extension VolumeFiles {
     private func walk(within seconds: Double) async throws -> [String: Measure] {
         let result = try await succeed("measuring the volumes") { $0.command("measure", within: seconds) }
         return result.lines.reduce(into: [:]) { all, line in
-            let words = line.split { $0 == "\t" || $0 == "/" }.map(String.init)
+            let words = line.splitBytes(atAnyOf: "\t/")
             if words.count == 3, VolumeName.isValid(words[2]) { all[words[2]] = Measure(size: Int(words[0])) }
         }
     }

@@ -1,4 +1,5 @@
 internal import Engines
+internal import Escaping
 internal import Estate
 internal import FoundationEssentials
 internal import Hosts
@@ -28,7 +29,7 @@ struct VolumeReader: Sendable {
         } onExpiry: {
             Planning.Failure(.timeout, "Docker does not answer")
         }.reduce(into: [:]) { users, container in
-            let name = String((container.names?.first ?? container.id).drop { $0 == "/" })
+            let name = (container.names?.first ?? container.id).trimmingBytePrefix("/")
             let user = VolumeStatus.User(host: host, container: name, isRunning: container.isAlive)
             for volume in container.trivetVolumes { users[volume, default: []].append(user) }
         }

@@ -1,4 +1,5 @@
 internal import Engines
+internal import Escaping
 internal import FoundationEssentials
 internal import Glibc
 internal import Hosts
@@ -37,7 +38,7 @@ struct VolumeUsers: Sendable {
                 group.addTask { _ = await answer(within: patience) { try await docker.kill(container: user.id) } }
             }
         }
-        return users.map { String(($0.names?.first ?? $0.id).drop { $0 == "/" }) }.sorted()
+        return users.map { ($0.names?.first ?? $0.id).trimmingBytePrefix("/") }.sorted()
     }
 }
 
@@ -77,7 +78,7 @@ struct HostProcesses: VolumeProcesses {
         mounts.split(separator: "\n").compactMap { line in
             let words = line.split(separator: " ")
             guard words.count > 4 else { return nil }
-            let parts = words[3].split(separator: "/")
+            let parts = words[3].splitBytes(at: "/")
             guard parts.count >= 2, parts[0] == "volumes", !parts.contains(".snap") else { return nil }
             return (String(parts[1]), String(words[2]))
         }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Escaping
 import Estate
 import Glibc
 import Planning
@@ -80,7 +81,7 @@ struct AddCommand: AsyncParsableCommand {
         let usual = [
             "compose", "docker-compose", "stack", "docker-stack", "docker", "deploy", "main", "master", "head", "",
         ]
-        let names = compose.lowercased().split(separator: "/").map {
+        let names = compose.lowercased().splitBytes(at: "/").map {
             Paths.slug(String($0.prefix { $0 != "." }.prefix(30)))
         }
         return names.last { !usual.contains($0) } ?? "app"

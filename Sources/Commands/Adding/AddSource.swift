@@ -1,4 +1,5 @@
 import Engines
+import Escaping
 import Estate
 import FoundationEssentials
 import Hosts
@@ -21,7 +22,7 @@ final class AddSource: Sendable {
     private let state = Mutex(State())
 
     init(_ given: String) {
-        let parts = Self.raw(given).split(separator: "/", omittingEmptySubsequences: false)
+        let parts = Self.raw(given).splitBytes(at: "/", keepingEmpty: true)
         guard parts.count > 2, ["http:", "https:"].contains(parts[0]) else {
             (server, path) = (
                 nil, String(HostFile.followed(Paths.join(FileManager.default.currentDirectoryPath, given)).dropFirst())
@@ -37,10 +38,10 @@ final class AddSource: Sendable {
     static func raw(_ address: String) -> String {
         guard address.hasPrefix("http"), address.contains("://") else { return address }
         let plain = String(address.prefix { $0 != "?" && $0 != "#" })
-        guard plain.hasPrefix("https://github.com/") else {
-            return plain.replacing("/-/blob/", with: "/-/raw/").replacing("/-/tree/", with: "/-/raw/")
+        guard plain.hasBytePrefix("https://github.com/") else {
+            return plain.replacingBytes("/-/blob/", with: "/-/raw/").replacingBytes("/-/tree/", with: "/-/raw/")
         }
-        let parts = plain.split(separator: "/").dropFirst(2)
+        let parts = plain.splitBytes(at: "/").dropFirst(2)
         guard parts.dropFirst(2).first.map({ ["blob", "tree", "raw"].contains(String($0)) }) ?? true else {
             return plain
         }
@@ -74,7 +75,7 @@ final class AddSource: Sendable {
     var directories: [String] { state.withLock { $0.directories.sorted() } }
     var asked: [String] { state.withLock { Array($0.files.keys) + $0.directories + $0.toDownload } }
 
-    static func isOutside(_ path: String) -> Bool { path.hasPrefix("/") || path.split(separator: "/").first == ".." }
+    static func isOutside(_ path: String) -> Bool { Paths.isAbsolute(path) || path.splitBytes(at: "/").first == ".." }
 
     func composeFile() async throws -> String {
         let isFile =
@@ -103,7 +104,7 @@ final class AddSource: Sendable {
                 throw Failure(.invalid, "it names more than 200 files", next: "download its directory, and add that")
             }
             for path in paths {
-                let content = try await content(of: "\(server)/\(path.replacing(" ", with: "%20"))")
+                let content = try await content(of: "\(server)/\(path.replacingBytes(" ", with: "%20"))")
                 state.withLock { $0.files[path] = .some(content) }
             }
         }

@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 import Hosts
 import Planning
@@ -46,7 +47,10 @@ struct AddedStack {
     private static func named(_ fault: Fault, at source: AddSource) -> Fault {
         var fault = fault
         if fault.file != "trivet.yaml" { fault.file = "\(source.server ?? "")/\(fault.file)" }
-        fault.problem = fault.problem.replacing("there is no file `", with: "there is no file `\(source.server ?? "")/")
+        fault.problem = fault.problem.replacingBytes(
+            "there is no file `",
+            with: "there is no file `\(source.server ?? "")/"
+        )
         return fault
     }
 
@@ -55,10 +59,10 @@ struct AddedStack {
         let home = String(HostFile.followed(workspace.directory).dropFirst())
         let needed = (source.asked + addition.written.keys).filter { !AddSource.isOutside($0) }
         var top = Paths.directory(of: spec.compose)
-        while !top.isEmpty, !needed.allSatisfy({ $0 == top || $0.hasPrefix("\(top)/") }) {
+        while !top.isEmpty, !needed.allSatisfy({ $0 == top || $0.hasBytePrefix("\(top)/") }) {
             top = Paths.directory(of: top)
         }
-        let stays = source.server == nil && "\(top)/".hasPrefix("\(home)/")
+        let stays = source.server == nil && "\(top)/".hasBytePrefix("\(home)/")
         let placed = { [name = spec.name] (path: String) in
             stays ? Paths.rest(of: path, behind: home) : Paths.join("stacks/\(name)", Paths.rest(of: path, behind: top))
         }

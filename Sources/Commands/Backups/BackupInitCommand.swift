@@ -1,5 +1,6 @@
 import ArgumentParser
 import Converge
+import Escaping
 import Estate
 import Hosts
 import Planning
@@ -66,8 +67,8 @@ struct BackupInitCommand: AsyncParsableCommand {
         var hosts = files
         if case .sftp(_, let path) = estate.backup?.target, estate.backup?.appendOnly == true {
             // A colon would make a name of its own storages of what stands before it.
-            let place = path.hasPrefix("/") ? path : "./\(path)"
-            hosts = "restrict,command=\"rclone serve restic --stdio --append-only '\(place)'\" "
+            let place = Paths.isAbsolute(path) ? path : "./\(path)"
+            hosts = "restrict,command=\"rclone serve restic --stdio --append-only \(Quote.shellAlways(place))\" "
         }
         return [
             hosts + (try authority.backupLogin(of: estate.name).publicLine),

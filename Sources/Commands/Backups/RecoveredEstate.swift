@@ -1,3 +1,4 @@
+import Escaping
 import Trust
 
 /// The operator's directory as a backup holds it.
@@ -12,8 +13,8 @@ struct RecoveredEstate: Sendable {
     init(_ saved: [String: String], seal: EstateSeal) {
         isSealed = seal.isValid(for: saved)
         for (path, text) in saved.sorted(by: { $0.key < $1.key }) where path != EstateSeal.name {
-            let parts = path.split(separator: "/").filter { $0 != "." }
-            guard !path.hasPrefix("/"), !parts.isEmpty, !parts.contains("..") else { continue }
+            let parts = path.splitBytes(at: "/").filter { $0 != "." }
+            guard Paths.staysInside(path), !parts.isEmpty else { continue }
             let place = parts.joined(separator: "/")
             let isAside = !isSealed && Self.isObeyed(parts)
             if isAside { aside.append(place) }
@@ -37,8 +38,8 @@ struct RecoveredEstate: Sendable {
 
     /// ssh runs what `ssh_config` says, git what the settings of a repository say, and it takes any directory with a `HEAD` for
     /// one. For whom `recipients.txt` names secrets are encrypted.
-    private static func isObeyed(_ parts: [Substring]) -> Bool {
+    private static func isObeyed(_ parts: [String]) -> Bool {
         parts == ["ssh_config"] || parts == ["recipients.txt"] || parts.last == "HEAD" || parts.last == ".git"
-            || parts.dropLast().contains { $0.hasPrefix(".") }
+            || parts.dropLast().contains { $0.hasBytePrefix(".") }
     }
 }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Converge
 import Engines
+import Escaping
 import Estate
 import FoundationEssentials
 import Hosts
@@ -102,9 +103,9 @@ struct RestoreCommand: AsyncParsableCommand {
         let items = newest.keys.filter { [.database, .volume].contains($0.kind) }.sorted()
         var (found, path) = (BackupItem.named(text, among: items), String?.none)
         // `site_pages/wxsim/latest.csv`
-        if found.isEmpty, let slash = text.firstIndex(of: "/") {
-            found = BackupItem.named(String(text[..<slash]), among: items).filter { $0.kind == .volume }
-            path = String(text[slash...].dropFirst())
+        if found.isEmpty, let rest = text.bytes(after: "/") {
+            found = BackupItem.named(text.bytes(before: "/"), among: items).filter { $0.kind == .volume }
+            path = rest
         }
         guard found.count < 2 else {
             throw Failure(
@@ -119,7 +120,7 @@ struct RestoreCommand: AsyncParsableCommand {
         }
         if let path,
             path.isEmpty
-                || path.split(separator: "/", omittingEmptySubsequences: false).contains(where: {
+                || path.splitBytes(at: "/", keepingEmpty: true).contains(where: {
                     ["", "..", "."].contains($0)
                 })
         {
@@ -133,10 +134,10 @@ struct RestoreCommand: AsyncParsableCommand {
             throw Failure(.invalid, "\(item) has no tables", next: "leave --table out")
         }
         let day = LocalTime.text(snapshot.time).prefix(10)
-        let file = path?.split(separator: "/").last.map(String.init)
+        let file = path?.splitBytes(at: "/").last
         let usual =
             file.map { replace ? LocalTime.replaced($0, at: Date()) : "\(day)-\($0)" }
-            ?? "\(stem(item))_\(day.replacing("-", with: "_"))"
+            ?? "\(stem(item))_\(day.replacingBytes("-", with: "_"))"
         guard name.map(VolumeName.isValid) ?? true else {
             throw Failure(.invalid, "`\(name ?? "")` cannot name it", next: "use letters, digits, `_`, `.` and `-`")
         }

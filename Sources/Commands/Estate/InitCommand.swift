@@ -1,4 +1,5 @@
 import ArgumentParser
+import Escaping
 import Estate
 import FoundationEssentials
 import Hosts
@@ -63,7 +64,7 @@ struct InitCommand: AsyncParsableCommand {
     }
 
     private func defaultName(_ directory: String) -> String {
-        let last = directory.split(separator: "/").last.map(String.init) ?? "my-estate"
+        let last = directory.splitBytes(at: "/").last ?? "my-estate"
         let plain = last.lowercased().filter { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") }
         return plain.first?.isLetter ?? false ? plain : "my-estate"
     }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Converge
 import Engines
+import Escaping
 import Estate
 import FoundationEssentials
 import Hosts
@@ -42,7 +43,7 @@ struct Workspace: Sendable {
                 next: "trivet init, or name it: --estate FILE"
             )
         }
-        let absolute = path.hasPrefix("/") ? path : "\(here)/\(path)"
+        let absolute = Paths.isAbsolute(path) ? path : "\(here)/\(path)"
         guard HostFile.exists(absolute) else {
             throw Failure(
                 .invalid,
@@ -53,7 +54,7 @@ struct Workspace: Sendable {
         var isDirectory = false
         if let status = FileStatus(absolute) { isDirectory = status.isDirectory }
         directory = isDirectory ? absolute : HostFile.parent(of: absolute)
-        file = isDirectory ? "trivet.yaml" : String(absolute.split(separator: "/").last ?? "trivet.yaml")
+        file = isDirectory ? "trivet.yaml" : Paths.name(of: absolute)
         if let draft = (try? text()).flatMap(EstateReader.draft) { TimeoutFactor.raise(to: draft.timeoutFactor) }
     }
 
@@ -77,7 +78,7 @@ struct Workspace: Sendable {
         let directory = directory
         return FileSource { path in
             if let own = GrafanaFiles.all[path] { return own }
-            let absolute = path.hasPrefix("/") ? path : "\(directory)/\(path)"
+            let absolute = Paths.isAbsolute(path) ? path : "\(directory)/\(path)"
             return HostFile.read(absolute).map(FileText.text)
         } isDirectory: {
             FileSystem.isDirectory(Paths.join(directory, $0))
@@ -224,7 +225,7 @@ struct Workspace: Sendable {
 
     /// All by which the estate could be applied from another machine. What lies outside of its directory is not kept.
     private func kept(with read: [String: String], _ secrets: [String: Secret]) async -> [String: String] {
-        let own = read.filter { path, _ in !path.hasPrefix("/") && !path.split(separator: "/").contains("..") }
+        let own = read.filter { path, _ in Paths.staysInside(path) }
         var all = beside.reduce(into: own) { $0[$1] = HostFile.text("\(directory)/\($1)") }
         all[EstateSeal.name] = await seal(secrets)?.text(of: all)
         return all

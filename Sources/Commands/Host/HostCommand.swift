@@ -1,4 +1,5 @@
 import ArgumentParser
+import Escaping
 import Estate
 import Hosts
 import Planning
@@ -35,7 +36,7 @@ struct HostCommand: AsyncParsableCommand {
             let host = try workspace.draft().chosen(name)
             let script =
                 command.isEmpty
-                ? "exec \"${SHELL:-sh}\" -l" : "exec " + command.map(Command.quoted).joined(separator: " ")
+                ? "exec \"${SHELL:-sh}\" -l" : "exec " + command.map(Quote.shell).joined(separator: " ")
             let interactive = Terminal.isInteractive
             try Successor.become(workspace.connector.command(for: host, script: script, terminal: interactive))
         }

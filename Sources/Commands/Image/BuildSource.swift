@@ -1,3 +1,4 @@
+import Escaping
 import Hosts
 import Planning
 import Systems
@@ -29,13 +30,13 @@ struct BuildSource: Sendable {
             )
         }
         self.recipe = recipe
-        name = place.split(separator: "/").last.map(String.init) ?? "Dockerfile"
+        name = place.splitBytes(at: "/").last ?? "Dockerfile"
         ignored = HostFile.text("\(place).dockerignore") ?? HostFile.text("\(root)/.dockerignore") ?? ""
     }
 
     /// A name for the image; nil for a directory without one, such as `/`.
     var imageName: String? {
-        let last = directory.split(separator: "/").last?.lowercased() ?? ""
+        let last = directory.splitBytes(at: "/").last?.lowercased() ?? ""
         let plain = last.map { $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) ? $0 : "-" }
         let isEdge = { (letter: Character) in "._-".contains(letter) }
         let name = String(plain.drop(while: isEdge).reversed().drop(while: isEdge).reversed())

@@ -1,3 +1,4 @@
+import Escaping
 import Glibc
 
 /// The rules of a `.dockerignore` (docs.docker.com/build/concepts/context/#dockerignore-files).
@@ -15,7 +16,7 @@ struct IgnoreRules: Sendable, Equatable {
             var pattern = line.trimmed
             let isException = pattern.first == "!"
             if isException { pattern = pattern.dropFirst().trimmed }
-            let parts = pattern.split(separator: "/").filter { $0 != "." }.flatMap(Self.parts)
+            let parts = pattern.splitBytes(at: "/").filter { $0 != "." }.flatMap(Self.parts)
             return parts.isEmpty ? nil : Rule(parts: parts, isException: isException)
         }
     }
@@ -29,8 +30,8 @@ struct IgnoreRules: Sendable, Equatable {
     }
 
     /// `**.log` is `**/*.log`.
-    private static func parts(of name: Substring) -> [String] {
-        guard name.hasPrefix("**"), name != "**" else { return [String(name)] }
+    private static func parts(of name: String) -> [String] {
+        guard name.hasPrefix("**"), name != "**" else { return [name] }
         return ["**", String(name.dropFirst())]
     }
 

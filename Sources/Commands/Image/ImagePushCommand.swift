@@ -1,4 +1,5 @@
 import ArgumentParser
+import Escaping
 import Estate
 import Hosts
 import Planning
@@ -84,7 +85,7 @@ struct LocalImage: Sendable {
     ///
     /// - Parameter own: the estate's registry.
     static func plainName(of image: String, own: String?) -> String {
-        let parts = image.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+        let parts = image.splitBytes(at: "/", keepingEmpty: true)
         guard parts.count > 1, parts[0] != own else { return image }
         guard parts[0] == "localhost" || parts[0].contains(where: { ".:".contains($0) }) else { return image }
         return parts.dropFirst(parts[1] == "library" ? 2 : 1).joined(separator: "/")

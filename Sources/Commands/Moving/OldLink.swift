@@ -1,3 +1,4 @@
+internal import Escaping
 internal import Estate
 internal import Hosts
 internal import Moving
@@ -42,7 +43,7 @@ struct OldLink: Sendable {
     func run(_ script: String, input: String? = nil) async throws -> String {
         var command = workspace.connector.command(
             login: "ssh://\(login)",
-            script: "exec \(settings["user"] == "root" ? "" : "sudo -n ")sh -c \(Command.quoted(script))"
+            script: "exec \(settings["user"] == "root" ? "" : "sudo -n ")sh -c \(Quote.shell(script))"
         )
         (command.input, command.timeout) = (input, 86_400)
         let result = try await Shell.run(command)
@@ -94,7 +95,7 @@ struct OldLink: Sendable {
             plan.oldScript(of: app, names: estate.stack(named: app)?.routes.map(\.hostName) ?? [])
         )
         let keys = try await run(
-            "mkdir -p -m 700 /etc/trivet-moving && cat > \(file).$$ && mv \(file).$$ \(file) && sh \(file) admit \(Command.quoted(key))",
+            "mkdir -p -m 700 /etc/trivet-moving && cat > \(file).$$ && mv \(file).$$ \(file) && sh \(file) admit \(Quote.shell(key))",
             input: script
         )
         try await perform("link", settings["user"] ?? "", settings["hostname"] ?? "", settings["port"] ?? "22", keys)

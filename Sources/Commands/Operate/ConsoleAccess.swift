@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 import FoundationEssentials
 import Hosts
@@ -28,7 +29,7 @@ struct ConsoleAccess {
             }
         } else if let person = command.remove {
             let isKnown = try await known().contains { $0.person == person }
-            _ = try await ask("POST", "/v1/console/people/\(person.percentEncoded)/remove")
+            _ = try await ask("POST", "/v1/console/people/\(Escape.url(person))/remove")
             // Links are known by their seal alone: there may have been one.
             Terminal.say(
                 isKnown

@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 import ArgumentParser
 import FoundationEssentials
@@ -65,11 +66,11 @@ extension ContainerStatus: Listable {
 
     /// Without its registry and its digest.
     private var shortImage: String {
-        let name = image.prefix { $0 != "@" }
-        let registry = name.prefix { $0 != "/" }
+        let name = image.bytes(before: "@")
+        let registry = name.bytes(before: "/")
         let isRegistry =
             registry.count < name.count && (registry.contains { ".:".contains($0) } || registry == "localhost")
-        return String(isRegistry ? name.dropFirst(registry.count + 1) : name)
+        return isRegistry ? name.trimmingBytePrefix("\(registry)/") : name
     }
 
     func matches(_ word: String) -> Bool {

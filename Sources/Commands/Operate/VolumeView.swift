@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 import FoundationEssentials
 import Hosts
@@ -44,7 +45,7 @@ struct VolumeView: Sendable {
     }
 
     func snapshots(of name: String) async throws -> VolumeReply {
-        let path = "/v1/volumes/snapshots?volume=\(name.percentEncoded)"
+        let path = "/v1/volumes/snapshots?volume=\(Escape.url(name))"
         return try await ask(AgentRequest("GET", path), on: nil, within: 30)
     }
 

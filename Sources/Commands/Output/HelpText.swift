@@ -77,6 +77,7 @@ enum HelpText {
     }
 
     private static func isOpen(_ text: String) -> Bool {
-        text.count { $0 == "[" } > text.count { $0 == "]" } || !text.count { $0 == "`" }.isMultiple(of: 2)
+        text.count { $0 == "[" } > text.count { $0 == "]" }
+            || !text.utf8.count { $0 == UInt8(ascii: "`") }.isMultiple(of: 2)
     }
 }

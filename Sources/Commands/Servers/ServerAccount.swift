@@ -1,4 +1,5 @@
 internal import Engines
+internal import Escaping
 internal import Estate
 internal import FoundationEssentials
 internal import Hosts
@@ -48,7 +49,7 @@ struct ServerAccount: Sendable {
         switch spec.provider {
         case .hetzner:
             let address = endpoint ?? Hetzner.address
-            guard address.hasPrefix("https://") || URL(string: address)?.host() == "127.0.0.1" else {
+            guard address.hasBytePrefix("https://") || URL(string: address)?.host() == "127.0.0.1" else {
                 throw Failure(
                     .invalid,
                     "HCLOUD_ENDPOINT would get the token without HTTPS",

@@ -1,3 +1,4 @@
+import Escaping
 import Planning
 import Platform
 import Systems
@@ -122,7 +123,7 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         }
     }
 
-    func address(_ subject: String) -> String { "/do/\(rawValue)?on=\(subject.percentEncoded)" }
+    func address(_ subject: String) -> String { "/do/\(rawValue)?on=\(Escape.url(subject))" }
     func link(_ subject: String) -> HTML { "<a class=\"button\" href=\"\(address(subject))\">\(title)</a>" }
 }
 

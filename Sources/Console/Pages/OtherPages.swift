@@ -1,3 +1,4 @@
+import Escaping
 import FoundationEssentials
 import Planning
 import Platform
@@ -59,7 +60,7 @@ struct RoutesPage: Page {
         return "<tr><td>\(link(route.host, snapshot))</td>\(more)<td>\(state)</td></tr>"
     }
 
-    private static func service(_ name: String) -> HTML { "<a href=\"/services/\(name.percentEncoded)\">\(name)</a>" }
+    private static func service(_ name: String) -> HTML { "<a href=\"/services/\(Escape.url(name))\">\(name)</a>" }
 }
 
 /// What fires, how each watch is, and what is silenced.

@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 import Engines
 import FoundationEssentials
@@ -143,7 +144,7 @@ struct ServicePage: Page {
     private func news(_ images: ServiceStatus.Images?) -> HTML {
         guard let images, let new = images.new else { return "" }
         let link = images.link.flatMap {
-            $0.hasPrefix("https://") ? " <a href=\"\($0)\" rel=\"noreferrer\">What changed</a>" as HTML : nil
+            $0.hasBytePrefix("https://") ? " <a href=\"\($0)\" rel=\"noreferrer\">What changed</a>" as HTML : nil
         }
         return
             "<p>\(Words.warning(images.refusal.map { "The image \(new) was refused: \($0)." } ?? "New image: \(new)."))\(link)</p>"

@@ -1,3 +1,4 @@
+import Escaping
 import FoundationEssentials
 import Planning
 import Systems
@@ -39,7 +40,7 @@ enum Words {
         let words = text.split(separator: " ").map(String.init)
         let page =
             words.count > 2 && words[1] == "logs"
-            ? "/services/\(words[2].percentEncoded)"
+            ? "/services/\(Escape.url(words[2]))"
             : Frame.pages.first { $0.command == text }.map { type(of: $0).path }
         return page.map { "<a href=\"\($0)\"><code>\(text)</code></a>" } ?? "<code>\(text)</code>"
     }

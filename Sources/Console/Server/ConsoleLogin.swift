@@ -1,3 +1,4 @@
+internal import Escaping
 internal import HTTPTypes
 internal import Hummingbird
 
@@ -36,7 +37,7 @@ extension ConsoleLogin {
     func isOwnSite(_ request: Request) -> Bool {
         guard isOwn(request.head.authority) else { return false }
         if let site = HTTPField.Name("Sec-Fetch-Site").flatMap({ request.headers[$0] }) { return site == "same-origin" }
-        let origin = request.headers[.origin]?.split(separator: "/").last.map(String.init)
+        let origin = request.headers[.origin]?.splitBytes(at: "/").last
         return origin != nil && isOwn(origin)
     }
 }

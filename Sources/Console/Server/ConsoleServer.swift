@@ -1,3 +1,4 @@
+internal import Escaping
 internal import FoundationEssentials
 internal import HTTPTypes
 internal import Hosts
@@ -304,7 +305,7 @@ struct ConsoleServer: Sendable {
     private func tellLines(of name: String, to events: AsyncStream<String>.Continuation) async {
         while !Task.isCancelled {
             let isContainer = await current()?.containers.contains { $0.id == name } ?? false
-            let target = "\(isContainer ? "container" : "service")=\(name.percentEncoded)"
+            let target = "\(isContainer ? "container" : "service")=\(Escape.url(name))"
             let (fresh, signals) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
             let lines = Shared(FreshLines())
             async let telling: Void = {

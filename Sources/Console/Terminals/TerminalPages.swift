@@ -1,3 +1,4 @@
+import Escaping
 import FoundationEssentials
 import Planning
 import Platform
@@ -30,7 +31,7 @@ struct TerminalsPage: Page {
 
     /// The command behind a button; nil where there is no such thing.
     static func words(_ place: String, _ snapshot: Snapshot) -> (name: String, words: [String])? {
-        let parts = place.split(separator: "/", maxSplits: 1).map(String.init)
+        let parts = place.splitBytes(at: "/", maxSplits: 1)
         guard parts.count == 2 else { return nil }
         let name = parts[1]
         if parts[0] == "host", snapshot.status.hosts.contains(where: { $0.name == name }) {

@@ -1,3 +1,4 @@
+internal import Escaping
 internal import Hosts
 internal import Planning
 
@@ -30,7 +31,7 @@ struct Terminals: Sendable {
         ]
         let result = try await tmux(
             settings + [
-                "new-session", "-d", "-s", id, "-n", name.replacing("#", with: "##"), "-x", "120", "-y", "32", "--",
+                "new-session", "-d", "-s", id, "-n", Escape.tmuxFormat(name), "-x", "120", "-y", "32", "--",
                 command.executable,
             ]
                 + command.arguments
@@ -77,7 +78,8 @@ struct Terminals: Sendable {
                     id,
                     input: text
                 )
-            case "key" where !piece[1].contains("'"): try await ask([], "send-keys -t \(id) -- '\(piece[1])'", id)
+            case "key" where !piece[1].containsBytes("'"):
+                try await ask([], "send-keys -t \(id) -- \(Quote.shellAlways(piece[1]))", id)
             case "size":
                 let size = piece[1].split(separator: "x").compactMap { Int($0) }
                 guard size.count == 2, size.allSatisfy((2...1000).contains) else { continue }

@@ -1,4 +1,5 @@
 package import AsyncHTTPClient
+internal import Escaping
 internal import FoundationEssentials
 internal import NIOCore
 
@@ -55,7 +56,7 @@ extension Docker.Client {
         body: [UInt8]? = nil
     ) async throws -> [UInt8] {
         let operation = "\(method.rawValue) \(path)"
-        let prefix = try await version.prefix(of: self, toUpdate: path.hasSuffix("/update"))
+        let prefix = try await version.prefix(of: self, toUpdate: path.hasByteSuffix("/update"))
         let answer = try await translating(operation) {
             try await wire.send(method, prefix + path, query: query, headers: headers, body: body)
         }

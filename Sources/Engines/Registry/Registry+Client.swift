@@ -1,4 +1,5 @@
 internal import AsyncHTTPClient
+internal import Escaping
 internal import FoundationEssentials
 internal import NIOCore
 internal import NIOSSL
@@ -116,7 +117,7 @@ package enum Registry {
             for _ in 0..<3 where (300..<400).contains(answer.status) {
                 let next = answer.header("Location") ?? ""
                 answer =
-                    try await next.hasPrefix("/")
+                    try await Paths.isAbsolute(next)
                     ? send(method, base + next, authorizations[repository]) : send(method, next, nil)
             }
             if [401, 403, 404].contains(answer.status) { throw Failure.missing }
@@ -135,7 +136,7 @@ package enum Registry {
                 var token, other: String?
             }
             func value(_ key: String) -> String? {
-                challenge.firstRange(of: "\(key)=\"").map { String(challenge[$0.upperBound...].prefix { $0 != "\"" }) }
+                challenge.bytes(after: "\(key)=\"")?.bytes(before: "\"")
             }
             guard challenge.lowercased().hasPrefix("bearer"), let realm = value("realm") else {
                 guard let basic else { throw Failure.missing }
@@ -153,7 +154,7 @@ package enum Registry {
         private func send(_ method: Wire.Method, _ address: String, _ authorization: String?) async throws
             -> Wire.Answer
         {
-            guard address.hasPrefix("https://") || address.hasPrefix("\(base)/") else {
+            guard address.hasBytePrefix("https://") || address.hasBytePrefix("\(base)/") else {
                 throw Failure.unreachable("it refers to a server without HTTPS")
             }
             var wire = Wire(http: http, base: address, deadline: deadline)

@@ -1,3 +1,4 @@
+import Escaping
 package import FoundationEssentials
 
 /// What restic prints with `--json` (restic.readthedocs.io/en/stable/075_scripting.html).
@@ -9,7 +10,7 @@ package enum Restic {
         package var tags: [String]
 
         /// The one directory at its top, called as the last part of the place that it was made of.
-        package var folder: String { paths.first?.split(separator: "/").last.map(String.init) ?? "" }
+        package var folder: String { paths.first?.splitBytes(at: "/").last ?? "" }
 
         private enum Key: String, CodingKey { case id, time, paths, tags }
 

@@ -1,3 +1,4 @@
+internal import Escaping
 internal import FoundationEssentials
 
 /// What Umbrel, Coolify and Dokploy do for the files of their catalogues. Each reader says whether the file is one of its own.
@@ -26,7 +27,7 @@ extension StackAddition {
             )
             // Swarm chooses addresses itself.
             let address = service.value["networks"]?["default"]?["ipv4_address"]?.text
-            if let address, address.hasPrefix("$") { exports[address.filter { !"${}".contains($0) }] = service.key }
+            if let address, address.hasBytePrefix("$") { exports[address.filter { !"${}".contains($0) }] = service.key }
         }
         if let settings = proxy?["environment"].map(ComposeMerge.keyed) {
             changes.set(["services", "app_proxy"], to: .number("!reset null"))
@@ -74,7 +75,7 @@ extension StackAddition {
         var names: [String: String] = [:]
         for service in root["services"]?.entries ?? [] where service.value["network_mode"] == nil {
             for entry in service.value["environment"].map(ComposeMerge.keyed)?.entries ?? [] {
-                guard let (key, port) = site(entry.key), names[key] == nil, entry.value.text?.hasPrefix("$") != true
+                guard let (key, port) = site(entry.key), names[key] == nil, entry.value.text?.hasBytePrefix("$") != true
                 else { continue }
                 names[key] = name(ForeignRoute(service: service.key, port: port ?? usualPort))
             }
@@ -141,7 +142,7 @@ extension StackAddition {
         for mount in all("mounts") {
             guard let name = mount["filePath"]?.text, let content = mount["content"]?.text.map({ template.fill($0) })
             else { continue }
-            let path = beside("../files/" + name.split(separator: "/").filter { $0 != ".." }.joined(separator: "/"))
+            let path = beside("../files/" + name.splitBytes(at: "/").filter { $0 != ".." }.joined(separator: "/"))
             written[path] = content.text
             if content.isSecret {
                 remarks.append("\(Paths.name(of: path)) holds a password: keep it out of version control")

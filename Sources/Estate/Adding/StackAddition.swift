@@ -1,3 +1,5 @@
+import Escaping
+
 /// Makes a stack of somebody's Compose file, which stays as it is: values and routes go into the estate file, and what must differ
 /// here into a file that is merged over it.
 package final class StackAddition {

@@ -1,10 +1,12 @@
+import Escaping
+
 /// Reads as much of TOML as Dokploy's templates use: tables, lists of tables, texts, lists and bare values.
 struct TOML {
-    private var rest: Substring
+    private var rest: Substring.UnicodeScalarView
 
     /// Each table with its name, in the order of the file; nil for what cannot be read.
     static func tables(in text: String) -> [(name: String, values: YAMLValue)]? {
-        var reader = TOML(rest: text.replacing("\r\n", with: "\n").drop { $0 == "\u{feff}" })
+        var reader = TOML(rest: text.replacingBytes("\r\n", with: "\n").unicodeScalars.drop { $0 == "\u{feff}" })
         var tables: [(name: String, values: YAMLValue)] = [("", .mapping([]))]
         while reader.skipBlanks() {
             if reader.take("[") {
@@ -19,7 +21,7 @@ struct TOML {
     }
 
     private mutating func entry(depth: Int) -> YAMLValue.Entry? {
-        let key = String(take { $0 != "=" && $0 != "\n" }.filter { !" \t\"'".contains($0) })
+        let key = take { $0 != "=" && $0 != "\n" }.splitBytes(atAnyOf: " \t\"'").joined()
         return take("=") && skipBlanks() ? value(depth: depth).map { .init(key: key, value: $0) } : nil
     }
 
@@ -28,7 +30,7 @@ struct TOML {
         for quote in ["\"\"\"", "'''", "\"", "'"] where take(quote) { return text(until: quote).map(YAMLValue.text) }
         if take("[") { return parts(until: "]") { $0.value(depth: depth + 1) }.map(YAMLValue.list) }
         if take("{") { return parts(until: "}") { $0.entry(depth: depth + 1) }.map(YAMLValue.mapping) }
-        let word = take { !$0.isWhitespace && !",]}#".contains($0) }
+        let word = take { !$0.properties.isWhitespace && !",]}#".unicodeScalars.contains($0) }
         return word.isEmpty ? nil : .text(word.filter { $0 != "_" })
     }
 
@@ -46,43 +48,45 @@ struct TOML {
     private mutating func text(until quote: String) -> String? {
         if quote.count == 3 { _ = take("\n") }
         var text = ""
-        while quote.count == 3 && rest.hasPrefix(quote + quote.prefix(1)) || !take(quote) {
+        while quote.count == 3 && rest.starts(with: (quote + quote.prefix(1)).unicodeScalars) || !take(quote) {
             guard let next = rest.popFirst() else { return nil }
             guard next == "\\", quote.first == "\"", let escaped = rest.popFirst() else {
-                text.append(next)
+                text.unicodeScalars.append(next)
                 continue
             }
-            if escaped.isWhitespace {
-                _ = take(while: \.isWhitespace)
-            } else if escaped == "u", let scalar = UInt32(rest.prefix(4), radix: 16).flatMap(Unicode.Scalar.init) {
+            if escaped.properties.isWhitespace {
+                _ = take(while: \.properties.isWhitespace)
+            } else if escaped == "u",
+                let scalar = UInt32(String(rest.prefix(4)), radix: 16).flatMap(Unicode.Scalar.init)
+            {
                 text.unicodeScalars.append(scalar)
                 rest = rest.dropFirst(4)
             } else {
-                text.append(Self.escapes[escaped] ?? escaped)
+                text.unicodeScalars.append(Self.escapes[escaped] ?? escaped)
             }
         }
         return text
     }
 
-    private static let escapes: [Character: Character] = ["n": "\n", "t": "\t", "r": "\r"]
+    private static let escapes: [Unicode.Scalar: Unicode.Scalar] = ["n": "\n", "t": "\t", "r": "\r"]
 
     /// - Returns: whether anything follows.
     private mutating func skipBlanks() -> Bool {
-        _ = take(while: \.isWhitespace)
+        _ = take(while: \.properties.isWhitespace)
         while take("#") {
             _ = take { $0 != "\n" }
-            _ = take(while: \.isWhitespace)
+            _ = take(while: \.properties.isWhitespace)
         }
         return !rest.isEmpty
     }
 
     private mutating func take(_ prefix: String) -> Bool {
-        guard rest.hasPrefix(prefix) else { return false }
+        guard rest.starts(with: prefix.unicodeScalars) else { return false }
         rest = rest.dropFirst(prefix.count)
         return true
     }
 
-    private mutating func take(while isPart: (Character) -> Bool) -> String {
+    private mutating func take(while isPart: (Unicode.Scalar) -> Bool) -> String {
         let part = rest.prefix(while: isPart)
         rest = rest[part.endIndex...]
         return String(part)

@@ -1,3 +1,5 @@
+import Escaping
+
 /// Merges Compose files by the rules of the Compose specification.
 enum ComposeMerge {
     /// - Parameter path: keys from the top of the document.
@@ -72,10 +74,10 @@ enum ComposeMerge {
     static func keyed(_ node: YAMLNode) -> YAMLNode {
         guard case .list(let items) = node.content, items.allSatisfy({ $0.text != nil }) else { return node }
         return items.reduce(into: YAMLNode(content: .mapping([]), position: node.position)) { mapping, item in
-            let halves = (item.text ?? "").split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+            let halves = (item.text ?? "").splitBytes(at: "=", maxSplits: 1, keepingEmpty: true)
             var value = item
-            value.content = halves.count == 2 ? .scalar(String(halves[1]), plain: false) : .scalar("", plain: true)
-            mapping.set(String(halves[0]), to: value, at: item.position)
+            value.content = halves.count == 2 ? .scalar(halves[1], plain: false) : .scalar("", plain: true)
+            mapping.set(halves[0], to: value, at: item.position)
         }
     }
 

@@ -1,3 +1,5 @@
+import Escaping
+
 /// `NAME=value` lines as Compose reads them: comments, quotes, escapes, `export`, and variables in values.
 ///
 /// Compose's own reader is the measure but for two things: `NAME= # note` is empty and not `# note`, and a line break in
@@ -31,7 +33,7 @@ struct EnvironmentFile {
         self.values = values
         self.variables = variables
         self.faults = faults
-        rest = text.replacing("\r\n", with: "\n").unicodeScalars[...]
+        rest = text.replacingBytes("\r\n", with: "\n").unicodeScalars[...]
         if rest.first == "\u{feff}" { rest = rest.dropFirst() }
     }
 
@@ -139,7 +141,7 @@ extension EnvironmentFile {
         faults: FaultList,
         variables: (String) -> String?
     ) {
-        let lines = text.replacing("\r\n", with: "\n").unicodeScalars.split(
+        let lines = text.replacingBytes("\r\n", with: "\n").unicodeScalars.split(
             separator: "\n",
             omittingEmptySubsequences: false
         )

@@ -1,3 +1,5 @@
+import Escaping
+
 /// An image in the estate's own registry.
 package struct OwnImage: Sendable, Equatable {
     package struct Trouble: Error, Equatable {
@@ -49,7 +51,7 @@ extension ServiceConversion {
 
     /// The command that brings a new version of the service's image; nil for one of another registry.
     func command(for build: Cursor) -> String? {
-        guard let own = stack.estate.registry, image.hasPrefix("\(own.server)/"), !image.contains("@") else {
+        guard let own = stack.estate.registry, image.hasBytePrefix("\(own.server)/"), !image.contains("@") else {
             return nil
         }
         return command(for: build, as: String(image.dropFirst(own.server.count + 1)))
@@ -73,6 +75,6 @@ extension ServiceConversion {
             let shown = value.flatMap { stack.secrets.shown($0) == $0 ? "=\($0)" : nil }
             words += ["--build-arg", key + (shown ?? "")]
         }
-        return (["trivet image build"] + (words + ["--tag", tag]).map(ShellWord.quoted)).joined(separator: " ")
+        return (["trivet image build"] + (words + ["--tag", tag]).map(Quote.shell)).joined(separator: " ")
     }
 }

@@ -1,3 +1,5 @@
+import Escaping
+
 /// Paths beside the Compose file are on the operator's machine: a file becomes a config, and a directory a volume.
 extension ServiceConversion {
     private static let fileEndings: Set<Substring> = [
@@ -24,8 +26,8 @@ extension ServiceConversion {
             )
             return nil
         }
-        for other in parts.directories.values.sorted() where path.hasPrefix("\(other)/") || other.hasPrefix("\(path)/")
-        {
+        for other in parts.directories.values.sorted()
+        where path.hasBytePrefix("\(other)/") || other.hasBytePrefix("\(path)/") {
             cursor.note("`\(path)` and `\(other)` are two volumes here: neither shows what is written to the other")
         }
         declare(name, for: source, seed: isDirectory ? path : nil, cursor)
@@ -56,7 +58,7 @@ extension ServiceConversion {
         parts.volumes.rendered[name] = .texts(["driver": StackConversion.driver])
         parts.remarks.insert("\(source) is the volume \(volume.name)")
         let filling = volume.seed.map {
-            "filled from the directory when it is made; later by `trivet volume copy \(volume.name) --from \(ShellWord.quoted($0))`"
+            "filled from the directory when it is made; later by `trivet volume copy \(volume.name) --from \(Quote.shell($0))`"
         }
         cursor.note("made the volume `\(volume.name)`, \(filling ?? "which begins empty")")
         if stack.estate.storage.engine == .directory, stack.estate.hosts.count > 1 {

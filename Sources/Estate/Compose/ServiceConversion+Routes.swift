@@ -1,3 +1,5 @@
+import Escaping
+
 /// A site that another proxy would serve: the service would run and nobody reach it.
 package struct ForeignRoute: Sendable, Equatable {
     package var service: String
@@ -15,7 +17,7 @@ extension ServiceConversion {
     /// The first port that the file says it listens on.
     var likelyPort: Int? {
         let exposed = (cursor.node["expose"]?.items ?? []).compactMap {
-            Names.port(String($0.text?.prefix { $0 != "/" } ?? ""))
+            Names.port(String($0.text?.bytes(before: "/") ?? ""))
         }
         return (exposed + ports.filter { $0.transport == "tcp" }.map(\.target)).first { $0 != 22 }
     }
@@ -54,8 +56,8 @@ extension ServiceConversion {
     }
 
     private func sites(_ names: some StringProtocol, port: String?, hasLogin: Bool, hasPath: Bool) -> [ForeignRoute] {
-        let hosts = String(names).lowercased().split { " ,`\"'".contains($0) }.map { word in
-            String((word.split(separator: "://").last ?? "").prefix { $0 != ":" && $0 != "/" })
+        let hosts = String(names).lowercased().splitBytes(atAnyOf: " ,`\"'").map { word in
+            (word.splitBytes(at: "://").last ?? "").bytes(before: "/").bytes(before: ":")
         }.filter(Names.isHostName)
         let caution =
             hasLogin
@@ -91,12 +93,12 @@ extension ServiceConversion {
             let service = all["\(key.dropLast("rule".count))service"]?.lowercased() ?? ""
             // Traefik's own pages.
             guard !service.hasSuffix("@internal") else { return [] }
-            let names = " \(rule)".replacing("Host:", with: "Host(").split(separator: "Host(").dropFirst().map {
+            let names = " \(rule)".replacingBytes("Host:", with: "Host(").split(separator: "Host(").dropFirst().map {
                 $0.prefix { $0 != ")" && $0 != ";" }
             }
             let port =
                 all["traefik.http.services.\(service.prefix { $0 != "@" }).loadbalancer.server.port"]
-                ?? all[key.replacing("frontend.rule", with: "port")].flatMap { Int($0) == nil ? nil : $0 }
+                ?? all[key.replacingBytes("frontend.rule", with: "port")].flatMap { Int($0) == nil ? nil : $0 }
             return sites(
                 names.joined(separator: ","),
                 port: port ?? anyPort,
@@ -119,7 +121,7 @@ extension ServiceConversion {
                 names,
                 port: String(port),
                 hasLogin: hasLogin,
-                hasPath: proxy.value.hasPrefix("/") || proxy.key.contains("handle")
+                hasPath: Paths.isAbsolute(proxy.value) || proxy.key.contains("handle")
             )
         }
     }

@@ -1,3 +1,5 @@
+import Escaping
+
 extension ServiceConversion {
     /// Its catalogue writes a file's content into the mount.
     private static let keysOfCoolify = ["content", "is_directory", "isDirectory", "mode"]
@@ -30,7 +32,7 @@ extension ServiceConversion {
     private func temporary(_ cursor: Cursor) -> YAMLValue? {
         guard let text = cursor.text("a directory such as `/run`") else { return nil }
         let halves = text.split(separator: ":", maxSplits: 1).map(String.init)
-        guard let target = halves.first, target.hasPrefix("/") else {
+        guard let target = halves.first, Paths.isAbsolute(target) else {
             cursor.fault("`\(text)` is no directory of the container", "write a path such as `/run`")
             return nil
         }
@@ -45,7 +47,7 @@ extension ServiceConversion {
     /// `[source:]target[:options]`
     private func shortVolume(_ cursor: Cursor) -> YAMLValue? {
         guard let text = cursor.text("`data:/var/lib/data`") else { return nil }
-        var parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
+        var parts = text.splitBytes(at: ":", keepingEmpty: true)
         let source = parts.count > 1 ? parts.removeFirst() : nil
         let target = parts.removeFirst()
         let options = (parts.first ?? "").split(separator: ",").map(String.init)
@@ -53,11 +55,11 @@ extension ServiceConversion {
             "ro", "rw", "z", "Z", "nocopy", "cached", "delegated", "consistent", "rprivate", "private", "rshared",
             "shared", "rslave", "slave",
         ]
-        guard target.hasPrefix("/"), source != "", parts.count <= 1, options.allSatisfy(known.contains) else {
+        guard Paths.isAbsolute(target), source != "", parts.count <= 1, options.allSatisfy(known.contains) else {
             cursor.fault("`\(text)` is no volume", "write `name:/path`, or `/host/path:/path:ro`")
             return nil
         }
-        let isBind = source.map { $0.hasPrefix("/") || $0.hasPrefix(".") || $0.hasPrefix("~") } ?? false
+        let isBind = source.map { Paths.isAbsolute($0) || $0.hasBytePrefix(".") || $0.hasBytePrefix("~") } ?? false
         let isReadOnly = options.contains("ro")
         guard var mount = mount(isBind ? "bind" : "volume", source, target, isReadOnly, cursor) else { return nil }
         if let propagation = options.first(where: {
@@ -77,7 +79,7 @@ extension ServiceConversion {
         guard let mapping = cursor.mapping("`{ type: volume, source: data, target: /data }`", known: known),
             let type = mapping.require("type", "write `type: volume`")?.choice(["volume", "bind", "tmpfs"]),
             let target = mapping.require("target", "write `target: /data`")?
-                .text("an absolute path", where: { $0.hasPrefix("/") }, { "`\($0)` is not absolute" })
+                .text("an absolute path", where: { Paths.isAbsolute($0) }, { "`\($0)` is not absolute" })
         else { return nil }
         if type == "tmpfs" {
             let options = mapping["tmpfs"]?.mapping("`{ size: 64M }`", known: ["size", "mode"])
@@ -114,7 +116,7 @@ extension ServiceConversion {
                 addConfig(content, named: source ?? target, at: target, isReadOnly: true, cursor)
                 return nil
             }
-            if let source, !source.hasPrefix("/"), !source.hasPrefix("~") {
+            if let source, !Paths.isAbsolute(source), !source.hasBytePrefix("~") {
                 return volume(for: source, at: target, isReadOnly, cursor).flatMap {
                     self.mount("volume", $0, target, isReadOnly, cursor)
                 }
@@ -144,7 +146,7 @@ extension ServiceConversion {
     }
 
     private func checkBind(_ source: String?, _ isReadOnly: Bool, _ cursor: Cursor) -> Bool {
-        guard let source, source.hasPrefix("/") else {
+        guard let source, Paths.isAbsolute(source) else {
             cursor.fault(
                 "`\(source ?? "")` is on this machine, the service runs on another",
                 "write a path beside the Compose file such as `./data`, a named volume, or an absolute path of the hosts"
@@ -155,7 +157,8 @@ extension ServiceConversion {
             "/etc/localtime", "/etc/timezone", "/var/run/docker.sock", "/run/docker.sock", "/proc", "/sys", "/dev",
             "/dev/null", "/",
         ]
-        let isOfTheSystem = ofTheSystem.contains(source) || source.hasPrefix("/sys/") || source.hasPrefix("/proc/")
+        let isOfTheSystem =
+            ofTheSystem.contains(source) || source.hasBytePrefix("/sys/") || source.hasBytePrefix("/proc/")
         if source == "/etc/timezone" {
             cursor.note("a new Debian 13 has no such file, and the service would not start: remove the line")
         }

@@ -1,3 +1,5 @@
+import Escaping
+
 /// A port of a service, always on the hosts that run it: Swarm's mesh is not used.
 struct ServicePort {
     var target: Int
@@ -118,7 +120,7 @@ extension ServiceConversion {
     /// `[[address:]published:]target[/protocol]`, each a port or a range.
     private func shortPorts(_ cursor: Cursor) -> [ServicePort] {
         guard let text = cursor.text("`\"8080:80\"`") else { return [] }
-        let halves = text.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+        let halves = text.splitBytes(at: "/", keepingEmpty: true)
         let transport = halves.count == 2 ? halves[1].lowercased() : "tcp"
         var parts = halves[0].split(separator: ":", omittingEmptySubsequences: false).map(String.init)
         let targets = Self.range(parts.popLast() ?? "")

@@ -1,3 +1,5 @@
+import Escaping
+
 /// What a key of a Compose file holds, where it is handed on as it is.
 indirect enum Shape: Sendable {
     case text
@@ -100,9 +102,7 @@ extension Cursor {
         if isList {
             for item in list("a list of `KEY=value`") ?? [] {
                 guard let text = item.text("`KEY=value`") else { continue }
-                let cut = text.firstIndex(of: "=")
-                let value = cut.map { String(text[text.index(after: $0)...]) }
-                pairs.updateValue(value, forKey: String(text[..<(cut ?? text.endIndex)]))
+                pairs.updateValue(text.bytes(after: "="), forKey: text.bytes(before: "="))
             }
             return pairs
         }

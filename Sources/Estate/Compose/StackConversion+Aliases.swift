@@ -1,3 +1,5 @@
+import Escaping
+
 /// Other names by which services reach each other: `links: [db:database]` and `container_name`. Swarm knows them as aliases.
 extension StackConversion {
     func addAliases(to services: [ServiceConversion]) {
@@ -56,7 +58,7 @@ enum HostNames {
 
     static func found(in text: String, of variable: String = "") -> [String] {
         let isHost = words.contains { variable.uppercased().contains($0) }
-        return text.split { $0.isWhitespace || ",;=\"'".contains($0) }.compactMap { piece in
+        return text.splitBytes(atAnyOf: " \t\r\n,;=\"'").compactMap { piece in
             let scheme = piece.firstRange(of: "://")
             var place = piece[(scheme?.upperBound ?? piece.startIndex)...].prefix { !"/?#".contains($0) }
             if let user = place.lastIndex(of: "@") { place = place[place.index(after: user)...] }

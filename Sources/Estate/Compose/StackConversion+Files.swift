@@ -1,3 +1,5 @@
+import Escaping
+
 /// The files of a stack become one document: those that the estate file names, and what they `include` and `extends`.
 extension StackConversion {
     /// What a file's relative paths count from, and its variables.

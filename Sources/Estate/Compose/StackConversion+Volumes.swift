@@ -1,3 +1,5 @@
+import Escaping
+
 /// The named volumes of a Compose file.
 struct StackVolumes {
     var rendered: [String: YAMLValue] = [:]
@@ -48,7 +50,7 @@ extension StackConversion {
             )
         }
         let isBind = options?["o"]?.text?.split(separator: ",").contains { $0 == "bind" || $0 == "rbind" } ?? false
-        guard isBind, let device = options?["device"]?.text, !device.hasPrefix("/") else { return }
+        guard isBind, let device = options?["device"]?.text, !Paths.isAbsolute(device) else { return }
         (mapping["driver_opts"]?.mappingValue("device") ?? mapping["driver_opts"])?.fault(
             "`\(device)` is on this machine, the service runs on another",
             "remove `driver_opts` for a volume of Trivet's, or write an absolute path of the hosts"

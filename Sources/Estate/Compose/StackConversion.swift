@@ -1,3 +1,5 @@
+import Escaping
+
 /// What all parts of one conversion share.
 final class StackConversion {
     let spec: StackSpec
@@ -104,7 +106,7 @@ final class StackConversion {
                 return text
             }
             guard isRequired else { return nil }
-            let isAbsolute = path.hasPrefix("/")
+            let isAbsolute = Paths.isAbsolute(path)
             cursor.fault(
                 "there is no file `\(beside(path, at: cursor))`\(isAbsolute ? " on this machine" : "")",
                 isAbsolute

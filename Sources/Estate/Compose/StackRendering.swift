@@ -1,3 +1,5 @@
+import Escaping
+
 /// The YAML for `docker stack deploy`, the same bytes for the same input.
 struct StackRendering {
     let stack: StackConversion
@@ -15,7 +17,7 @@ struct StackRendering {
         let yaml = YAMLWriter.write(document, doublingDollars: true)
         var deployable = Stack(
             name: stack.spec.name,
-            text: stack.secrets.seal(yaml) { YAMLWriter.escaped($0).replacing("$", with: "$$") },
+            text: stack.secrets.seal(yaml) { Escape.dollars(Escape.yaml($0)) },
             attachments: stack.attachments.sorted { $0.path < $1.path },
             services: described.map(\.service),
             volumes: parts.volumes.own.values.sorted { $0.name < $1.name }

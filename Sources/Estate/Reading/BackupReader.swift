@@ -1,3 +1,5 @@
+import Escaping
+
 /// Reads `backup:`, which may be the place alone.
 enum BackupReader {
     private static let example = "`backup: sftp:box@backup.example:/trivet`"
@@ -80,8 +82,8 @@ enum BackupReader {
     private static func volume(_ cursor: Cursor) -> String? {
         cursor.text(
             "a stack's volume, such as `site/cache`",
-            where: { $0.split(separator: "/", omittingEmptySubsequences: false).count == 2 },
+            where: { $0.splitBytes(at: "/", keepingEmpty: true).count == 2 },
             { "`\($0)` is no volume of a stack" }
-        )?.replacing("/", with: "_")
+        )?.replacingBytes("/", with: "_")
     }
 }

@@ -1,3 +1,5 @@
+import Escaping
+
 /// Reads `edge:`.
 enum EdgeReader {
     static func read(_ cursor: Cursor) -> EdgeSpec {
@@ -45,7 +47,7 @@ enum EdgeReader {
         )
         let directory = mapping["ca"]?.text(
             "the directory of an ACME server, such as `ca: https://ca.weather.internal/acme/directory`",
-            where: { $0.hasPrefix("https://") && Names.isURL($0) },
+            where: { $0.hasBytePrefix("https://") && Names.isURL($0) },
             { "`\($0)` is no HTTPS address" }
         )
         return ACMESpec(

@@ -1,3 +1,5 @@
+import Escaping
+
 /// Reads a file relative to the estate's directory; nil when it is absent. Nothing here does input or output itself.
 package struct FileSource: Sendable {
     /// A file that is no text comes as ``FileText`` writes it.
@@ -15,7 +17,7 @@ package struct FileSource: Sendable {
 
     /// Files held in memory, by path.
     package init(_ files: [String: String]) {
-        self.init({ files[$0] }) { path in path.isEmpty || files.keys.contains { $0.hasPrefix("\(path)/") } }
+        self.init({ files[$0] }) { path in path.isEmpty || files.keys.contains { $0.hasBytePrefix("\(path)/") } }
     }
 
     /// The same files, with others in front of them.

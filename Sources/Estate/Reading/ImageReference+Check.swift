@@ -1,3 +1,5 @@
+import Escaping
+
 extension ImageReference {
     /// Of `[server/]path[:tag][@digest]`; nil for any other text. The public hub is no server.
     static func parts(of text: String) -> (server: String?, path: String)? {
@@ -6,7 +8,7 @@ extension ImageReference {
         guard halves.count <= 2, text.utf8.count <= 400, halves.count == 1 || Self.isDigest(halves[1]) else {
             return nil
         }
-        var parts = halves[0].split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+        var parts = halves[0].splitBytes(at: "/", keepingEmpty: true)
         if parts.count > 1, parts[0].contains(".") || parts[0].contains(":") || parts[0] == "localhost" {
             server = parts.removeFirst()
             guard Names.isServer(server ?? "") else { return nil }

@@ -1,3 +1,5 @@
+import Escaping
+
 /// Reads `jobs:`.
 enum JobsReader {
     private static let example = "{ run: site/web, command: [php, tidy.php], at: daily 03:00 }"
@@ -18,9 +20,9 @@ enum JobsReader {
         else { return nil }
         let place = mapping.require("run", "write `run: site/web`")?.text(
             "a stack and its service, such as `run: site/web`",
-            where: { $0.split(separator: "/").count == 2 },
+            where: { $0.splitBytes(at: "/").count == 2 },
             { "`\($0)` is not `stack/service`" }
-        )?.split(separator: "/").map(String.init)
+        )?.splitBytes(at: "/")
         let schedule = mapping.require("at", "write `at: daily 03:00`")?.text(
             "`daily 03:00`, `sunday 03:00`, `hourly`, or `every 15m` with a minute at least",
             where: { Schedule($0) != nil },

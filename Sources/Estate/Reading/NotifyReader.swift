@@ -1,3 +1,5 @@
+import Escaping
+
 /// Reads `notify:`, who is told of alerts.
 enum NotifyReader {
     private static let receivers = ["telegram", "email", "ntfy", "slack", "discord", "webhook"]
@@ -32,7 +34,7 @@ enum NotifyReader {
             .password(secret: "telegram", key: "token")
         let api = mapping["api"]?.text(
             "the address of a Bot API server of your own, such as `api: https://telegram.example.org`",
-            where: { ($0.hasPrefix("https://") || $0.hasPrefix("http://")) && Names.isURL($0) },
+            where: { ($0.hasBytePrefix("https://") || $0.hasBytePrefix("http://")) && Names.isURL($0) },
             { "`\($0)` is no address" }
         )
         guard let number = chat.flatMap({ Int($0) }), let token else { return nil }
@@ -75,7 +77,7 @@ enum NotifyReader {
         }
         let topic = mapping.require("topic", "write `topic: https://ntfy.sh/my-estate`")?.text(
             "the topic's address, such as `topic: https://ntfy.sh/my-estate`",
-            where: { $0.hasPrefix("https://") && Names.isURL($0) },
+            where: { $0.hasBytePrefix("https://") && Names.isURL($0) },
             { "`\($0)` is no HTTPS address" }
         )
         return topic.map { NotifySpec.Ntfy(topic: $0, token: mapping["token"]?.password(secret: "ntfy", key: "token")) }

@@ -1,3 +1,5 @@
+import Escaping
+
 extension Semantics {
     /// What is watched must be in the estate.
     func monitoring() {
@@ -7,7 +9,7 @@ extension Semantics {
         for item in root["watch"]?.items ?? [] {
             guard let source = item.mappingValue("fresh") else { continue }
             if let volume = source.mappingValue("volume"), case .scalar(let text, _) = volume.node.content,
-                !stacks.contains(String(text.prefix { $0 != "/" }))
+                !stacks.contains(text.bytes(before: "/"))
             {
                 volume.fault(
                     "no stack has the volume `\(text)`",

@@ -1,3 +1,5 @@
+import Escaping
+
 enum StacksReader {
     private static let keys = ["compose", "routes", "update", "env", "volumes", "metrics", "from"]
 
@@ -49,14 +51,14 @@ enum StacksReader {
         let example = "the port and the path, such as `app: 80/metrics`"
         return (cursor.mapping("`metrics: { app: 80/metrics }`")?.entries ?? []).compactMap { entry in
             guard let text = entry.value.text(example) else { return nil }
-            let path = text.drop { $0 != "/" }
-            guard Names.isCompose(entry.key), let port = Names.port(String(text.prefix { $0 != "/" })),
+            let path = text.bytes(after: "/").map { "/" + $0 } ?? ""
+            guard Names.isCompose(entry.key), let port = Names.port(text.bytes(before: "/")),
                 path.utf8.allSatisfy({ (33...126).contains($0) && !"\"\\ ".utf8.contains($0) })
             else {
                 entry.value.fault("`\(text)` is no place for metrics", "write \(example)")
                 return nil
             }
-            return ServiceMetrics(service: entry.key, port: port, path: path.isEmpty ? "/metrics" : String(path))
+            return ServiceMetrics(service: entry.key, port: port, path: path.isEmpty ? "/metrics" : path)
         }
     }
 

@@ -1,3 +1,5 @@
+import Escaping
+
 /// Reads `watch:`, a list of what must stay well.
 enum WatchReader {
     /// What can be watched, and what may stand beside it.
@@ -23,7 +25,9 @@ enum WatchReader {
         guard let mapping = cursor.mapping(example, known: ["name"] + kinds.map(\.key) + conditions) else { return nil }
         let name = mapping.require("name", "write `name: front page`")?.text(
             "what messages call it, such as `name: front page`",
-            where: { (1...60).contains($0.count) && !$0.contains { $0.isNewline || "\"\\{}".contains($0) } },
+            where: {
+                (1...60).contains($0.count) && !$0.contains(where: \.isNewline) && !$0.containsByte(of: "\"\\{}")
+            },
             { "`\($0)` cannot name a watch" }
         )
         let given = kinds.filter { mapping[$0.key] != nil }
@@ -97,7 +101,7 @@ enum WatchReader {
     private static func address(_ cursor: Cursor) -> String? {
         cursor.text(
             "an address, such as `https://weather.example/`",
-            where: { ($0.hasPrefix("https://") || $0.hasPrefix("http://")) && Names.isURL($0) },
+            where: { ($0.hasBytePrefix("https://") || $0.hasBytePrefix("http://")) && Names.isURL($0) },
             { "`\($0)` is no address of a page" }
         )
     }
@@ -126,7 +130,7 @@ enum WatchReader {
             let name = database.text("a database of the estate, such as `database: weather`")
             let sql = source.require("newest", "write `newest: \"SELECT max(taken) FROM observation\"`")?.text(
                 "a query, such as `newest: \"SELECT max(taken) FROM observation\"`",
-                where: { $0.lowercased().hasPrefix("select ") && !$0.contains(";") },
+                where: { $0.lowercased().hasPrefix("select ") && !$0.containsBytes(";") },
                 { _ in "this is not one query that reads" }
             )
             freshness = name.flatMap { name in sql.map { .query(database: name, sql: $0) } }
@@ -141,14 +145,14 @@ enum WatchReader {
     private static func file(_ source: MappingCursor) -> Freshness? {
         let volume = source["volume"]?.text(
             "a stack's volume, such as `volume: site/pages`",
-            where: { $0.split(separator: "/", omittingEmptySubsequences: false).count == 2 },
+            where: { $0.splitBytes(at: "/", keepingEmpty: true).count == 2 },
             { "`\($0)` is no volume of a stack" }
         )
         let path = source.require("path", "write the file's path on the volume, such as `path: latest.csv`")?.text(
             "a path on the volume, such as `path: wxsim/latest.csv`",
-            where: { !$0.hasPrefix("/") && !$0.split(separator: "/").contains("..") && !$0.isEmpty },
+            where: { Paths.staysInside($0) && !$0.isEmpty },
             { "`\($0)` leads out of the volume" }
         )
-        return volume.flatMap { volume in path.map { .file(volume: volume.replacing("/", with: "_"), path: $0) } }
+        return volume.flatMap { volume in path.map { .file(volume: volume.replacingBytes("/", with: "_"), path: $0) } }
     }
 }

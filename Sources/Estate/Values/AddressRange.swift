@@ -1,3 +1,5 @@
+import Escaping
+
 /// An IPv4 address or a range of them in CIDR form, such as `10.0.0.0/24`.
 package struct AddressRange: Codable, Sendable, Equatable, Hashable {
     package let base: UInt32
@@ -5,7 +7,7 @@ package struct AddressRange: Codable, Sendable, Equatable, Hashable {
 
     /// Nil unless the text is `a.b.c.d` or `a.b.c.d/n` with n from 0 to 32.
     package init?(_ text: String) {
-        let halves = text.split(separator: "/", omittingEmptySubsequences: false)
+        let halves = text.splitBytes(at: "/", keepingEmpty: true)
         guard halves.count <= 2, let address = Self.address(String(halves[0])) else { return nil }
         var length = 32
         if halves.count == 2 {

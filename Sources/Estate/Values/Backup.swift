@@ -1,3 +1,5 @@
+import Escaping
+
 /// Where the estate is saved, how often, and what is kept.
 package struct BackupSpec: Sendable, Equatable {
     /// How many days, weeks and months have their newest backup kept.
@@ -71,23 +73,25 @@ package enum BackupTarget: Sendable, Equatable {
         guard text.utf8.allSatisfy({ (33...126).contains($0) && !"'\"\\`$".utf8.contains($0) }) else { return nil }
         if let place = rest(behind: "sftp://") {
             // As restic reads it: one slash ends the name, a second begins an absolute path.
-            guard let slash = place.firstIndex(of: "/"), let login = SSHTarget(login: String(place[..<slash])) else {
+            guard let path = place.bytes(after: "/"), let login = SSHTarget(login: place.bytes(before: "/")) else {
                 return nil
             }
-            self = .sftp(login, path: String(place[slash...].dropFirst()))
+            self = .sftp(login, path: path)
         } else if let place = rest(behind: "sftp:") {
             guard let colon = place.firstIndex(of: ":"), let login = SSHTarget(login: String(place[..<colon])) else {
                 return nil
             }
             self = .sftp(login, path: String(place[colon...].dropFirst()))
         } else if let place = rest(behind: "rest:") {
-            guard place.hasPrefix("https://") || place.hasPrefix("http://"), Names.isURL(place) else { return nil }
+            guard place.hasBytePrefix("https://") || place.hasBytePrefix("http://"), Names.isURL(place) else {
+                return nil
+            }
             self = .rest(place)
         } else if let place = rest(behind: "s3:") {
             guard Names.isURL(place) else { return nil }
             self = .s3(place)
         } else {
-            guard text.hasPrefix("/"), text.count > 1, !text.split(separator: "/").contains("..") else { return nil }
+            guard Paths.isAbsolute(text), text.count > 1, !text.splitBytes(at: "/").contains("..") else { return nil }
             self = .directory(text)
         }
         if case .sftp(_, let path) = self, path.isEmpty || path == "/" { return nil }

@@ -1,3 +1,4 @@
+import Escaping
 import Glibc
 
 /// An IPv6 address or a range of them in CIDR form, such as `2001:db8:7::/56`.
@@ -8,7 +9,7 @@ package struct IPv6Range: Sendable, Equatable, Hashable {
 
     /// Returns nil unless the text is an address, optionally followed by `/0` to `/128`.
     package init?(_ text: String) {
-        let halves = text.split(separator: "/", omittingEmptySubsequences: false)
+        let halves = text.splitBytes(at: "/", keepingEmpty: true)
         guard halves.count <= 2, let address = Self.bytes(of: String(halves[0])),
             let length = halves.count == 2 ? Int(halves[1]) : 128, (0...128).contains(length)
         else { return nil }

@@ -1,3 +1,5 @@
+import Escaping
+
 /// How services and images name an image: `site:1`, `registry.internal:5000/site:1@sha256:…`, an id.
 package struct ImageReference: Sendable, Equatable {
     /// Name and tag as Docker's listing writes them; nil where there is only a digest or an id.
@@ -30,7 +32,7 @@ package struct ImageReference: Sendable, Equatable {
     /// The repository as its registry names it.
     package var path: String {
         guard server == Self.hub else { return String(repository.dropFirst(server.count + 1)) }
-        return repository.contains("/") ? repository : "library/\(repository)"
+        return repository.containsBytes("/") ? repository : "library/\(repository)"
     }
 
     /// Docker's own registry.
@@ -45,7 +47,7 @@ package struct ImageReference: Sendable, Equatable {
 
     /// The registry, as logins name it.
     package static func server(of image: String) -> String {
-        let parts = image.split(separator: "/", omittingEmptySubsequences: false)
+        let parts = image.splitBytes(at: "/", keepingEmpty: true)
         guard parts.count > 1, parts[0].contains(".") || parts[0].contains(":") else { return hub }
         return canonicalServer(String(parts[0]))
     }
@@ -53,14 +55,14 @@ package struct ImageReference: Sendable, Equatable {
     /// For tables: without the registry, whose name is the longest part and says the least.
     package static func short(_ image: String) -> String {
         let name = ImageReference(image).tag ?? image
-        let first = String(name.prefix { $0 != "/" })
+        let first = name.bytes(before: "/")
         return name != first && canonicalServer(first) == server(of: name)
             ? String(name.dropFirst(first.count + 1)) : name
     }
 
     /// A colon behind the last slash; one before it is a registry's port.
     private static func hasTag(_ name: String) -> Bool {
-        name.split(separator: "/", omittingEmptySubsequences: false).last?.contains(":") ?? false
+        name.splitBytes(at: "/", keepingEmpty: true).last?.contains(":") ?? false
     }
 
     /// Docker's own registry goes without saying.
@@ -79,14 +81,14 @@ extension ImageReference {
 
     /// Such as `registry.internal:5000/trivet-copy/DIGEST/nginx:1`.
     package func copy(in server: String) -> String {
-        "\(server)/\(Self.copies)/\(digest?.trimmingPrefix("sha256:") ?? "")/\(repository.replacing(":", with: "__")):\(version)"
+        "\(server)/\(Self.copies)/\(digest?.trimmingPrefix("sha256:") ?? "")/\(repository.replacingBytes(":", with: "__")):\(version)"
     }
 
     /// What the image is a copy of; else the image itself.
     package static func origin(of image: String) -> String {
-        let parts = image.prefix { $0 != "@" }.split(separator: "/")
+        let parts = image.prefix { $0 != "@" }.splitBytes(at: "/")
         guard parts.count > 3, parts[1] == copies else { return image }
-        let first = parts.count > 4 ? parts[3].replacing("__", with: ":") : parts[3]
+        let first = parts.count > 4 ? parts[3].replacingBytes("__", with: ":") : parts[3]
         return ([first] + parts[4...]).joined(separator: "/") + "@sha256:\(parts[2])"
     }
 }

@@ -1,3 +1,5 @@
+import Escaping
+
 /// What the names of an estate may look like.
 package enum Names {
     static func isEstate(_ text: String) -> Bool {
@@ -46,8 +48,8 @@ package enum Names {
 
     /// An absolute path below `/dev` that means itself.
     static func isDevice(_ text: String) -> Bool {
-        let parts = text.split(separator: "/", omittingEmptySubsequences: false).dropFirst()
-        return text.hasPrefix("/dev/") && text.utf8.allSatisfy { isNameByte($0) || "/:+@=,".utf8.contains($0) }
+        let parts = text.splitBytes(at: "/", keepingEmpty: true).dropFirst()
+        return text.hasBytePrefix("/dev/") && text.utf8.allSatisfy { isNameByte($0) || "/:+@=,".utf8.contains($0) }
             && parts.allSatisfy { !["", ".", ".."].contains($0) }
     }
 
@@ -103,7 +105,7 @@ package enum Names {
 
     /// Printed characters alone, as in an address on the web.
     static func isURL(_ text: String) -> Bool {
-        text.split(separator: "/").count > 1
+        text.splitBytes(at: "/").count > 1
             && text.utf8.allSatisfy { (33...126).contains($0) && !"\"<>\\`".utf8.contains($0) }
     }
 

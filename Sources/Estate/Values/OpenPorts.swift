@@ -1,3 +1,5 @@
+import Escaping
+
 /// Ports of every host at which visitors reach a service that is no web page, such as mail.
 /// They are no key of a stack: `trivet deploy` would have to load the firewall on all hosts, and it needs one manager only.
 package struct OpenPorts: Codable, Sendable, Equatable {
@@ -15,7 +17,7 @@ package struct OpenPorts: Codable, Sendable, Equatable {
 
     /// Reads `25`, `25565/udp`, `10000-10100/udp`.
     package init?(_ text: String) {
-        let halves = text.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+        let halves = text.splitBytes(at: "/", keepingEmpty: true)
         let transport = halves.count == 2 ? halves[1] : "tcp"
         let ends = halves[0].split(separator: "-", omittingEmptySubsequences: false).map { Names.port(String($0)) }
         guard halves.count <= 2, ["tcp", "udp", "sctp"].contains(transport), ends.count <= 2,

@@ -1,3 +1,5 @@
+import Escaping
+
 extension FaultList {
     /// The parser's own words, and what usually helps.
     func add(syntaxError error: YAMLEvents.Failure, in text: String) {
@@ -12,7 +14,9 @@ extension FaultList {
         if start.contains("\t") || problem.contains("cannot start any token") && line.contains("\t") {
             return "indent with spaces: YAML does not allow tabs"
         }
-        if line.hasPrefix("```") { return "remove the lines that begin with ```: they are Markdown's, not the file's" }
+        if line.hasBytePrefix("```") {
+            return "remove the lines that begin with ```: they are Markdown's, not the file's"
+        }
         if problem.contains("cannot start any token") { return "put the value in quotes" }
         if problem.contains("mapping values are not allowed") {
             return "check the indentation, and put a text that holds `: ` in quotes"

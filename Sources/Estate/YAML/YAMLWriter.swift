@@ -1,3 +1,5 @@
+import Escaping
+
 /// Writes values as block YAML that any parser reads alike: whatever could be taken for something else is quoted.
 struct YAMLWriter {
     private var output = ""
@@ -42,7 +44,7 @@ struct YAMLWriter {
         switch value {
         case .number(let number): number
         case .flag(let flag): flag ? "true" : "false"
-        case .text(let text): Self.scalar(doublesDollars ? text.replacing("$", with: "$$") : text)
+        case .text(let text): Self.scalar(doublesDollars ? Escape.dollars(text) : text)
         case .list, .mapping: ""
         }
     }
@@ -55,30 +57,6 @@ struct YAMLWriter {
         let isPlain = text.utf8.allSatisfy { Names.isAlphanumeric($0) || "_./-".utf8.contains($0) }
         let starts = text.utf8.first.map { Names.isAlphanumeric($0) && !Names.isDigit($0) || $0 == UInt8(ascii: "/") }
         if isPlain, starts == true, !reserved.contains(text.lowercased()) { return text }
-        return "\"" + escaped(text) + "\""
-    }
-
-    /// The inside of a double-quoted scalar.
-    static func escaped(_ text: String) -> String {
-        var output = ""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "\"": output += "\\\""
-            case "\\": output += "\\\\"
-            case "\n": output += "\\n"
-            case "\r": output += "\\r"
-            case "\t": output += "\\t"
-            case "\u{85}", "\u{2028}", "\u{2029}", "\u{feff}": output += "\\u" + hex(scalar)
-            default:
-                let isControl = scalar.value < 32 || (127...159).contains(scalar.value)
-                if isControl { output += "\\u" + hex(scalar) } else { output.unicodeScalars.append(scalar) }
-            }
-        }
-        return output
-    }
-
-    private static func hex(_ scalar: Unicode.Scalar) -> String {
-        let digits = String(scalar.value, radix: 16)
-        return String(repeating: "0", count: max(0, 4 - digits.count)) + digits
+        return Quote.yaml(text)
     }
 }

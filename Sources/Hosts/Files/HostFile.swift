@@ -1,3 +1,4 @@
+import Escaping
 package import FoundationEssentials
 import Glibc
 package import Planning
@@ -104,8 +105,8 @@ package enum HostFile {
     }
 
     package static func parent(of path: String) -> String {
-        let parts = path.split(separator: "/").dropLast()
-        return (path.hasPrefix("/") ? "/" : "") + parts.joined(separator: "/")
+        let parts = path.splitBytes(at: "/").dropLast()
+        return (Paths.isAbsolute(path) ? "/" : "") + parts.joined(separator: "/")
     }
 
     /// Owner and mode are set on the open file: its name may lead elsewhere a moment later.

@@ -1,3 +1,4 @@
+import Escaping
 package import Planning
 import Crypto
 import Estate
@@ -29,7 +30,8 @@ extension File: HostResource {
         } else {
             try HostFile.write(path, Array(content.reveal().utf8), mode: mode, owner: owner, group: group)
             // What counts for many units has none whose start makes systemd read it.
-            if path.hasPrefix("/etc/systemd/system/"), !path.contains(".service") || path.contains("/docker.service.d/")
+            if path.hasBytePrefix("/etc/systemd/system/"),
+                !path.contains(".service") || path.contains("/docker.service.d/")
             {
                 try await Systemd.reload()
             }

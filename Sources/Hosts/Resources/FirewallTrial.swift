@@ -1,3 +1,4 @@
+import Escaping
 import Glibc
 import Planning
 import Timeouts
@@ -63,10 +64,10 @@ struct FirewallTrial: Sendable {
 
     /// It has no `$`, which systemd would replace.
     private var rollback: Command {
-        let (previous, claimed) = (Command.quoted(previousRules), Command.quoted(previousRules + ".restored"))
+        let (previous, claimed) = (Quote.shell(previousRules), Quote.shell(previousRules + ".restored"))
         return Command(
             "/bin/sh",
-            ["-c", "if mv \(previous) \(claimed); then \(Command.quoted(nft)) -f \(claimed); fi"]
+            ["-c", "if mv \(previous) \(claimed); then \(Quote.shell(nft)) -f \(claimed); fi"]
         )
     }
 

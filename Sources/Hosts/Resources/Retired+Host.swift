@@ -1,4 +1,5 @@
 import Engines
+import Escaping
 import Estate
 package import Planning
 
@@ -10,7 +11,7 @@ extension Retired: HostResource {
         switch target.kind {
         case File.kind:
             try HostFile.remove(name)
-            if name.hasPrefix("/etc/systemd/") { try await Systemd.reload() }
+            if name.hasBytePrefix("/etc/systemd/") { try await Systemd.reload() }
         case Certificate.kind: try HostFile.remove(name)
         case TextBlock.kind: try TextBlock.rewrite(name, with: nil)
         case Repository.kind:

@@ -1,4 +1,5 @@
 import Engines
+import Escaping
 import Estate
 import Planning
 
@@ -40,7 +41,7 @@ extension Stack {
     }
 
     private static func option(_ port: String) -> String {
-        let parts = port.split(separator: "/")
+        let parts = port.splitBytes(at: "/")
         return "target=\(parts[0]),protocol=\(parts[1]),mode=host"
     }
 

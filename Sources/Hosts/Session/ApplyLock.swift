@@ -1,3 +1,4 @@
+import Escaping
 import FoundationEssentials
 import Glibc
 import Planning
@@ -81,7 +82,7 @@ enum Descendants {
 
     static func shown(_ commandLine: String) -> String {
         let words = commandLine.split(separator: "\0")
-        let program = words.first?.split(separator: "/").last.map(String.init) ?? "?"
+        let program = words.first?.splitBytes(at: "/").last ?? "?"
         let verbs = words.dropFirst().filter { $0.allSatisfy { $0.isLowercase && $0.isASCII } }.prefix(2).map(
             String.init
         )

@@ -1,3 +1,4 @@
+import Escaping
 package import Estate
 package import Planning
 import Timeouts
@@ -27,7 +28,7 @@ package struct Connector: Sendable {
     package func command(for host: Host, script: String, terminal: Bool = false) -> Command {
         let asRoot = Self.asRoot(script)
         guard host.ssh != .local else { return Command("sh", ["-c", asRoot]) }
-        return ssh(to: host.ssh, terminal: terminal, running: "sh -c \(Command.quoted(asRoot))")
+        return ssh(to: host.ssh, terminal: terminal, running: "sh -c \(Quote.shell(asRoot))")
     }
 
     /// Logs in over a new TCP connection, even where the operator's configuration shares connections.
@@ -36,7 +37,7 @@ package struct Connector: Sendable {
     /// The operator's configuration with connection sharing turned off. Unlike an option, a configuration also reaches jump hosts.
     var unsharedConfiguration: String {
         let files = configuration.map { [$0] } ?? ["~/.ssh/config", "/etc/ssh/ssh_config"]
-        return "ControlPath none\n" + files.map { "Include \"\($0)\"\n" }.joined()
+        return "ControlPath none\n" + files.map { "Include \(Quote.sshOption($0))\n" }.joined()
     }
 
     /// Connects as a session would, writes the server's host key into `file`, and leaves without logging in.
@@ -45,7 +46,8 @@ package struct Connector: Sendable {
     /// will look for later.
     package func fetchHostKey(of target: SSHTarget, algorithms: String, into file: String) -> Command {
         let settings = [
-            "UserKnownHostsFile=\"\(file)\"", "StrictHostKeyChecking=accept-new", "HostKeyAlgorithms=\(algorithms)",
+            "UserKnownHostsFile=\(Quote.sshOption(file))", "StrictHostKeyChecking=accept-new",
+            "HostKeyAlgorithms=\(algorithms)",
             "HashKnownHosts=no", "CheckHostIP=no", "VerifyHostKeyDNS=no", "ControlPath=none",
             "PreferredAuthentications=none", "LogLevel=INFO",
             "ConnectTimeout=\(30 * TimeoutFactor.current)",
@@ -73,8 +75,8 @@ package struct Connector: Sendable {
     /// The command that runs `script` on a machine outside of the estate, as `[USER@]NAME` logs in.
     package func command(login: String, script: String) -> Command {
         // Its key may be known beside the estate, or to the operator.
-        let own = ["-o", "UserKnownHostsFile=\"\(knownHosts)\" ~/.ssh/known_hosts"]
-        return Command("ssh", own + options(terminal: false) + ["--", login, "sh -c \(Command.quoted(script))"])
+        let own = ["-o", "UserKnownHostsFile=\(Quote.sshOption(knownHosts)) ~/.ssh/known_hosts"]
+        return Command("ssh", own + options(terminal: false) + ["--", login, "sh -c \(Quote.shell(script))"])
     }
 
     private func options(terminal: Bool) -> [String] {
@@ -82,7 +84,8 @@ package struct Connector: Sendable {
         let settings = [
             "BatchMode=yes", "ConnectTimeout=\(connectTimeout * factor)", "ServerAliveInterval=5",
             "ServerAliveCountMax=\(3 * factor)",
-            "StrictHostKeyChecking=yes", "UserKnownHostsFile=\"\(knownHosts)\"", "GlobalKnownHostsFile=none",
+            "StrictHostKeyChecking=yes", "UserKnownHostsFile=\(Quote.sshOption(knownHosts))",
+            "GlobalKnownHostsFile=none",
             "LogLevel=ERROR", "RemoteCommand=none",
         ]
         return configurationArguments + [terminal ? "-t" : "-T"] + settings.flatMap { ["-o", $0] }
@@ -90,7 +93,7 @@ package struct Connector: Sendable {
 
     /// Runs the script at once as root, else through sudo, which must not ask.
     private static func asRoot(_ script: String) -> String {
-        let inner = Command.quoted(script)
+        let inner = Quote.shell(script)
         return """
             if [ "$(id -u)" = 0 ]; then exec sh -c \(inner); fi
             sudo -n true 2>/dev/null || { echo "\(Bootstrap.noSudo) $(id -un)"; exit 77; }

@@ -1,3 +1,4 @@
+import Escaping
 import FoundationEssentials
 import Planning
 
@@ -37,7 +38,7 @@ enum FactFinder {
 
     private static func value(of key: String, in text: String) -> String {
         let line = text.split(whereSeparator: \.isNewline).first { $0.hasPrefix("\(key)=") }
-        return line.map { $0.dropFirst(key.count + 1).filter { $0 != "\"" } } ?? ""
+        return line.map { $0.dropFirst(key.count + 1).replacingBytes("\"", with: "") } ?? ""
     }
 
     private static func interfaces() async throws -> [Facts.Interface] {

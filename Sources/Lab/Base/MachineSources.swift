@@ -1,3 +1,4 @@
+import Escaping
 import FoundationEssentials
 import Planning
 
@@ -27,7 +28,7 @@ extension AptSources {
 
     private static func codename(_ release: String) -> String {
         let line = release.split(separator: "\n").first { $0.hasPrefix("VERSION_CODENAME=") }
-        return line.map { String($0.dropFirst("VERSION_CODENAME=".count)).filter { $0 != "\"" } } ?? ""
+        return line.map { String($0.dropFirst("VERSION_CODENAME=".count)).replacingBytes("\"", with: "") } ?? ""
     }
 
     private static func text(_ path: String) -> String {

@@ -1,3 +1,4 @@
+import Escaping
 package import Planning
 
 /// How the machine counts and limits what a host uses.
@@ -64,7 +65,7 @@ package enum BootCommands {
         let start =
             [
                 "/bin/sh", paths.entry, paths.console, host.machine,
-                again.map(Command.quoted).joined(separator: " "),
+                again.map(Quote.shell).joined(separator: " "),
             ]
             + manager
         guard underSystemd else { return Command("setsid", ["--fork"] + start) }

@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 import FoundationEssentials
 import Planning
@@ -52,12 +53,12 @@ struct LabProxy {
     /// By the private network hosts serve without HTTPS. A kept connection to a host without power would swallow the next request.
     private static func settings(_ lab: Lab, port: String) -> String {
         let hosts = lab.members.map { #"{ "dial": "\#($0.privateAddress):\#(port)" }"# }.joined(separator: ", ")
-        let suffix = LabNetwork.suffix.replacing(".", with: #"\\."#)
+        let pattern = Quote.json("^(.+)\(Escape.regularExpression(LabNetwork.suffix))(:|$)")
         return """
             { "admin": { "disabled": true, "config": { "persist": false } },
               "apps": { "http": { "servers": { "lab": {
                 "listen": ["127.0.0.1:\(lab.network.proxyPort)"], "automatic_https": { "disable": true },
-                "routes": [{ "match": [{ "header_regexp": { "Host": { "name": "site", "pattern": "^(.+)\(suffix)(:|$)" } } }],
+                "routes": [{ "match": [{ "header_regexp": { "Host": { "name": "site", "pattern": \(pattern) } } }],
                   "handle": [{ "handler": "headers", "request": { "set": { "Host": ["{http.regexp.site.1}"] } } }] },
                   { "handle": [{ "handler": "reverse_proxy", "upstreams": [\(hosts)],
                   "load_balancing": { "selection_policy": { "policy": "first" }, "try_duration": "15s" },

@@ -1,3 +1,4 @@
+import Escaping
 import Hosts
 import Planning
 
@@ -9,7 +10,7 @@ package enum Mounts {
             let fields = line.split(separator: " ")
             guard fields.count > 4 else { return nil }
             let point = String(fields[4])
-            return point == directory || point.hasPrefix(directory + "/") ? point : nil
+            return point == directory || point.hasBytePrefix(directory + "/") ? point : nil
         }
     }
 

@@ -1,3 +1,4 @@
+import Escaping
 package import Planning
 
 /// The commands that run a lab host as a virtual machine.
@@ -35,7 +36,7 @@ package enum QEMUCommands {
             "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null",
         ]
         let options = ["-F", "none", "-i", key, "-p", "\(shellPort)", hasTerminal ? "-t" : "-T"]
-        let command = words.isEmpty ? [] : [words.map(Command.quoted).joined(separator: " ")]
+        let command = words.isEmpty ? [] : [words.map(Quote.shell).joined(separator: " ")]
         return Command("ssh", options + settings.flatMap { ["-o", $0] } + ["root@\(shellAddress(host))"] + command)
     }
 

@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 import FoundationEssentials
 import Planning
@@ -19,7 +20,7 @@ package struct EstateSource: Sendable, Equatable {
                 next: "name an estate with --estate, or make one: trivet init"
             )
         }
-        directory = String(file[..<(file.lastIndex(of: "/") ?? file.startIndex)])
+        directory = Paths.directory(of: file)
         (estate, hosts) = try Self.read(text)
     }
 
@@ -38,11 +39,11 @@ package struct EstateSource: Sendable, Equatable {
     /// - Throws: ``Failure`` when there is a file that cannot be understood.
     package static func nearest(to directory: String) throws -> EstateSource? {
         var directory = directory
-        while directory.hasPrefix("/") {
+        while Paths.isAbsolute(directory) {
             let file = directory == "/" ? "/\(fileName)" : "\(directory)/\(fileName)"
             if FileManager.default.fileExists(atPath: file) { return try EstateSource(file: file) }
-            guard directory != "/", let slash = directory.lastIndex(of: "/") else { return nil }
-            directory = slash == directory.startIndex ? "/" : String(directory[..<slash])
+            guard directory != "/" else { return nil }
+            directory = Paths.directory(of: directory)
         }
         return nil
     }

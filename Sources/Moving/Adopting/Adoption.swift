@@ -1,4 +1,5 @@
 internal import Engines
+internal import Escaping
 package import Estate
 internal import FoundationEssentials
 internal import Systems
@@ -72,7 +73,7 @@ package struct Adoption: Sendable {
         rest += OldSite.all(of: old).map { $0.names[0] }.filter { name in !entries.contains { $0.routes.contains(name) }
         }.map { "the site \($0)" }
         rest += old.lines("host", "ports").filter { !engines.contains(where: $0.hasPrefix) }.map {
-            $0.replacing(" ", with: " at port ")
+            $0.replacingBytes(" ", with: " at port ")
         }
         rest += old.lines("host", "timers").map { "the timer \($0)" }
         rest += old.docker("containers").filter {
@@ -109,7 +110,7 @@ package struct Adoption: Sendable {
     /// One would go on writing to what the other has taken along.
     private static func tie(_ one: Application, _ other: Application) -> String? {
         let path = one.plan.folders.map(\.path).first { path in
-            other.plan.folders.contains { "\($0.path)/".hasPrefix("\(path)/") || path.hasPrefix("\($0.path)/") }
+            other.plan.folders.contains { Paths.isWithin($0.path, path) || Paths.isWithin(path, $0.path) }
         }
         let shared = path ?? one.logins.map(\.database).first(where: other.logins.map(\.database).contains)
         return shared.map {

@@ -1,4 +1,5 @@
 internal import Engines
+internal import Escaping
 internal import Estate
 internal import FoundationEssentials
 
@@ -49,14 +50,14 @@ extension Application {
                 if !logins.isEmpty,
                     ["DB", "DATABASE", "MYSQL", "MARIA", "DSN"].contains(where: { key.uppercased().contains($0) })
                 {
-                    value.replace(address, with: estate.network.service)
+                    value = value.replacingBytes(address, with: estate.network.service)
                 } else {
                     plan.decisions.append("\(service.name): \(key) names the old server; for mail, use a relay")
                 }
             }
             let isSecret =
                 Self.isSecret(key, value) || logins.contains { $0.password != $0.user && words.contains($0.password) }
-            values[key] = isSecret ? "${\(variable(key, holding: value))}" : value.replacing("$", with: "$$")
+            values[key] = isSecret ? "${\(variable(key, holding: value))}" : Escape.dollars(value)
         }
         return .texts(values)
     }
@@ -87,10 +88,10 @@ extension Application {
         }
         return known.sorted { $0.value.count > $1.value.count }.reduce(line) { line, secret in
             guard secret.value.count > 8 || line.contains(secret.name) || line == secret.value else { return line }
-            return [secret.value.replacing("$", with: "$$"), secret.value].unique.reduce(line) { line, value in
+            return [Escape.dollars(secret.value), secret.value].unique.reduce(line) { line, value in
                 // Within YAML's own brackets, braces would need quotes.
-                [",", "}", " }", "]", " ]"].reduce(line) { $0.replacing(value + $1, with: "$\(secret.name)\($1)") }
-                    .replacing(value, with: "${\(secret.name)}")
+                [",", "}", " }", "]", " ]"].reduce(line) { $0.replacingBytes(value + $1, with: "$\(secret.name)\($1)") }
+                    .replacingBytes(value, with: "${\(secret.name)}")
             }
         }
     }
@@ -98,7 +99,7 @@ extension Application {
     private mutating func mounts(of service: OldService, _ old: OldServer) -> [String] {
         service.mounts.filter { !["/etc/localtime", "/etc/timezone"].contains($0.target) && service.obstacle == nil }
             .compactMap { mount in
-                let last = String(mount.target.split(separator: "/").last ?? "")
+                let last = Paths.name(of: mount.target)
                 if old.size(of: mount.path) != nil {
                     let wanted =
                         mount.volume.flatMap { $0.count == 64 ? nil : String($0.trimmingPrefix(service.group + "_")) }
@@ -166,11 +167,11 @@ extension Application {
                     files["config-\(name)"] = FileText.text(of: Array(data))
                     document.set([key, name, "file"], to: .text("./config-\(name)"))
                 } else if let value = old.found["secret"]?[
-                    "\(service.swarm["Name"].text ?? "")/\(target.trimmingPrefix("/run/secrets/"))"
+                    "\(service.swarm["Name"].text ?? "")/\(target.trimmingBytePrefix("/run/secrets/"))"
                 ], !FileText.isBinary(value) {
                     document.set(
                         [key, name, "environment"],
-                        to: .text(variable(name.uppercased().replacing("-", with: "_"), holding: value))
+                        to: .text(variable(name.uppercased().replacingBytes("-", with: "_"), holding: value))
                     )
                 } else {
                     obstacles.append(
@@ -226,12 +227,13 @@ extension Application {
             let beside = old.files.filter {
                 Paths.directory(of: $0.key) == Paths.directory(of: paths[0]) && $0.key.hasSuffix(".env")
             }.sorted(by: <)
-            let short = { (path: String) in String(path.split(separator: "/").last ?? "") }
+            let short = { (path: String) in Paths.name(of: path) }
             own.files["compose.yaml"] = nil
             for (path, text) in beside {
                 own.files[short(path)] = FileText.variables(in: text).sorted(by: <).map { key, value in
                     Self.isSecret(key, value)
-                        ? "\(key)=${\(own.variable(key, holding: value))}\n" : "\(key)='\(value)'\n"
+                        ? "\(key)=${\(own.variable(key, holding: value))}\n"
+                        : "\(key)=\(Quote.environmentValue(value))\n"
                 }.joined()
             }
             for path in paths {
@@ -256,7 +258,7 @@ extension Application {
                 }
                 if !service.ports.isEmpty { change.setDefault("ports", .number("!reset []")) }
                 for entry in keys["environment"]?.entries ?? []
-                where wanted[service.name]?[entry.key] != service.environment[entry.key]?.replacing("$", with: "$$") {
+                where wanted[service.name]?[entry.key] != service.environment[entry.key].map(Escape.dollars) {
                     change.set(["environment", entry.key], to: entry.value)
                 }
                 changes["services"]?[service.name] = change
@@ -285,7 +287,7 @@ extension Application {
             all,
             service in
             let words = [service.value["command"]?.text] + (service.value["command"]?.items.map(\.text) ?? [])
-            let command = words.compactMap(\.self).joined().filter { !$0.isWhitespace && !"'\"".contains($0) }
+            let command = words.compactMap(\.self).joined().splitBytes(atAnyOf: " \t\r\n'\"").joined()
             all[service.key] = (service.value["environment"]?.entries ?? []).reduce(into: ["": command]) {
                 $0[$1.key] = $1.value.text
             }
@@ -296,7 +298,7 @@ extension Application {
     private mutating func fit(to estate: Estate) {
         let addition = StackAddition(fitting: spec, secrets: secrets, to: estate, from: FileSource(placed))
         (spec, secrets) = (addition.spec, addition.secrets)
-        for (path, text) in addition.written { files[String(path.trimmingPrefix("stacks/\(name)/"))] = text }
+        for (path, text) in addition.written { files[String(path.trimmingBytePrefix("stacks/\(name)/"))] = text }
         plan.decisions += addition.remarks
     }
 }

@@ -1,3 +1,4 @@
+internal import Escaping
 internal import Estate
 
 /// A site that the web server serves itself becomes an image with the old server's own Apache and PHP. Its files stay as they are, so they can go back.
@@ -7,7 +8,9 @@ extension Application {
         origin = "the site \(site.names[0]) of \(site.server)"
         let top = old.size(of: root) == nil ? Paths.directory(of: root) : root
         if old.size(of: top) == nil { obstacles.append("its root \(root) is no directory") }
-        logins = old.databases.logins(in: old.files.filter { $0.key.hasPrefix(top + "/") }.map(\.value) + site.lines)
+        logins = old.databases.logins(
+            in: old.files.filter { $0.key.hasBytePrefix(top + "/") }.map(\.value) + site.lines
+        )
         let image = "\(estate.registry?.server ?? "")/\(name):1"
         var service = YAMLValue.texts(["image": image])
         service["environment"] = .texts([
@@ -26,7 +29,7 @@ extension Application {
         for (index, words) in rules.map({ $0.split(separator: " ", maxSplits: 2).map(String.init) }).enumerated()
         where words.count == 3 && words[0].lowercased() == "setenv" && Self.isSecret(words[1], words[2]) {
             service["environment"]?[words[1]] = .text(
-                "${\(variable(words[1], holding: words[2].filter { $0 != "\"" }))}"
+                "${\(variable(words[1], holding: words[2].replacingBytes("\"", with: "")))}"
             )
             rules[index] = "PassEnv \(words[1])"
         }

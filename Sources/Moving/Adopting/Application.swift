@@ -1,3 +1,4 @@
+internal import Escaping
 internal import Estate
 
 /// One application of an old server, on its way to a stack.
@@ -24,9 +25,9 @@ struct Application {
         let name = variable.uppercased()
         guard !["", "true", "false", "yes", "no", "0", "1"].contains(value.lowercased()), !name.hasSuffix("_FILE")
         else { return false }
-        let login = value.firstRange(of: "://").map { value[$0.upperBound...].prefix { $0 != "/" } }
+        let login = value.bytes(after: "://")?.bytes(before: "/")
         return ["PASS", "PWD", "SECRET", "TOKEN", "KEY", "SALT"].contains { name.contains($0) }
-            || login?.contains("@") == true
+            || login?.containsBytes("@") == true
     }
 
     /// Equal values are one secret.

@@ -1,3 +1,4 @@
+internal import Escaping
 internal import Estate
 
 /// A line of a crontab.
@@ -11,7 +12,7 @@ struct CronLine: Equatable {
     static func all(of old: OldServer) -> [CronLine] {
         (old.found["cron"] ?? [:]).keys.sorted().flatMap { file in
             old.lines("cron", file).compactMap {
-                CronLine($0, user: file.hasPrefix("/etc/") ? nil : file.split(separator: "/").last.map(String.init))
+                CronLine($0, user: file.hasBytePrefix("/etc/") ? nil : file.splitBytes(at: "/").last)
             }
         }.filter { !$0.command.contains("run-parts") }
     }
@@ -25,7 +26,8 @@ struct CronLine: Equatable {
         let words = line.split(maxSplits: count, whereSeparator: \.isWhitespace).map(String.init)
         guard words.count > count else { return nil }
         (text, self.user, command) = (
-            line, user ?? words[count - 1], String(words[count].drop(while: \.isWhitespace)).replacing("\\%", with: "%")
+            line, user ?? words[count - 1],
+            String(words[count].drop(while: \.isWhitespace)).replacingBytes("\\%", with: "%")
         )
         schedule =
             first == "@"
@@ -33,7 +35,7 @@ struct CronLine: Equatable {
     }
 
     private static func schedule(_ words: [String]) -> String? {
-        let step = { (word: String) in word == "*" ? 1 : word.hasPrefix("*/") ? UInt8(word.dropFirst(2)) : nil }
+        let step = { (word: String) in word == "*" ? 1 : word.hasBytePrefix("*/") ? UInt8(word.dropFirst(2)) : nil }
         let days = ["sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"]
         guard words[2] == "*", words[3] == "*" else { return nil }
         if let minute = UInt8(words[0]), let hour = UInt8(words[1]) {

@@ -1,4 +1,5 @@
 internal import Crypto
+internal import Escaping
 internal import Estate
 internal import Planning
 internal import Systems
@@ -71,7 +72,7 @@ package struct OldDatabases: Sendable {
 
     package func findings(of databases: [String]) -> [Finding] {
         rows.filter { databases.contains($0.database) || $0.database.isEmpty && !databases.isEmpty }.compactMap { row in
-            let name = [row.database, row.object].map(DatabaseStatements.quoted).joined(separator: ".")
+            let name = [row.database, row.object].map(Quote.sqlName).joined(separator: ".")
             func finding(_ problem: String, _ statement: String? = nil) -> Finding {
                 Finding(database: row.database, object: row.object, problem: problem, statement: statement)
             }
@@ -85,7 +86,7 @@ package struct OldDatabases: Sendable {
                 let key =
                     row.detail == "NULL"
                     ? "trivet_id BIGINT AUTO_INCREMENT PRIMARY KEY INVISIBLE"
-                    : "PRIMARY KEY (\(DatabaseStatements.quoted(row.detail)))"
+                    : "PRIMARY KEY (\(Quote.sqlName(row.detail)))"
                 return finding("Galera needs a primary key", "ALTER TABLE \(name) ADD \(key);")
             case "sequence": return finding("Galera refuses a sequence with a cache", "ALTER SEQUENCE \(name) NOCACHE;")
             case "collation":

@@ -1,4 +1,5 @@
 internal import Engines
+internal import Escaping
 internal import Estate
 
 /// A container of an old server, or a service of its Swarm, in Compose's words: what runs, minus what its image says.
@@ -59,7 +60,7 @@ struct OldService {
         )
         let label = { (name: String) in config["Labels"]["com.docker.compose.\(name)"].text }
         let named = config["Image"].text ?? ""
-        let isDiscourse = named.hasPrefix("local_discourse/")
+        let isDiscourse = named.hasBytePrefix("local_discourse/")
         (group, name) = (label("project") ?? (isDiscourse ? "discourse" : own), label("service") ?? own)
         composeFiles =
             label("project.config_files")?.split(separator: ",").map {
@@ -90,7 +91,7 @@ struct OldService {
         ports = host["PortBindings"].members.flatMap { target, bindings in
             bindings.items.compactMap { one in
                 Int(one["HostPort"].text ?? "").map {
-                    ($0, target.replacing("/tcp", with: ""), one["HostIp"] != "127.0.0.1")
+                    ($0, target.replacingBytes("/tcp", with: ""), one["HostIp"] != "127.0.0.1")
                 }
             }
         }.sorted { $0.0 < $1.0 }
@@ -191,7 +192,7 @@ struct OldService {
     /// Nil for what is empty, false or 0.
     private static func value(_ json: JSONValue) -> YAMLValue? {
         switch json {
-        case .string(let text) where !text.isEmpty: .text(text.replacing("$", with: "$$"))
+        case .string(let text) where !text.isEmpty: .text(Escape.dollars(text))
         case .integer(let number) where number != 0: .number("\(number)")
         case .bool(true): .flag(true)
         case .array(let items) where !items.isEmpty: .list(items.map { value($0) ?? .text("") })

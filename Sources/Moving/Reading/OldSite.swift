@@ -1,3 +1,4 @@
+internal import Escaping
 internal import Estate
 
 /// A virtual host of Apache, or a server of nginx.
@@ -15,10 +16,10 @@ struct OldSite: Equatable {
             open?.lines.append(line)
             if line.lowercased().hasPrefix("<virtualhost") { open = OldSite(server: "apache2", lines: []) }
         }
-        let text = old.lines("web", "nginx").map { $0.prefix { $0 != "#" } }.joined(separator: " ").replacing(
+        let text = old.lines("web", "nginx").map { $0.prefix { $0 != "#" } }.joined(separator: " ").replacingBytes(
             "{",
             with: " {;"
-        ).replacing("}", with: ";};")
+        ).replacingBytes("}", with: ";};")
         for line in text.split(separator: ";").map({ $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") })
         {
             depth += line.hasSuffix("{") ? 1 : line == "}" ? -1 : 0
@@ -39,7 +40,9 @@ struct OldSite: Equatable {
         }.unique
     }
 
-    var root: String? { values("documentroot", "root").first.map { $0.hasSuffix("/") ? String($0.dropLast()) : $0 } }
+    var root: String? {
+        values("documentroot", "root").first.map { $0.hasByteSuffix("/") ? Paths.directory(of: $0) : $0 }
+    }
 
     /// Of this machine, to which it passes requests on.
     var ports: [Int] {
@@ -69,8 +72,8 @@ struct OldSite: Equatable {
     }
 
     private func values(_ directives: String...) -> [String] {
-        lines.map { $0.split { $0.isWhitespace || $0 == "\"" } }.filter {
+        lines.map { $0.splitBytes(atAnyOf: " \t\"") }.filter {
             directives.contains($0.first?.lowercased() ?? "")
-        }.flatMap { $0.dropFirst().map(String.init) }
+        }.flatMap { $0.dropFirst() }
     }
 }

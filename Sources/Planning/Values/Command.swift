@@ -1,4 +1,4 @@
-import Estate
+import Escaping
 
 /// A program to run and its arguments, never a shell string.
 package struct Command: Sendable, Equatable, Codable {
@@ -29,11 +29,8 @@ package struct Command: Sendable, Equatable, Codable {
 extension Command: CustomStringConvertible {
     /// The command as one would type it; its input stays unseen.
     package var description: String {
-        ([executable] + arguments).map(Self.quoted).joined(separator: " ")
+        ([executable] + arguments).map(Quote.shell).joined(separator: " ")
     }
-
-    /// One word for a POSIX shell.
-    package static func quoted(_ word: String) -> String { ShellWord.quoted(word) }
 }
 
 /// How a command ended and what it said.

@@ -1,3 +1,5 @@
+import Escaping
+
 /// A file of shell functions, which is a part of the program.
 package struct ShellFile: Sendable {
     package let text: String
@@ -12,8 +14,8 @@ package struct ShellFile: Sendable {
         _ arguments: [String] = [],
         values: KeyValuePairs<String, String> = [:]
     ) -> String {
-        let given = values.map { "\($0.key)=\(Command.quoted($0.value))\n" }.joined()
-        return "\(given)\(text)\n" + ([function] + arguments.map(Command.quoted)).joined(separator: " ")
+        let given = values.map { "\($0.key)=\(Quote.shell($0.value))\n" }.joined()
+        return "\(given)\(text)\n" + ([function] + arguments.map(Quote.shell)).joined(separator: " ")
     }
 
     /// The same as a command.

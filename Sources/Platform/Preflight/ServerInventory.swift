@@ -1,3 +1,4 @@
+import Escaping
 package import Planning
 import Systems
 
@@ -60,7 +61,7 @@ package struct ServerInventory: Sendable, Equatable {
     private static func listener(_ line: String) -> Listener? {
         let words = line.split(separator: " ")
         guard words.count > 3, let port = words[3].split(separator: ":").last.flatMap({ Int($0) }) else { return nil }
-        let program = line.split(separator: "\"").dropFirst().first ?? "another program"
+        let program = line.splitBytes(at: "\"").dropFirst().first ?? "another program"
         return Listener(port: port, program: String(program))
     }
 

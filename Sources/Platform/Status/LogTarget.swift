@@ -1,3 +1,4 @@
+internal import Escaping
 internal import Planning
 internal import Systems
 
@@ -17,10 +18,10 @@ package struct LogTarget: Sendable, Hashable {
     }
 
     package static func service(_ name: String, source: String? = nil, host: String? = nil) -> LogTarget {
-        LogTarget(query: "service=\(name.percentEncoded)", source: source, host: host)
+        LogTarget(query: "service=\(Escape.url(name))", source: source, host: host)
     }
 
-    package static func container(_ id: String) -> LogTarget { LogTarget(query: "container=\(id.percentEncoded)") }
+    package static func container(_ id: String) -> LogTarget { LogTarget(query: "container=\(Escape.url(id))") }
 
     /// A container's log ends with it; a service's tasks come and go.
     package var isContainer: Bool { query.hasPrefix("container=") }

@@ -1,3 +1,4 @@
+internal import Escaping
 internal import NIOCore
 internal import NIOPosix
 internal import NIOSSL
@@ -21,6 +22,6 @@ enum FailureWords {
     private static func reason(_ words: String) -> String {
         guard let mark = words.firstRange(of: "OPENSSL_internal:") else { return "" }
         let name = words[mark.upperBound...].prefix { $0.isLetter || $0 == "_" }
-        return ": " + name.lowercased().replacing("_", with: " ")
+        return ": " + name.lowercased().replacingBytes("_", with: " ")
     }
 }

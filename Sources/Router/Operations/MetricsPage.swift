@@ -1,3 +1,4 @@
+internal import Escaping
 internal import RouterProtocol
 
 /// The router's numbers in Prometheus' text format. Pure.
@@ -89,7 +90,7 @@ struct MetricsPage {
     private mutating func sample(_ labels: [(String, String)], _ value: Int) { line(name, labels, "\(value)") }
 
     private mutating func line(_ name: String, _ labels: [(String, String)], _ value: String) {
-        let inside = labels.map { "\($0.0)=\"\($0.1)\"" }.joined(separator: ",")
+        let inside = labels.map { "\($0.0)=\(Quote.prometheusLabel($0.1))" }.joined(separator: ",")
         text += inside.isEmpty ? "\(name) \(value)\n" : "\(name){\(inside)} \(value)\n"
     }
 }

@@ -1,3 +1,4 @@
+internal import Escaping
 internal import RouterProtocol
 
 /// All that must be made again for a session to go on at another member, as far as it can be.
@@ -164,9 +165,7 @@ struct SessionState: Sendable, Equatable {
         let isNumber =
             !digits.isEmpty && digits.count <= 24 && Double(value) != nil
             && digits.allSatisfy { $0.isASCII && $0.isNumber || $0 == "." }
-        if isNumber { return value }
-        let escaped = value.reduce(into: "") { $0 += $1 == "'" || $1 == "\\" ? "\($1)\($1)" : "\($1)" }
-        return "'\(escaped)'"
+        return isNumber ? value : Quote.sqlString(value)
     }
 
     /// What each connection to a member is told first, so that it tells of everything.

@@ -1,3 +1,5 @@
+import Escaping
+
 /// A row that a write takes along in its transaction, by which the other members tell whether it took effect when the member
 /// that ran it is lost. Pure: the statements around it.
 /// A comment in the statement, which the binary log repeats, would not do: executions of prepared statements carry none, and it tells
@@ -34,7 +36,7 @@ struct WriteMark: Sendable, Equatable {
     }
 
     private static func table(_ database: String) -> String {
-        "`\(database.replacing("`", with: "``"))`.trivet_writes"
+        "\(Quote.sqlName(database)).trivet_writes"
     }
 
     /// Not `START TRANSACTION`: were the transaction rolled back before the write, that would run on its own.

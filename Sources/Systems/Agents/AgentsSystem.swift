@@ -1,3 +1,4 @@
+import Escaping
 import FoundationEssentials
 package import Estate
 package import Planning
@@ -91,7 +92,7 @@ package enum AgentsSystem: System {
         [Service]
         Type=notify
         ExecStart=\(HostPaths.binary) agent
-        ExecStopPost=-/bin/sh -c '\(noteStop)' \(stopsPath)
+        ExecStopPost=-/bin/sh -c \(Quote.shell(noteStop)) \(stopsPath)
         Restart=always
         RestartSec=1
         WatchdogSec=\(30 * factor)

@@ -1,4 +1,5 @@
 import Engines
+import Escaping
 import FoundationEssentials
 package import Planning
 
@@ -6,11 +7,11 @@ package import Planning
 extension BackupCommands {
     /// Makes a database of a backup. One with tables is left alone, but for what an earlier try left.
     package static func restoreDatabase(_ restore: BackupRestore) -> Command {
-        let (name, text) = (DatabaseStatements.quoted(restore.into), DatabaseStatements.text(restore.into))
+        let (name, text) = (Quote.sqlName(restore.into), Quote.sqlString(restore.into))
         let origin = restore.item.name
         // With a table what belongs to that alone.
         let dumping = DatabaseLoad.dumping.filter { restore.table == nil || !["--routines", "--events"].contains($0) }
-        let pattern = ["\\", "_", "%"].reduce(origin) { $0.replacing($1, with: "\\\($1)") }
+        let pattern = Escape.sqlPattern(origin)
         return call(
             "restore_database",
             dumping + ["--", origin] + (restore.table.map { [$0] } ?? []),
@@ -19,17 +20,18 @@ extension BackupCommands {
                 "FILE": restore.snapshot.folder,
                 "COUNT": """
                 SELECT COUNT(*) FROM information_schema.tables JOIN information_schema.schemata ON schema_name = table_schema
-                WHERE schema_name = \(text) AND schema_comment <> '\(DatabaseNames.unfinished)'
+                WHERE schema_name = \(text) AND schema_comment <> \(Quote.sqlString(DatabaseNames.unfinished))
                 """,
                 "DROP": """
-                SET @left = (SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = \(text) AND schema_comment = '\(DatabaseNames.unfinished)');
-                SET @drop = IF(@left, \(DatabaseStatements.text("DROP DATABASE \(name)")), 'DO 0');
+                SET @left = (SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = \(text) AND schema_comment = \(Quote.sqlString(DatabaseNames.unfinished)));
+                SET @drop = IF(@left, \(Quote.sqlString("DROP DATABASE \(name)")), 'DO 0');
                 EXECUTE IMMEDIATE @drop
                 """,
                 "CREATE": """
-                CREATE DATABASE IF NOT EXISTS \(name) CHARACTER SET utf8mb4; ALTER DATABASE \(name) COMMENT '\(DatabaseNames.unfinished)'
+                CREATE DATABASE IF NOT EXISTS \(name) CHARACTER SET utf8mb4; ALTER DATABASE \(name) COMMENT \(Quote.sqlString(DatabaseNames.unfinished))
                 """,
-                "FINISH": "ALTER DATABASE \(name) COMMENT '\(restore.into == origin ? "" : DatabaseNames.copy)'",
+                "FINISH":
+                    "ALTER DATABASE \(name) COMMENT \(Quote.sqlString(restore.into == origin ? "" : DatabaseNames.copy))",
                 "LOAD": load(restore.into, ["--user=root", "--socket=\(DatabaseNames.socket)"]),
                 "MARK": DatabaseLoad.mark,
                 "UNTIL": restore.until.map { "\(Int($0.timeIntervalSince1970))" } ?? "",
@@ -37,7 +39,7 @@ extension BackupCommands {
                 "ONLY": "\(pattern).%",
                 "TABLE": restore.table ?? "",
                 "TABLE_QUESTION": restore.table.map(question) ?? "",
-                "ORIGIN": "CREATE DATABASE \(DatabaseStatements.quoted(origin)) CHARACTER SET utf8mb4",
+                "ORIGIN": "CREATE DATABASE \(Quote.sqlName(origin)) CHARACTER SET utf8mb4",
                 "FILL": load(origin, aside),
             ]
         )
@@ -76,7 +78,7 @@ extension BackupCommands {
 
     private static func question(of table: String) -> String {
         """
-        SELECT 1 FROM information_schema.tables WHERE table_type <> 'VIEW' AND table_name = \(DatabaseStatements.text(table)) \
+        SELECT 1 FROM information_schema.tables WHERE table_type <> 'VIEW' AND table_name = \(Quote.sqlString(table)) \
         AND table_schema NOT IN (\(ownDatabases))
         """
     }

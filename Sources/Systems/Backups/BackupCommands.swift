@@ -1,4 +1,5 @@
 import Engines
+import Escaping
 package import Estate
 package import Planning
 
@@ -89,12 +90,12 @@ package enum BackupCommands {
             """
             SELECT DISTINCT table_schema FROM information_schema.tables
             JOIN information_schema.schemata ON schema_name = table_schema
-            WHERE schema_comment <> '\(DatabaseNames.unfinished)' AND table_schema NOT IN (\(ownDatabases))
+            WHERE schema_comment <> \(Quote.sqlString(DatabaseNames.unfinished)) AND table_schema NOT IN (\(ownDatabases))
             """
         ]
     )
 
-    static let ownDatabases = DatabaseNames.ownDatabases.sorted().map(DatabaseStatements.text).joined(separator: ", ")
+    static let ownDatabases = DatabaseNames.ownDatabases.sorted().map(Quote.sqlString).joined(separator: ", ")
 
     /// When the oldest log of changes was begun, in seconds.
     package static let changes = call("first_change")

@@ -1,3 +1,5 @@
+import Escaping
+
 /// One thing that is saved by itself. Its snapshots carry its name as their tag: `volume/site_pages`.
 package struct BackupItem: Sendable, Hashable, Codable, RawRepresentable {
     package enum Kind: String, Sendable, CaseIterable {
@@ -23,7 +25,7 @@ package struct BackupItem: Sendable, Hashable, Codable, RawRepresentable {
     }
 
     package init?(rawValue: String) {
-        let parts = rawValue.split(separator: "/", maxSplits: 1).map(String.init)
+        let parts = rawValue.splitBytes(at: "/", maxSplits: 1)
         guard let kind = parts.first.flatMap(Kind.init) else { return nil }
         self.init(kind, parts.count == 2 ? parts[1] : "")
     }

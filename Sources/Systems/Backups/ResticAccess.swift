@@ -1,3 +1,4 @@
+import Escaping
 package import Estate
 import Planning
 
@@ -23,7 +24,7 @@ package struct ResticAccess: Sendable {
         let environment = """
             #!/bin/sh
             # restic with the estate's repository. Try: \(directory)/restic snapshots
-            export TZ=UTC RESTIC_PASSWORD_FILE=\(password)
+            export TZ=UTC RESTIC_PASSWORD_FILE=\(Quote.shell(password))
             export RESTIC_CACHE_DIR="${RESTIC_CACHE_DIR:-/var/cache/trivet-backup}"
             # Each snapshot of CephFS is a device of its own, which says nothing about its files.
             export RESTIC_FEATURES=device-id-for-hardlinks
@@ -33,8 +34,8 @@ package struct ResticAccess: Sendable {
             """
         let options = secureShell.map { shell in
             appendOnly
-                ? "-o rclone.program=\(Command.quoted("\(shell) rclone")) "
-                : "-o sftp.command=\(Command.quoted("\(shell) -s sftp")) "
+                ? "-o rclone.program=\(Quote.shell("\(shell) rclone")) "
+                : "-o sftp.command=\(Quote.shell("\(shell) -s sftp")) "
         }
         let call = "\nexec restic \(options ?? "")\"$@\"\n"
         return SealedText(parts: [.text(environment)] + repository(login) + [.text(call)])
@@ -43,21 +44,23 @@ package struct ResticAccess: Sendable {
     private func repository(_ login: (user: String, name: String, password: Secret)?) -> [SealedText.Part] {
         switch (target, login) {
         case (.sftp(.remote(_, let host, _), let path), _):
-            [.text("export RESTIC_REPOSITORY=\(appendOnly ? "rclone" : "sftp:\(host)"):\(path)")]
+            [.text("export RESTIC_REPOSITORY=\(appendOnly ? "rclone" : "sftp:\(host)"):\(Quote.shell(path))")]
         case (.s3, let login?):
             [
-                .text("export RESTIC_REPOSITORY=\(target) AWS_ACCESS_KEY_ID=\(Command.quoted(login.user))"),
+                .text(
+                    "export RESTIC_REPOSITORY=\(Quote.shell("\(target)")) AWS_ACCESS_KEY_ID=\(Quote.shell(login.user))"
+                ),
                 .text(" AWS_SECRET_ACCESS_KEY="),
-                .secret(name: login.name, Secret(Command.quoted(login.password.reveal()))),
+                .secret(name: login.name, Secret(Quote.shell(login.password.reveal()))),
             ]
         case (.rest(let place), let login?):
             // Older versions know a login only as a part of the address.
             [
-                .text("export RESTIC_REPOSITORY=rest:\(place.prefix { $0 != "/" })//\(login.user.percentEncoded):"),
-                .secret(name: login.name, Secret(login.password.reveal().percentEncoded)),
-                .text("@\(place.drop { $0 != "/" }.drop { $0 == "/" })"),
+                .text("export RESTIC_REPOSITORY=rest:\(place.bytes(before: "/"))//\(Escape.url(login.user)):"),
+                .secret(name: login.name, Secret(Escape.url(login.password.reveal()))),
+                .text("@\(Quote.shell(place.bytes(after: "//") ?? ""))"),
             ]
-        default: [.text("export RESTIC_REPOSITORY=\(target)")]
+        default: [.text("export RESTIC_REPOSITORY=\(Quote.shell("\(target)"))")]
         }
     }
 

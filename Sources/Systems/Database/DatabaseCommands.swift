@@ -1,3 +1,4 @@
+import Escaping
 package import FoundationEssentials
 package import Estate
 package import Planning
@@ -58,7 +59,7 @@ package enum DatabaseCommands {
     package static let findPosition = call("find_position", timeout: 600)
 
     package static func stamp(_ date: Date) -> String {
-        date.ISO8601Format().filter { $0.isNumber || $0 == "T" }.replacing("T", with: "-")
+        date.ISO8601Format().filter { $0.isNumber || $0 == "T" }.replacingBytes("T", with: "-")
     }
 
     private static func text(_ forks: [HostDatabase.Fork]) -> String {

@@ -1,3 +1,4 @@
+import Escaping
 package import Planning
 package import Estate
 
@@ -116,7 +117,7 @@ extension DatabaseGoal.Account {
     /// Rights as `SHOW GRANTS` writes them.
     var rights: [String] {
         let all = privileges.isEmpty ? "USAGE" : privileges.joined(separator: ", ")
-        let rights = ["\(all) ON *.*"] + grants.map { grant in "\(grant.rights) ON `\(grant.pattern)`.*" }
+        let rights = ["\(all) ON *.*"] + grants.map { grant in "\(grant.rights) ON \(Quote.sqlName(grant.pattern)).*" }
         return rights.map(DatabaseContents.ordered)
     }
 }
@@ -124,7 +125,7 @@ extension DatabaseGoal.Account {
 extension DatabaseGoal.Grant {
     package var rights: String { mayWrite ? "ALL PRIVILEGES" : "SELECT, SHOW VIEW" }
     /// In a grant an underscore stands for any character unless it is escaped.
-    var pattern: String { database.replacing("_", with: "\\_") }
+    var pattern: String { Escape.sqlPattern(database) }
 }
 
 extension DatabaseContents.Action {

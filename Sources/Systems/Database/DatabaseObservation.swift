@@ -1,3 +1,4 @@
+import Escaping
 import FoundationEssentials
 import Estate
 package import Planning
@@ -48,7 +49,7 @@ package enum DatabaseObservation {
         // Whom an account may stand in for is no right to data.
         guard grant.hasPrefix("GRANT "), !grant.hasPrefix("GRANT PROXY "), let cut = grant.ranges(of: " TO `").last
         else { return }
-        let names = grant[cut.upperBound...].split(separator: "`", omittingEmptySubsequences: false)
+        let names = grant[cut.upperBound...].splitBytes(at: "`", keepingEmpty: true)
         guard names.count > 2,
             let index = contents.accounts.firstIndex(where: { $0.name == names[0] && $0.place == names[2] })
         else { return }

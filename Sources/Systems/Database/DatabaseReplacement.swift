@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 package import Planning
 
@@ -25,8 +26,8 @@ package struct DatabaseReplacement: Sendable, Equatable {
 
     /// Each refusal comes before anything has changed. Prints whether something went aside.
     package var command: Command {
-        let quoted = DatabaseStatements.quoted
-        let text = DatabaseStatements.text
+        let quoted = Quote.sqlName
+        let text = Quote.sqlString
         // Names are compared to the letter, as MariaDB's files are.
         let both = { (column: String) in "BINARY \(column) IN (\(text(database)), \(text(other)))" }
         let only = { (column: String) in table.map { " AND BINARY \(column) = \(text($0))" } ?? "" }
@@ -50,7 +51,7 @@ package struct DatabaseReplacement: Sendable, Equatable {
                     SET SESSION group_concat_max_len = 67108864, lock_wait_timeout = 60;
                     SET why = COALESCE(
                         (SELECT 'they were not restored to the end' FROM information_schema.schemata
-                            WHERE schema_name = \(text(other)) AND schema_comment = '\(DatabaseNames.unfinished)'),
+                            WHERE schema_name = \(text(other)) AND schema_comment = \(Quote.sqlString(DatabaseNames.unfinished))),
                         (SELECT IF(COUNT(*), NULL, 'there are no such tables to take their place')
                             FROM \(tables) AND BINARY table_schema = \(text(other))),
                         (SELECT CONCAT('triggers cannot go to another database: ', GROUP_CONCAT(trigger_name SEPARATOR ', '))
@@ -59,7 +60,7 @@ package struct DatabaseReplacement: Sendable, Equatable {
                             FROM information_schema.referential_constraints WHERE \(tied)));
                     IF why IS NOT NULL THEN
                         SET why = LEFT(why, 128);
-                        SIGNAL SQLSTATE '\(Self.refusal)' SET MESSAGE_TEXT = why;
+                        SIGNAL SQLSTATE \(Quote.sqlString(Self.refusal)) SET MESSAGE_TEXT = why;
                     END IF;
                     SELECT GROUP_CONCAT(
                             '`', table_schema, '`.`', REPLACE(table_name, '`', '``'), '` TO ',
@@ -84,7 +85,7 @@ package struct DatabaseReplacement: Sendable, Equatable {
 
     /// Prints 1 once it is done: all tables move in one statement.
     package var look: Command {
-        let tables = "SELECT 1 FROM information_schema.tables WHERE table_schema = \(DatabaseStatements.text(aside))"
+        let tables = "SELECT 1 FROM information_schema.tables WHERE table_schema = \(Quote.sqlString(aside))"
         return DatabaseCommands.run(Secret("SELECT EXISTS (\(tables));"))
     }
 
@@ -93,21 +94,21 @@ package struct DatabaseReplacement: Sendable, Equatable {
         let names = { (schema: String) in
             "SELECT table_name FROM information_schema.tables WHERE table_type <> 'VIEW' AND table_schema = \(schema)"
         }
-        let text = DatabaseStatements.text
+        let text = Quote.sqlString
         return DatabaseCommands.run(Secret("\(names(text(database))) AND table_name NOT IN (\(names(text(other))))"))
     }
 
     /// A copy of what is there goes with its last table: its views would have none, and no backup could read them.
     private static func dropEmpty(_ name: String) -> String {
-        let text = DatabaseStatements.text(name)
+        let text = Quote.sqlString(name)
         return """
             IF NOT EXISTS (SELECT 1 FROM information_schema.tables WHERE table_type <> 'VIEW' AND table_schema = \(text))
                 AND (EXISTS (SELECT 1 FROM information_schema.schemata
-                        WHERE schema_name = \(text) AND schema_comment = '\(DatabaseNames.copy)')
+                        WHERE schema_name = \(text) AND schema_comment = \(Quote.sqlString(DatabaseNames.copy)))
                     OR NOT EXISTS (SELECT 1 FROM information_schema.views WHERE table_schema = \(text))
                     AND NOT EXISTS (SELECT 1 FROM information_schema.routines WHERE routine_schema = \(text))
                     AND NOT EXISTS (SELECT 1 FROM information_schema.events WHERE event_schema = \(text)))
-            THEN DROP DATABASE IF EXISTS \(DatabaseStatements.quoted(name)); END IF;
+            THEN DROP DATABASE IF EXISTS \(Quote.sqlName(name)); END IF;
             """
     }
 }

@@ -1,3 +1,4 @@
+import Escaping
 import FoundationEssentials
 import Planning
 
@@ -30,8 +31,8 @@ package struct DatabaseSource: Sendable, Equatable {
                 next: "leave it out: it is asked for, or taken from TRIVET_FROM_PASSWORD or --password-secret NAME"
             )
         }
-        let path = url.path(percentEncoded: false).drop { $0 == "/" }
-        guard !path.isEmpty, !path.contains("/"), !path.hasPrefix("-") else { throw Self.malformed(text) }
+        let path = url.path(percentEncoded: false).trimmingBytePrefix("/")
+        guard !path.isEmpty, !path.containsBytes("/"), !path.hasBytePrefix("-") else { throw Self.malformed(text) }
         (self.user, self.host, port, database) = (user, host, url.port ?? 3306, String(path))
         guard let query = url.query() else {
             security = .offered

@@ -1,3 +1,4 @@
+import Escaping
 package import Estate
 import Planning
 
@@ -7,20 +8,20 @@ package enum DatabaseStatements {
     package static func make(_ action: DatabaseContents.Action) -> Secret {
         switch action {
         case .make(let database):
-            Secret("CREATE DATABASE IF NOT EXISTS \(quoted(database)) CHARACTER SET utf8mb4;\n")
+            Secret("CREATE DATABASE IF NOT EXISTS \(Quote.sqlName(database)) CHARACTER SET utf8mb4;\n")
         case .grant(let account, _, let resetsRights):
             Secret(grant(account, resetsRights: resetsRights).map { "\($0);\n" }.joined())
         }
     }
 
     private static func grant(_ account: DatabaseGoal.Account, resetsRights: Bool) -> [String] {
-        let user = "\(text(account.name))@\(text(account.place))"
+        let user = "\(Quote.sqlString(account.name))@\(Quote.sqlString(account.place))"
         let (login, require) =
             switch account.login {
             case .password(let password):
                 (
-                    "VIA mysql_native_password USING \(text(Digest.nativePassword(password.reveal())))",
-                    account.takesAnyCertificate ? "X509" : "SUBJECT \(text(DatabaseNames.loginSubject))"
+                    "VIA mysql_native_password USING \(Quote.sqlString(Digest.nativePassword(password.reveal())))",
+                    account.takesAnyCertificate ? "X509" : "SUBJECT \(Quote.sqlString(DatabaseNames.loginSubject))"
                 )
             case .socket: ("VIA unix_socket", "NONE")
             }
@@ -30,20 +31,12 @@ package enum DatabaseStatements {
             "ALTER USER \(user) IDENTIFIED \(login) REQUIRE \(require) ACCOUNT UNLOCK",
         ] + (resetsRights ? ["REVOKE ALL PRIVILEGES, GRANT OPTION FROM \(user)"] : [])
             + ["GRANT \(privileges) ON *.* TO \(user)"]
-            + account.grants.map { "GRANT \($0.rights) ON \(quoted($0.pattern)).* TO \(user)" }
+            + account.grants.map { "GRANT \($0.rights) ON \(Quote.sqlName($0.pattern)).* TO \(user)" }
     }
 
-    package static func drop(database: String) -> String { "DROP DATABASE IF EXISTS \(quoted(database));\n" }
+    package static func drop(database: String) -> String { "DROP DATABASE IF EXISTS \(Quote.sqlName(database));\n" }
 
     package static func drop(user: String, place: String) -> String {
-        "DROP USER IF EXISTS \(text(user))@\(text(place));\n"
-    }
-
-    /// A name as a statement takes it.
-    package static func quoted(_ name: String) -> String { "`\(name.replacing("`", with: "``"))`" }
-
-    /// A text as a statement takes it.
-    package static func text(_ text: String) -> String {
-        "'\(text.replacing("\\", with: "\\\\").replacing("'", with: "''"))'"
+        "DROP USER IF EXISTS \(Quote.sqlString(user))@\(Quote.sqlString(place));\n"
     }
 }

@@ -1,3 +1,4 @@
+import Escaping
 import FoundationEssentials
 package import Estate
 package import Planning
@@ -59,11 +60,10 @@ package enum RouterSystem: System {
     private static func clients(_ design: Design, _ spec: DatabaseSpec) -> [Resource] {
         [.directory(Directory("\(DatabaseNames.directory)/clients", mode: "0700"))]
             + spec.allUsers.map { user in
-                let quoted = design.password(of: user).reveal()
-                    .replacing("\\", with: "\\\\").replacing("\"", with: "\\\"")
+                let password = Quote.mariaDBOption(design.password(of: user).reveal())
                 let text = SealedText(parts: [
                     .text("[client]\nuser = \(user.name)\nsocket = \(socket)\npassword = "),
-                    .secret(name: user.password.name, Secret("\"\(quoted)\"")), .text("\n"),
+                    .secret(name: user.password.name, Secret(password)), .text("\n"),
                 ])
                 return .file(File(DatabaseNames.client(user.name), text, mode: "0600"))
             }

@@ -1,3 +1,5 @@
+import Escaping
+
 /// Which host orders certificates: the first by name, unless it has been silent for long. Pure.
 ///
 /// All hosts have all certificates, so a new one orders nothing that is still good.
@@ -44,7 +46,7 @@ package struct SettledNames: Sendable, Equatable {
 extension WayIn.ACME {
     /// The directory below `certificates` in which Caddy keeps what this authority signed.
     package var storeName: String {
-        let address = directory.split(separator: "/", omittingEmptySubsequences: false).dropFirst(2)
+        let address = directory.splitBytes(at: "/", keepingEmpty: true).dropFirst(2)
         let parts = address.filter { !$0.isEmpty }.joined(separator: "-")
         return String(parts.lowercased().map { $0 == ":" ? "-" : $0 })
     }

@@ -1,3 +1,5 @@
+import Escaping
+
 /// Host names, and the tasks that answer for them now. Equal inputs give equal tables, in every order of their parts.
 package struct RoutingTable: Sendable, Equatable, Codable {
     package struct Upstream: Sendable, Equatable, Codable {
@@ -130,9 +132,9 @@ package struct RoutingTable: Sendable, Equatable, Codable {
 
     /// Without what only a request has. Nil for the whole site, which is not to be hidden, and for the path that always is.
     private static func path(of label: MetricsLabel) -> String? {
-        var path = label.path.prefix { $0 != "?" }
-        while path.last == "/" { path.removeLast() }
-        return path.isEmpty || path == metrics ? nil : String(path)
+        var path = label.path.bytes(before: "?")
+        while path.hasByteSuffix("/") { path.unicodeScalars.removeLast() }
+        return path.isEmpty || path == metrics ? nil : path
     }
 
     private static func upstream(_ task: SwarmView.Task, port: Int, nodes: [String: SwarmView.Node]) -> Upstream? {

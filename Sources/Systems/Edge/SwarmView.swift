@@ -1,3 +1,5 @@
+import Escaping
+
 /// What the routing table is computed from: the part of Swarm's state that tells where tasks can be reached.
 package struct SwarmView: Sendable, Equatable, Codable {
     package struct Service: Sendable, Equatable, Codable {
@@ -118,8 +120,8 @@ package struct MetricsLabel: Sendable, Equatable, Codable {
 
     /// Reads the label `Labels.metrics`.
     package init?(_ label: String?) {
-        guard let label, let port = Int(label.prefix { $0 != "/" }), (1...65535).contains(port) else { return nil }
-        self.init(port: port, path: String(label.drop { $0 != "/" }))
+        guard let label, let port = Int(label.bytes(before: "/")), (1...65535).contains(port) else { return nil }
+        self.init(port: port, path: label.bytes(after: "/").map { "/" + $0 } ?? "")
     }
 }
 

@@ -1,4 +1,5 @@
 import Engines
+import Escaping
 import Estate
 
 /// Who is told, of what, how often.
@@ -49,7 +50,7 @@ enum AlertmanagerFile {
 
     /// A span over midnight is two.
     private static func night(_ quiet: DaySpan) -> String {
-        func time(_ minute: Int) -> String { "'\(DaySpan.time(minute))'" }
+        func time(_ minute: Int) -> String { Quote.yamlPreferringSingle(DaySpan.time(minute)) }
         let spans =
             quiet.from < quiet.to
             ? [(quiet.from, quiet.to)] : [(quiet.from, 1440), (0, quiet.to)].filter { $0.0 < $0.1 }
@@ -76,24 +77,25 @@ enum AlertmanagerFile {
                         \(ends)
                         disable_notifications: \(isQuiet)
                         message: '{{ template "trivet.telegram" . }}'
-                    \(telegram.api.map { "    api_url: \(PrometheusFiles.quoted($0))\n" } ?? "")
+                    \(telegram.api.map { "    api_url: \(Quote.yaml($0))\n" } ?? "")
                     """
                 )
             )
         }
         if let email = notify.email {
-            let head = "to: \(email.to), from: \(email.from), smarthost: '\(email.server)', \(ends)"
+            let head =
+                "to: \(email.to), from: \(email.from), smarthost: \(Quote.yamlPreferringSingle(email.server)), \(ends)"
             let text =
                 #"headers: { subject: '{{ template "trivet.subject" . }}' }, text: '{{ template "trivet.text" . }}', html: ''"#
             parts.append(.text("  email_configs:\n  - { \(head), \(text)"))
-            if let user = email.user { parts.append(.text(", auth_username: \(PrometheusFiles.quoted(user))")) }
+            if let user = email.user { parts.append(.text(", auth_username: \(Quote.yaml(user))")) }
             if let password = email.password { parts += [.text(", auth_password: "), secret(password, secrets)] }
             parts.append(.text(" }\n"))
         }
         if notify.ntfy != nil || notify.webhook != nil { parts.append(.text("  webhook_configs:\n")) }
         if let ntfy = notify.ntfy {
             parts.append(
-                .text("  - { url: \(PrometheusFiles.quoted(address(ntfy, isQuiet: isQuiet))), max_alerts: 5, \(ends)")
+                .text("  - { url: \(Quote.yaml(address(ntfy, isQuiet: isQuiet))), max_alerts: 5, \(ends)")
             )
             if let token = ntfy.token {
                 parts += [
@@ -137,7 +139,7 @@ enum AlertmanagerFile {
 
     private static func secret(_ reference: SecretReference, _ secrets: [String: Secret]) -> SealedText.Part {
         let value = secrets[reference.name]?.reveal() ?? ""
-        return .secret(name: reference.name, Secret(PrometheusFiles.quoted(value)))
+        return .secret(name: reference.name, Secret(Quote.yaml(value)))
     }
 
     /// Telegram refuses a message that ends within a tag, for ever: each text is cut on its own.

@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 import FoundationEssentials
 
@@ -18,7 +19,7 @@ enum DefaultAlerts {
             case .above(let limit): share = limit
             case nil: break
             }
-            return beginning + (share.map { block.replacing("SHARE", with: "\($0)") } ?? block)
+            return beginning + (share.map { block.replacingBytes("SHARE", with: "\($0)") } ?? block)
         }
         let own = (certificates(spec) + [watchdog]).joined(separator: "\n").split(separator: "\n").map { "  \($0)" }
         return (["groups:", "- name: trivet", "  rules:"] + rules + own).joined(separator: "\n") + "\n"
@@ -40,7 +41,7 @@ enum DefaultAlerts {
             guard case .page(let page) = watch.check, page.address.hasPrefix("https:") else { return nil }
             return #"""
                 - alert: CertificateExpires
-                  expr: min by (instance, target) (last_over_time(probe_ssl_earliest_cert_expiry{instance="\#(watch.name)"}[15m])) - time() < \#(page.certificate)
+                  expr: min by (instance, target) (last_over_time(probe_ssl_earliest_cert_expiry{instance=\#(Quote.prometheusLabel(watch.name))}[15m])) - time() < \#(page.certificate)
                   for: 10m
                   labels: { severity: warning }
                   annotations:

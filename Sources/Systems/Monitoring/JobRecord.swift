@@ -1,3 +1,4 @@
+import Escaping
 import Estate
 import Planning
 
@@ -31,9 +32,9 @@ package struct HeartbeatWatch: Sendable, Equatable, Codable {
             let limit = runs.map { ", \"runs\": \($0)" } ?? (jobs.contains(watch) ? ", \"isOwn\": true" : "")
             return [
                 .text(
-                    "  { \"name\": \(PrometheusFiles.quoted(watch.name)), \"within\": \(within)\(limit), \"secret\": "
+                    "  { \"name\": \(Quote.json(watch.name)), \"within\": \(within)\(limit), \"secret\": "
                 ),
-                .secret(name: "of \(watch.name)", Secret("\"\(secret)\"")), .text(" }"),
+                .secret(name: "of \(watch.name)", Secret(Quote.json(String(secret)))), .text(" }"),
             ]
         }
         return SealedText(parts: [.text("[\n")] + watches.joined(separator: [.text(",\n")]) + [.text("\n]\n")])

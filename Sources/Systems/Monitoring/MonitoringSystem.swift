@@ -1,3 +1,4 @@
+import Escaping
 package import Estate
 package import Planning
 
@@ -141,7 +142,7 @@ package enum MonitoringSystem: System {
 
     private static func dropIn(_ program: Program) -> String {
         let arguments = program.arguments.map {
-            " \\\n    \($0.replacing("$", with: "$$").replacing("\\", with: "\\\\"))"
+            " \\\n    \(Escape.systemdArgument($0))"
         }
         return """
             [Unit]

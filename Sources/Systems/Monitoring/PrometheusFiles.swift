@@ -1,12 +1,8 @@
+import Escaping
 import Estate
 
 /// What Prometheus and its prober read.
 enum PrometheusFiles {
-    /// A text as YAML and JSON write it.
-    static func quoted(_ text: String) -> String {
-        "\"" + text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") + "\""
-    }
-
     static func settings(on host: Host, _ spec: MonitoringSpec, _ design: Design, rules: String) -> String {
         let estate = design.estate
         let alertmanagers = MonitoringSystem.alertmanagers(of: estate)
@@ -51,8 +47,12 @@ enum PrometheusFiles {
         let places = target.hosts.map { host in
             "  - { targets: ['\(host.address):\(target.port)'], labels: { instance: \(host.name) } }"
         }
-        let dropped = target.dropped.map { "  - { source_labels: [__name__, state], regex: '\($0)', action: drop }" }
-        let kept = target.kept.map { "  - { source_labels: [__name__], regex: '\($0)', action: keep }" }
+        let dropped = target.dropped.map {
+            "  - { source_labels: [__name__, state], regex: \(Quote.yamlPreferringSingle($0)), action: drop }"
+        }
+        let kept = target.kept.map {
+            "  - { source_labels: [__name__], regex: \(Quote.yamlPreferringSingle($0)), action: keep }"
+        }
         let rules = [dropped, kept].compactMap(\.self)
         return
             (["- job_name: \(target.name)", "  scheme: https", "  tls_config: \(trust)"]
@@ -72,8 +72,8 @@ enum PrometheusFiles {
             case .freshness, .heartbeat: return nil
             }
             let labels =
-                "{ instance: \(quoted(watch.name)), target: \(quoted(target)), __param_module: watch\(number) }"
-            return "  - { targets: [\(quoted(address))], labels: \(labels) }\n"
+                "{ instance: \(Quote.yaml(watch.name)), target: \(Quote.yaml(target)), __param_module: watch\(number) }"
+            return "  - { targets: [\(Quote.yaml(address))], labels: \(labels) }\n"
         }
         guard !targets.isEmpty else { return "" }
         return """
@@ -105,9 +105,9 @@ enum PrometheusFiles {
     }
 
     private static func module(_ name: NameWatch) -> String {
-        let wanted = name.address.map { literally($0) } ?? ".*"
-        let answers = "validate_answer_rrs: { fail_if_none_matches_regexp: [\(quoted("\\sA\\s+\(wanted)$"))] }"
-        let question = "query_name: \(quoted(name.name)), query_type: A"
+        let wanted = name.address.map(Escape.regularExpression) ?? ".*"
+        let answers = "validate_answer_rrs: { fail_if_none_matches_regexp: [\(Quote.yaml("\\sA\\s+\(wanted)$"))] }"
+        let question = "query_name: \(Quote.yaml(name.name)), query_type: A"
         return "{ prober: dns, timeout: 5s, dns: { preferred_ip_protocol: ip4, \(question), \(answers) } }"
     }
 
@@ -115,17 +115,12 @@ enum PrometheusFiles {
         var http = ["preferred_ip_protocol: ip4"]
         if let status = page.status { http += ["valid_status_codes: [\(status)]", "follow_redirects: false"] }
         if let content = page.content {
-            http.append("fail_if_body_not_matches_regexp: [\(quoted(literally(content)))]")
+            http.append("fail_if_body_not_matches_regexp: [\(Quote.yaml(Escape.regularExpression(content)))]")
         }
-        let name = page.address.split(separator: "/").dropFirst().first.map(String.init) ?? ""
+        let name = page.address.splitBytes(at: "/").dropFirst().first ?? ""
         if estate.edge.internalNames.contains(name) {
             http.append("tls_config: { ca_file: \(MonitoringSystem.authority) }")
         }
         return "{ prober: http, timeout: \(page.under)ms, http: { \(http.joined(separator: ", ")) } }"
-    }
-
-    /// As a regular expression that means the text itself.
-    private static func literally(_ text: String) -> String {
-        text.reduce(into: "") { $0 += "\\.+*?()|[]{}^$".contains($1) ? "\\\($1)" : "\($1)" }
     }
 }

@@ -1,3 +1,4 @@
+import Escaping
 package import Estate
 import FoundationEssentials
 package import Planning
@@ -50,7 +51,7 @@ package enum RegistryListing {
             return answers(in: result.output)
         }
         let names = try await get(["_catalog?n=1000"]).flatMap { $0.read(Catalog.self)?.repositories ?? [] }
-            .filter { !$0.hasPrefix("\(ImageReference.copies)/") }
+            .filter { !$0.hasBytePrefix("\(ImageReference.copies)/") }
         let tags = try await get(names.map { "\($0)/tags/list" }).compactMap { $0.read(Tags.self) }
             .flatMap { list in (list.tags ?? []).sorted().map { (name: list.name, tag: $0) } }
         let manifests = try await get(tags.map { "\($0.name)/manifests/\($0.tag)" })

@@ -1,3 +1,4 @@
+import Escaping
 package import Estate
 package import Planning
 
@@ -17,8 +18,8 @@ package enum ServersSystem: System {
         Secret(
             """
             #cloud-config
-            { "hostname": "\(hostname)", "fqdn": "\(hostname)", "manage_etc_hosts": false,
-              "ssh_keys": { "ed25519_private": "\(key.reveal().replacing("\n", with: "\\n"))", "ed25519_public": "\(publicKey)" } }
+            { "hostname": \(Quote.json(hostname)), "fqdn": \(Quote.json(hostname)), "manage_etc_hosts": false,
+              "ssh_keys": { "ed25519_private": \(Quote.json(key.reveal())), "ed25519_public": \(Quote.json(publicKey)) } }
 
             """
         )

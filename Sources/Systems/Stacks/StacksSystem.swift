@@ -1,3 +1,4 @@
+import Escaping
 package import Estate
 package import Planning
 
@@ -32,7 +33,10 @@ package enum StacksSystem: System {
     /// Lists the stack of each service that carries the estate's label.
     package static func deployed(estate: String) -> Command {
         let format = "{{index .Spec.Labels \"\(Labels.stack)\"}} {{index .Spec.Labels \"\(Labels.estate)\"}}"
-        return Command("sh", ["-c", "docker service ls -q | xargs -r docker service inspect --format '\(format)'"])
+        return Command(
+            "sh",
+            ["-c", "docker service ls -q | xargs -r docker service inspect --format \(Quote.shell(format))"]
+        )
     }
 
     /// Stacks that carry the estate's label and left the estate file.

@@ -1,3 +1,4 @@
+import Escaping
 import FoundationEssentials
 
 extension StorageReport.Disk {
@@ -36,6 +37,6 @@ extension StorageReport.Disk {
 
     /// To the minute, in UTC.
     private static func time(_ date: Date) -> String {
-        "\(date.ISO8601Format().prefix(16).replacing("T", with: " ")) UTC"
+        "\(date.ISO8601Format().prefix(16).replacingBytes("T", with: " ")) UTC"
     }
 }

@@ -1,4 +1,5 @@
 import Engines
+import Escaping
 package import Estate
 package import Planning
 
@@ -77,7 +78,7 @@ package enum TunnelSystem: System {
         Type=exec
         User=\(user)
         LoadCredential=token:\(token)
-        ExecStartPre=-+/bin/sh -c '\(buffers)'
+        ExecStartPre=-+/bin/sh -c \(Quote.shell(buffers))
         ExecStart=/usr/bin/cloudflared tunnel --no-autoupdate --metrics 127.0.0.1:\(readyPort) \
         --management-diagnostics=false --grace-period 20s run --token-file %d/token
         Restart=always

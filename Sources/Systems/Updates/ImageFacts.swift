@@ -1,4 +1,5 @@
 package import Engines
+internal import Escaping
 internal import Estate
 
 /// What an image says of its version and its source. Its maker wrote it, so it is short and plain.
@@ -43,7 +44,7 @@ extension ImageFacts {
         }
         func label(_ name: String) -> String? { config.labels?["org.opencontainers.image.\(name)"] }
         func address(_ name: String) -> String? {
-            guard let text = plain(label(name), most: 150)?.prefix(while: { $0 != "#" }), text.hasPrefix("https://")
+            guard let text = plain(label(name), most: 150)?.prefix(while: { $0 != "#" }), text.hasBytePrefix("https://")
             else { return nil }
             return String(text.dropLast(text.hasSuffix(".git") ? 4 : 0))
         }

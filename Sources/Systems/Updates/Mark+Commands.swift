@@ -1,3 +1,4 @@
+internal import Escaping
 internal import Estate
 package import FoundationEssentials
 package import Planning
@@ -34,7 +35,7 @@ extension UpdateRun.Mark {
         let since = "FROM_UNIXTIME(\(Int(time.timeIntervalSince1970)))"
         return DatabaseCommands.run(
             Secret(
-                "SELECT table_name FROM information_schema.tables WHERE table_schema = \(DatabaseStatements.text(database)) AND (create_time >= \(since) OR update_time >= \(since)) ORDER BY 1"
+                "SELECT table_name FROM information_schema.tables WHERE table_schema = \(Quote.sqlString(database)) AND (create_time >= \(since) OR update_time >= \(since)) ORDER BY 1"
             )
         )
     }

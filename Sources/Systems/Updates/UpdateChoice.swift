@@ -1,4 +1,5 @@
 internal import Engines
+internal import Escaping
 internal import Estate
 package import FoundationEssentials
 
@@ -89,7 +90,7 @@ package struct UpdateChoice: Sendable {
         else {
             return unit.written.isEmpty ? nil : "the service has data, and neither image nor tag tells the version"
         }
-        let name = ImageReference(offer.image).path.split(separator: "/").last ?? ""
+        let name = ImageReference(offer.image).path.splitBytes(at: "/").last ?? ""
         return old == new ? nil : "this is \(name) \(old) → \(new), which may not start on the old data"
     }
 }

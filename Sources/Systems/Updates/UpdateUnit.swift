@@ -1,4 +1,5 @@
 package import Engines
+import Escaping
 package import Estate
 
 /// Services of one stack that have one image, and are updated together.
@@ -28,7 +29,7 @@ package struct UpdateUnit: Sendable {
                 guard let lead = members.first(where: { !$0.isJob }) else { return nil }
                 let image = lead.origin
                 let isOwn = logins[image.server].map {
-                    image.server != ImageReference.hub || image.path.hasPrefix("\($0.user)/")
+                    image.server != ImageReference.hub || image.path.hasBytePrefix("\($0.user)/")
                 }
                 return UpdateUnit(
                     settings: settings,

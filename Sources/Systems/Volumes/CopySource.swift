@@ -1,3 +1,4 @@
+import Escaping
 package import Estate
 import Planning
 
@@ -12,15 +13,13 @@ package enum CopySource: Sendable, Equatable {
 
     /// `DIR`, `HOST:PATH`, or `[USER@]MACHINE:PATH`. A colon behind a slash belongs to a path.
     package init(_ text: String, estate: Estate) throws {
-        let head = text.prefix { $0 != ":" && $0 != "/" }
-        guard head.count < text.count, text[head.endIndex] == ":" else {
+        let login = text.bytes(before: ":")
+        guard let path = text.bytes(after: ":"), !login.containsBytes("/") else {
             guard !text.isEmpty else { throw Failure(.invalid, "--from is empty", next: "--from ./files") }
             self = .local(text)
             return
         }
-        let login = String(head)
-        let path = String(text[text.index(after: head.endIndex)...])
-        guard !login.isEmpty, !login.hasPrefix("-"), path.hasPrefix("/") else {
+        guard !login.isEmpty, !login.hasBytePrefix("-"), Paths.isAbsolute(path) else {
             throw Failure(
                 .invalid,
                 "`\(text)` is neither a directory nor a path of another machine",
@@ -64,7 +63,7 @@ package struct CopyProgress: Sendable, Equatable {
     /// Nil for any other line.
     package init?(_ line: String) {
         let words = line.split(separator: " ").map(String.init)
-        guard words.count >= 4, let bytes = Int(words[0]), words[1].hasSuffix("%"), words[2].hasSuffix("/s") else {
+        guard words.count >= 4, let bytes = Int(words[0]), words[1].hasSuffix("%"), words[2].hasByteSuffix("/s") else {
             return nil
         }
         self.bytes = bytes

@@ -1,3 +1,4 @@
+import Escaping
 package import Planning
 
 /// The scripts of a copy into a volume. rsync sends at the source and receives on a host that has the volume; where the two
@@ -56,7 +57,7 @@ package enum VolumeTransfer {
             #"shift; echo "$*" >&4; exec 5<&0 2>/dev/null; cat <&5 >&4 & exec 4>&- 5<&-; cat <&3; kill $!"#
         let words =
             options(isCheck: isCheck, isNew: isNew, isExact: isExact) + [
-                "-e", "sh -c '\(channel)' trivet", directory(source), "there:\(name)",
+                "-e", "sh -c \(Quote.shell(channel)) trivet", directory(source), "there:\(name)",
             ]
         let inner = file.script(
             "send",
@@ -64,7 +65,7 @@ package enum VolumeTransfer {
             values: ["NEW": isNew ? "yes" : "", "NO_HOLES": SparseFiles.provesNoHoles]
         )
         guard asRoot else { return inner }
-        let quoted = Command.quoted(inner)
+        let quoted = Quote.shell(inner)
         return """
             if [ "$(id -u)" != 0 ] && sudo -n true 2>/dev/null; then exec sudo -n sh -c \(quoted); fi
             exec sh -c \(quoted)
@@ -86,7 +87,7 @@ package enum VolumeTransfer {
 
     /// What is in it; never an option, nor another machine's.
     private static func directory(_ path: String) -> String {
-        (path.hasPrefix("/") ? "" : "./") + path + (path.hasSuffix("/") ? "" : "/")
+        (Paths.isAbsolute(path) ? "" : "./") + path + (path.hasByteSuffix("/") ? "" : "/")
     }
 
     private static let file = ShellFile(PackageResources.transfer_sh)
@@ -132,7 +133,7 @@ package struct CopyTarget: Sendable, Equatable {
         self.patience = patience
     }
 
-    private var name: String { place.split(separator: "/").last.map(String.init) ?? "" }
+    private var name: String { Paths.name(of: place) }
     var lock: String { "/run/trivet/copy-\(name).lock" }
     var lease: String { "/run/trivet/copy-\(name)-\(token)" }
     var trace: String { HeldVolumes.trace(ofCopyInto: name) }

@@ -1,3 +1,4 @@
+import Escaping
 package import Estate
 package import Planning
 
@@ -111,7 +112,7 @@ package enum VolumesSystem: System {
             ExecStart=/usr/bin/mount -t ceph \(source):/ \(VolumeConfig.root) -o \(options.joined(separator: ","))
             Restart=on-failure
             # A sync that waits for Ceph ignores signals, so the timeout ends only the shell that waits for it.
-            ExecStop=-/usr/bin/timeout --foreground 60 /bin/sh -c '\(flush)'
+            ExecStop=-/usr/bin/timeout --foreground 60 /bin/sh -c \(Quote.shell(flush))
             ExecStop=-\(abort)
             TimeoutStopSec=90
             """

@@ -1,3 +1,4 @@
+import Escaping
 import Foundation
 import Hosts
 import Planning
@@ -134,7 +135,7 @@ private struct WorkerDrill {
             mkdir -p /run/drill && mount -t ceph :/ /run/drill -o name=trivet,ms_mode=prefer-crc,noshare || exit
             id=$(getfattr --only-values --absolute-names -n ceph.client_id /run/drill)
             client=$(sed -n 's/^instance: .* (.)//p' /sys/kernel/debug/ceph/*."$id"/status)
-            docker run --rm -v /run/drill:/data registry.internal:5000/guestbook sh -c \(Command.quoted(program)) &
+            docker run --rm -v /run/drill:/data registry.internal:5000/guestbook sh -c \(Quote.shell(program)) &
             timeout 120 sh -c 'until [ -s /run/drill/refused ]; do sleep 1; done' || exit
             ceph --id trivet-fence osd blocklist add "$client" >&2
             wait $!
@@ -291,7 +292,7 @@ extension WorkerDrill {
     }
 
     private func agent(_ path: String, body: String? = nil) async throws -> String {
-        let data = body.map { "-d \(Command.quoted($0))" } ?? ""
+        let data = body.map { "-d \(Quote.shell($0))" } ?? ""
         return try await lab.on(worker, "curl -s --unix-socket /run/trivet/agent.sock \(data) http://agent\(path)")
             .lines.joined()
     }

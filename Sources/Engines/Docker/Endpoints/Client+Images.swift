@@ -1,3 +1,4 @@
+internal import Escaping
 internal import FoundationEssentials
 
 extension Docker.Client {
@@ -72,7 +73,7 @@ extension Docker.Client {
     private static func headers(_ login: Docker.Login?) throws -> [(String, String)] {
         guard let login else { return [] }
         let text = try JSONEncoder().encode(login).base64EncodedString()
-        return [("X-Registry-Auth", text.replacing("+", with: "-").replacing("/", with: "_"))]
+        return [("X-Registry-Auth", text.replacingBytes("+", with: "-").replacingBytes("/", with: "_"))]
     }
 
     /// `POST /build/prune`: what builds have not used for so long.

@@ -1,4 +1,5 @@
 import Engines
+import Escaping
 import Estate
 import FoundationEssentials
 
@@ -8,7 +9,7 @@ package enum GrafanaFiles {
 
     /// By their paths, the Compose file first. Values in its `${…}` come from `StackSpec.grafana`.
     package static let all: [String: String] = {
-        let directory = StackSpec.grafanaFile.replacing("compose.yaml", with: "")
+        let directory = StackSpec.grafanaFile.replacingBytes("compose.yaml", with: "")
         let own = configs.map { ("\(directory)\($0.name)", text($0.content)) }
         return Dictionary([(StackSpec.grafanaFile, text(compose))] + own) { first, _ in first }
     }()

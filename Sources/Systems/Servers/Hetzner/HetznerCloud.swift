@@ -1,4 +1,5 @@
 package import Engines
+internal import Escaping
 package import Estate
 internal import Planning
 
@@ -195,7 +196,7 @@ package struct HetznerCloud: Cloud {
             guard found["labels"]["trivet"].text != estate else { return found }
             throw Failure(
                 .refused,
-                "the account has a \(kind.replacing("_", with: " ")) \(name) that Trivet did not make",
+                "the account has a \(kind.replacingBytes("_", with: " ")) \(name) that Trivet did not make",
                 next: "rename that one in Hetzner's console"
             )
         }

@@ -1,0 +1,38 @@
+/// Finds a text in another byte by byte. The Knuth-Morris-Pratt algorithm keeps the time linear, whoever chose the two.
+package struct ByteSearch: Sendable {
+    private let needle: [UInt8]
+    /// For each prefix of the needle, the length of the longest shorter prefix that is also its suffix.
+    private var fallbacks: [Int] = [0]
+
+    package init(for text: some StringProtocol) {
+        needle = Array(text.utf8)
+        var matched = 0
+        for byte in needle.dropFirst() {
+            matched = advance(matched, by: byte)
+            fallbacks.append(matched)
+        }
+    }
+
+    /// The byte offsets of the first `limit` matches that do not overlap. An empty text matches nowhere.
+    package func ranges(in bytes: some Sequence<UInt8>, limit: Int = .max) -> [Range<Int>] {
+        guard !needle.isEmpty, limit > 0 else { return [] }
+        var found: [Range<Int>] = []
+        var matched = 0
+        var offset = 0
+        for byte in bytes {
+            offset += 1
+            matched = advance(matched, by: byte)
+            guard matched == needle.count else { continue }
+            found.append(offset - matched..<offset)
+            if found.count == limit { break }
+            matched = 0
+        }
+        return found
+    }
+
+    private func advance(_ matched: Int, by byte: UInt8) -> Int {
+        var matched = matched
+        while matched > 0, needle[matched] != byte { matched = fallbacks[matched - 1] }
+        return needle[matched] == byte ? matched + 1 : 0
+    }
+}

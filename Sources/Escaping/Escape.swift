@@ -1,0 +1,82 @@
+/// Takes the special meaning from the characters of a text that becomes part of a longer one. It adds no quotes.
+package enum Escape {
+    /// For the inside of a double-quoted YAML scalar.
+    package static func yaml(_ text: String) -> String {
+        let isPlain = text.utf8.allSatisfy { byte in
+            (32...126).contains(byte) && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
+        }
+        guard !isPlain else { return text }
+        var output = ""
+        for scalar in text.unicodeScalars {
+            switch scalar {
+            case "\"": output += #"\""#
+            case "\\": output += #"\\"#
+            case "\n": output += #"\n"#
+            case "\r": output += #"\r"#
+            case "\t": output += #"\t"#
+            case "\0"..."\u{1f}", "\u{7f}"..."\u{9f}", "\u{2028}", "\u{2029}", "\u{feff}", "\u{fffe}", "\u{ffff}":
+                output += #"\u"# + hex(scalar.value, digits: 4)
+            default: output.unicodeScalars.append(scalar)
+            }
+        }
+        return output
+    }
+
+    /// For Compose files and systemd, which both expand `$NAME`.
+    package static func dollars(_ text: String) -> String { text.escaping(["$": "$$"]) }
+
+    /// For an argument without spaces in a command line of a systemd unit.
+    package static func systemdArgument(_ text: String) -> String { text.escaping(["$": "$$", "\\": #"\\"#]) }
+
+    /// For `LIKE`, and for the database in a `GRANT`.
+    package static func sqlPattern(_ text: String) -> String { text.backslashing(#"\_%"#) }
+
+    package static func regularExpression(_ text: String) -> String { text.backslashing(#"\.+*?()|[]{}^$"#) }
+
+    /// For an argument in which tmux expands `#{…}` and runs `#(…)`.
+    package static func tmuxFormat(_ text: String) -> String { text.escaping(["#": "##"]) }
+
+    /// For text and for quoted attributes.
+    package static func html(_ text: String) -> String {
+        text.escaping(["&": "&amp;", "<": "&lt;", ">": "&gt;", "\"": "&quot;", "'": "&#39;"])
+    }
+
+    /// For one segment of a URL's path, or one name or value of its query.
+    package static func url(_ text: String) -> String {
+        text.utf8.map { byte in
+            let isPlain = byte.isAlphanumeric || "-._~".utf8.contains(byte)
+            return isPlain ? String(Unicode.Scalar(byte)) : "%" + hex(UInt32(byte), digits: 2).uppercased()
+        }.joined()
+    }
+
+    private static func hex(_ value: UInt32, digits: Int) -> String {
+        let text = String(value, radix: 16)
+        return String(repeating: "0", count: max(0, digits - text.count)) + text
+    }
+}
+
+extension String {
+    /// Replaces ASCII characters. In UTF-8, their bytes are never part of another code point.
+    func escaping(_ replacements: KeyValuePairs<Unicode.Scalar, String>) -> String {
+        var output: [UInt8] = []
+        output.reserveCapacity(utf8.count)
+        for byte in utf8 {
+            if let replacement = replacements.first(where: { $0.key.value == byte }) {
+                output += replacement.value.utf8
+            } else {
+                output.append(byte)
+            }
+        }
+        return String(decoding: output, as: UTF8.self)
+    }
+
+    fileprivate func backslashing(_ special: String) -> String {
+        let bytes = utf8.flatMap { byte in special.utf8.contains(byte) ? [UInt8(ascii: "\\"), byte] : [byte] }
+        return String(decoding: bytes, as: UTF8.self)
+    }
+}
+
+extension UInt8 {
+    /// Whether it is an ASCII letter or digit.
+    package var isAlphanumeric: Bool { (0x30...0x39).contains(self) || (0x61...0x7a).contains(self | 0x20) }
+}
