@@ -168,8 +168,8 @@ struct FenceServicesTests {
 
     @Test func `a host that has no client any more may still write through its last one`() {
         let known = KnownFiles()
-        known.put(FilesStatus(.working, client: "10.78.0.3:0/77"), of: "h3")
-        known.put(FilesStatus(.missing), of: "h3")
+        known.put(FilesStatus(.working, client: "10.78.0.3:0/77"), of: "h3", at: "10.78.0.3")
+        known.put(FilesStatus(.missing), of: "h3", at: "10.78.0.3")
         #expect(known["h3"]?.client == "10.78.0.3:0/77" && known["h3"]?.state == .missing)
     }
 
@@ -185,7 +185,7 @@ struct FenceServicesTests {
         let (tools, known) = (CephCommands(settledAfter: 0), KnownFiles())
         var files = FilesStatus(.working, client: "10.78.0.3:0/77")
         files.otherClients = ["10.78.0.3:0/99"]
-        known.put(files, of: "h3")
+        known.put(files, of: "h3", at: "10.78.0.3")
         let reporter = Self.reporter(fixture, tools, Self.neighbours(docker, silent: ["10.78.0.3"]), known)
         var lost = LostHosts()
         for _ in 0..<4 { await reporter.pass(&lost) }
@@ -205,7 +205,7 @@ struct FenceServicesTests {
         let tools = CephCommands(settledAfter: 2)
         let neighbours = Self.neighbours(docker, silent: ["10.78.0.3"])
         let known = KnownFiles()
-        known.put(FilesStatus(.working, client: "10.78.0.3:0/77", osds: [2]), of: "h3")
+        known.put(FilesStatus(.working, client: "10.78.0.3:0/77", osds: [2]), of: "h3", at: "10.78.0.3")
         let reporter = Self.reporter(fixture, tools, neighbours, known)
         var lost = LostHosts()
         for _ in 0..<4 { await reporter.pass(&lost) }
@@ -218,7 +218,7 @@ struct FenceServicesTests {
         )
         #expect(
             tools.told.withLock { $0 } == [
-                CephOrder("osd down", ["ids": .list(["2"])]), .block("10.78.0.3:0/77", seconds: year),
+                .down([2], at: "10.78.0.3"), .block("10.78.0.3:0/77", seconds: year),
                 CephOrder("mds fail", ["role_or_gid": .text("h3")]),
             ]
         )
@@ -246,7 +246,7 @@ struct FenceServicesTests {
         _ = neighbours.suspects.set("10.78.0.3", isSuspect: true, isGone: true)
         if isMissedByOthers { neighbours.suspects.lost.put(["h3"]) }
         let known = KnownFiles()
-        known.put(FilesStatus(.working, client: "10.78.0.3:0/77", osds: [2]), of: "h3")
+        known.put(FilesStatus(.working, client: "10.78.0.3:0/77", osds: [2]), of: "h3", at: "10.78.0.3")
         let reporter = Self.reporter(fixture, tools, neighbours, known)
         var lost = LostHosts()
         for _ in 0..<3 { await reporter.pass(&lost) }

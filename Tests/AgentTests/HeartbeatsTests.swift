@@ -13,7 +13,7 @@ import Timeouts
 struct HeartbeatsTests {
     struct Enough: Error {}
 
-    static let working = #"{"client":"10.0.0.2:0/7","state":"working"}"#
+    static let working = #"{"client":"10.0.0.0:0/7","state":"working"}"#
 
     @Test func `a sign says how the files are only when that has changed`() async throws {
         let states = Mutex([FilesStatus(.working), FilesStatus(.working), FilesStatus(.hung), FilesStatus(.hung)])
@@ -37,7 +37,7 @@ struct HeartbeatsTests {
 
     @Test func `a sign says what is new of the way to the database, and agents of before understand the rest`() throws {
         let routing = RoutingNews(assignment: WriterAssignment(writer: "h2", epoch: 4))
-        let first = Heartbeat(files: FilesStatus(.working, client: "10.0.0.2:0/7"), routing: routing)
+        let first = Heartbeat(files: FilesStatus(.working, client: "10.0.0.0:0/7"), routing: routing)
         let second = Heartbeat(
             files: first.files,
             routing: RoutingNews(assignment: routing.assignment, isLeaving: true)
@@ -99,7 +99,7 @@ struct HeartbeatsTests {
         )
         #expect(await watch.missedNow(peers.all[0], before: before) == missed)
         #expect(suspects.current == (missed >= 2 ? ["10.0.0.0"] : []))
-        if case .beginning = answer { #expect(known["peer0"]?.client == "10.0.0.2:0/7") }
+        if case .beginning = answer { #expect(known["peer0"]?.client == "10.0.0.0:0/7") }
     }
 
     @Test func `a host whose agent went first is gone too, for as long as its kernel is silent`() async throws {

@@ -76,8 +76,8 @@ struct LossReporter: Service {
     /// The next metadata server would wait for a client that is not blocklisted yet.
     private func report(_ host: String) async throws {
         let files = known[host]
-        let osds = (files?.osds ?? []).map(String.init)
-        let down = osds.isEmpty ? [] : [CephOrder("osd down", ["ids": .list(osds)])]
+        let osds = files?.osds ?? []
+        let down = osds.isEmpty ? [] : [CephOrder.down(osds, at: settings.address(of: host) ?? host)]
         let block = (files?.client).map { [CephOrder.block($0, seconds: CephFenceActions.forGood)] } ?? []
         let others = (files?.otherClients ?? []).map { CephOrder.block($0, seconds: CephFenceActions.forGood) }
         let answers = try await tell(down + others + block + [CephOrder("mds fail", ["role_or_gid": .text(host)])])

@@ -50,7 +50,7 @@ struct PeerWatch: Service {
             if isGone { return before + 1 }
         }
         let end = await HeartbeatListener(peers: peers).listen(to: peer) { sign in
-            if let files = sign.files { known.put(files, of: peer.name) }
+            if let files = sign.files { known.put(files, of: peer.name, at: peer.address) }
             if let news = sign.routing { await routing(news, peer.name) }
             await judge(peer, missed: 0)
         }

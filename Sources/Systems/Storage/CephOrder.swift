@@ -31,6 +31,11 @@ package struct CephOrder: Sendable, Equatable, Encodable {
         self.arguments = arguments
     }
 
+    /// Marks OSDs as down, but only those that Ceph's own map has at this address. ``CephSpeaker`` compares them on the same connection.
+    package static func down(_ osds: [Int], at address: String) -> CephOrder {
+        CephOrder("osd down", ["ids": .list(osds.map(String.init)), "only_at": .text(address)])
+    }
+
     package func encode(to encoder: any Encoder) throws {
         try arguments.merging(["prefix": .text(prefix)]) { given, _ in given }.encode(to: encoder)
     }

@@ -10,6 +10,11 @@ try:
     cluster.connect()
     answers = []
     for order in speech["orders"]:
+        if "only_at" in order:
+            address: str = order.pop("only_at") + ":"
+            dump: bytes = cluster.mon_command(json.dumps({"prefix": "osd dump", "format": "json"}), b"")[1]
+            there: set[str] = {str(osd["osd"]) for osd in json.loads(dump or "{}").get("osds", []) if osd["public_addr"].startswith(address)}
+            order["ids"] = [osd for osd in order["ids"] if osd in there]
         code, output, words = cluster.mon_command(json.dumps(order), b"")
         if order["prefix"] == "auth ls" and code == 0:
             users = json.loads(output)["auth_dump"]
