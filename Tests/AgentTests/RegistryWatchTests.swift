@@ -133,6 +133,14 @@ struct RegistryWatchTests {
         #expect(problem.contains("does not answer") && memory == UpdateMemory())
     }
 
+    @Test func `a registry whose many pages each come just in time does not hold up the round`() async throws {
+        let fixture = try await Fixture(tags: "1.x")
+        let tags = Dictionary(uniqueKeysWithValues: (2..<200).map { ("1.\($0)", JSONValue.string("17")) })
+        try await fixture.control(["mood": "crawl", "tags": .object(tags)])
+        let (memory, problem) = try await fixture.look(deadline: .seconds(2))
+        #expect(problem.contains("does not answer") && memory == UpdateMemory())
+    }
+
     @Test func `server errors are counted by route and time, in the log before too`() async throws {
         let fixture = try await Fixture()
         func line(_ time: Int, _ host: String, _ status: Int) -> String {

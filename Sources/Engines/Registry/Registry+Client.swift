@@ -3,6 +3,7 @@ internal import Escaping
 internal import FoundationEssentials
 internal import NIOCore
 internal import NIOSSL
+internal import Timeouts
 
 /// A registry of images, by the OCI distribution API. Its answers are a stranger's.
 package enum Registry {
@@ -27,10 +28,14 @@ package enum Registry {
         private let base: String
         private let login: Docker.Login?
         private let deadline: Duration
+        /// Many responses that each come just in time must not hold up the other registries.
+        private let end: ContinuousClock.Instant
         /// By repository.
         private var authorizations: [String: String] = [:]
 
-        /// - Parameter isPrivate: only the authority that Docker has for it is trusted.
+        /// - Parameters:
+        ///   - isPrivate: only the authority that Docker has for it is trusted.
+        ///   - deadline: for one request. No request starts after twelve times as long.
         package static func with<Value>(
             _ server: String,
             login: Docker.Login?,
@@ -52,7 +57,8 @@ package enum Registry {
             defer { http.shutdown { _ in } }
             // As Docker does.
             let scheme = server.hasPrefix("127.0.0.1:") ? "http" : "https"
-            var client = Client(http: http, base: "\(scheme)://\(server)", login: login, deadline: deadline)
+            let end = ContinuousClock.now + TimeoutFactor.stretch(deadline * 12)
+            var client = Client(http: http, base: "\(scheme)://\(server)", login: login, deadline: deadline, end: end)
             return try await body(&client)
         }
 
@@ -157,6 +163,7 @@ package enum Registry {
             guard address.hasBytePrefix("https://") || address.hasBytePrefix("\(base)/") else {
                 throw Failure.unreachable("it refers to a server without HTTPS")
             }
+            guard .now < end else { throw Failure.unreachable("its responses together took too long") }
             var wire = Wire(http: http, base: address, deadline: deadline)
             wire.limit = 4 << 20
             let answer: Wire.Answer
