@@ -12,7 +12,10 @@ import Testing
     private static let image = "registry.internal:5000/site:1"
 
     /// - Parameter last: the line after which nobody wants the image any more; nil for one who waits.
-    private func run(_ docker: String, upTo last: String? = nil) async throws -> (status: Int32, lines: [String]) {
+    private func run(_ docker: String, upTo last: String? = nil, arguments: [String] = ["A=b c"]) async throws -> (
+        status: Int32, lines: [String]
+    ) {
+        let values = try BuildArguments(arguments, environment: ["TOKEN": "it's secret"])
         let lines = Mutex<[String]>([])
         let status = Mutex<Int32>(-1)
         try await Folder.with { folder in
@@ -21,11 +24,13 @@ import Testing
                 "#!/bin/sh\necho \"$1 $(ls \"${DOCKER_CONFIG%/docker}\" | tr '\\n' ' ')\" >&2\n\(docker)\n"
             )
             try await Shell.check(Command("chmod", ["755", "\(folder.path)/docker"]))
-            let archive = Archive([
-                ArchiveEntry(name: "context", content: .directory, mode: 0o755),
-                ArchiveEntry(name: "recipe/Dockerfile", content: .bytes(Array("FROM scratch\n".utf8))),
-            ])
-            let build = ImageScript.Build(image: Self.image, file: "Dockerfile", options: ["--build-arg", "A=b c"])
+            let archive = Archive(
+                [
+                    ArchiveEntry(name: "context", content: .directory, mode: 0o755),
+                    ArchiveEntry(name: "recipe/Dockerfile", content: .bytes(Array("FROM scratch\n".utf8))),
+                ] + values.entries
+            )
+            let build = ImageScript.Build(image: Self.image, file: "Dockerfile", options: values.options)
             let script = ImageScript.build(build, archive: archive.size)
             let path = "PATH=\(folder.path):/usr/bin:/bin"
             let (wanted, end) = AsyncStream<Void>.makeStream()
@@ -55,6 +60,13 @@ import Testing
                 "build context recipe ", "FROM scratch", "A=b c", ImageScript.pushing, "push context recipe ",
             ]
         )
+    }
+
+    @Test func `a build argument from the environment reaches Docker, and is in no command line`() async throws {
+        let docker =
+            #"[ $1 != build ] || { echo "$7 is $TOKEN"; cat /proc/$$/cmdline /proc/$PPID/cmdline | grep -ac 's secret'; } >&2"#
+        let all = try await run(docker, arguments: ["TOKEN"])
+        #expect(all.lines.dropFirst().prefix(2) == ["TOKEN is it's secret", "0"])
     }
 
     @Test(arguments: [("build", ImageScript.Status.notBuilt), ("push", ImageScript.Status.notPushed)])

@@ -54,6 +54,7 @@ struct ImageBuildCommand: AsyncParsableCommand {
         let workspace = try self.estate.workspace()
         let estate = try workspace.estate()
         let (source, image) = try request(in: estate)
+        let values = try BuildArguments(arguments, environment: ProcessInfo.processInfo.environment)
         let own = workspace.beside.map { "\(workspace.directory)/\($0)" } + [OperatorKey().path]
         let context = try source.context(neverSending: own)
         let builder = try await ImageHost.find(host, for: workspace, isBuilder: true)
@@ -61,8 +62,8 @@ struct ImageBuildCommand: AsyncParsableCommand {
         let secrets = estate.registries.isEmpty ? [:] : try await workspace.store.load()
         let login = Logins.configuration(estate.registries, secrets: secrets)?.reveal()
         let delivery = ImageDelivery(workspace: workspace, host: builder, image: image)
-        let build = ImageScript.Build(image: image.name, file: source.name, options: options)
-        try await delivery.build(build, from: source.entries(login: login) + context.entries)
+        let build = ImageScript.Build(image: image.name, file: source.name, options: values.options + options)
+        try await delivery.build(build, from: source.entries(login: login) + values.entries + context.entries)
         try delivery.tell(as: format)
     }
 
@@ -83,11 +84,7 @@ struct ImageBuildCommand: AsyncParsableCommand {
 
     /// As `docker build` takes them.
     private var options: [String] {
-        let environment = ProcessInfo.processInfo.environment
-        let given = arguments.compactMap { argument in
-            argument.contains("=") ? argument : environment[argument].map { "\(argument)=\($0)" }
-        }
-        return given.flatMap { ["--build-arg", $0] } + (target.map { ["--target", $0] } ?? [])
+        (target.map { ["--target", $0] } ?? [])
             + (pull ? ["--pull"] : []) + (noCache ? ["--no-cache"] : [])
     }
 

@@ -17,6 +17,8 @@ package enum ImageScript {
         package static let context = "context"
         /// The Dockerfile, and what it ignores.
         package static let recipe = "recipe"
+        /// A shell script that exports the values of build arguments.
+        package static let variables = "variables"
         package static let logins = "docker/config.json"
     }
 

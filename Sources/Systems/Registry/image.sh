@@ -20,11 +20,14 @@ build() {
     watch=$!
     # Debian 12's Docker has the newer builder inside, and asks for it to be named.
     export DOCKER_BUILDKIT=1 DOCKER_CONFIG="$work/docker"
-    run docker build --progress plain --tag "$image" "$@" --file "$work/recipe/$file" "$work/context" || exit $not_built
+    run with_variables docker build --progress plain --tag "$image" "$@" --file "$work/recipe/$file" "$work/context" || exit $not_built
     push "$image"
     # Older versions of Docker never throw any of it away.
     docker builder prune --force --keep-storage 10GB > /dev/null 2>&1 || true
 }
+
+# shellcheck source=/dev/null
+with_variables() { [ ! -e "$work/variables" ] || . "$work/variables"; exec "$@"; }
 
 run() { "$@" >&2 & job=$!; wait $job; }
 

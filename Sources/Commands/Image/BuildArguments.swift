@@ -1,0 +1,41 @@
+import Escaping
+import Estate
+import Planning
+import Systems
+
+/// The values of `--build-arg`. One that comes from the environment may be a secret, so it travels in the archive and is never an argument.
+struct BuildArguments {
+    /// These hold no secrets, and in Docker's environment they would change which builder runs.
+    private static let steering: Set = ["PATH", "DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CONFIG", "DOCKER_BUILDKIT"]
+
+    /// The options for `docker build`.
+    private(set) var options: [String] = []
+    private var exports = ""
+
+    init(_ arguments: [String], environment: [String: String]) throws {
+        for argument in arguments {
+            if argument.containsBytes("=") {
+                options += ["--build-arg", argument]
+            } else if let value = environment[argument] {
+                try add(argument, value: value)
+            }
+        }
+    }
+
+    var entries: [ArchiveEntry] {
+        exports.isEmpty
+            ? [] : [ArchiveEntry(name: ImageScript.Place.variables, content: .bytes(Array(exports.utf8)), mode: 0o600)]
+    }
+
+    private mutating func add(_ name: String, value: String) throws {
+        guard Names.isVariable(name) else {
+            throw Failure(.invalid, "`\(name)` is not a valid variable name", next: "write --build-arg \(name)=VALUE")
+        }
+        if Self.steering.contains(name) {
+            options += ["--build-arg", "\(name)=\(value)"]
+        } else {
+            options += ["--build-arg", name]
+            exports += "export \(name)=\(Quote.shell(value))\n"
+        }
+    }
+}
