@@ -76,7 +76,9 @@ package struct Connector: Sendable {
     package func command(login: String, script: String) -> Command {
         // Its key may be known beside the estate, or to the operator.
         let own = ["-o", "UserKnownHostsFile=\(Quote.sshOption(knownHosts)) ~/.ssh/known_hosts"]
-        return Command("ssh", own + options(terminal: false) + ["--", login, "sh -c \(Quote.shell(script))"])
+        // Such a machine is not trusted, whatever the operator's configuration forwards to others.
+        let closed = ["ForwardAgent=no", "ForwardX11=no", "ClearAllForwardings=yes"].flatMap { ["-o", $0] }
+        return Command("ssh", own + closed + options(terminal: false) + ["--", login, "sh -c \(Quote.shell(script))"])
     }
 
     private func options(terminal: Bool) -> [String] {
