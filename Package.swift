@@ -49,6 +49,7 @@ let httpClient = Target.Dependency.product(name: "AsyncHTTPClient", package: "as
 let nioCore = Target.Dependency.product(name: "NIOCore", package: "swift-nio")
 let nioEmbedded = Target.Dependency.product(name: "NIOEmbedded", package: "swift-nio")
 let nioHTTP = Target.Dependency.product(name: "NIOHTTP1", package: "swift-nio")
+let nioCompression = Target.Dependency.product(name: "NIOHTTPCompression", package: "swift-nio-extras")
 let nioPosix = Target.Dependency.product(name: "NIOPosix", package: "swift-nio")
 let nioTLS = Target.Dependency.product(name: "NIOTLS", package: "swift-nio")
 let nioSSL = Target.Dependency.product(name: "NIOSSL", package: "swift-nio-ssl")
@@ -69,6 +70,7 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-http-types", from: "1.8.0"),
         .package(url: "https://github.com/apple/swift-log", from: "1.16.0"),
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.0"),
+        .package(url: "https://github.com/apple/swift-nio-extras", from: "1.35.0"),
         .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.0"),
         .package(url: "https://github.com/apple/swift-system", from: "1.8.0"),
         .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.0", traits: []),
@@ -159,7 +161,10 @@ let package = Package(
             files: ["Session/bootstrap.sh"]
         ),
         module("RouterProtocol"),
-        module("Engines", ["Escaping", "Timeouts", httpClient, nioCore, nioHTTP, nioPosix, nioSSL, system]),
+        module(
+            "Engines",
+            ["Escaping", "Timeouts", httpClient, nioCompression, nioCore, nioHTTP, nioPosix, nioSSL, system]
+        ),
         module("Planning", ["Estate", "Escaping", "Timeouts", crypto]),
         module("Estate", ["CYAML", "Escaping", "Timeouts", crypto]),
         module("Escaping"),
@@ -198,7 +203,7 @@ let package = Package(
             exclude: ["Golden"]
         ),
         tests("Router", ["RouterProtocol", nioCore, nioEmbedded, nioPosix, logging]),
-        tests("Moving", ["Engines", "Planning", "Estate"]),
+        tests("Moving", ["TestSupport", "Hosts", "Engines", "Planning", "Estate"]),
         tests("Lab", ["Hosts", "Estate"], exclude: ["Golden"]),
         tests(
             "Commands",

@@ -112,14 +112,13 @@ final class AddSource: Sendable {
 
     private func content(of address: String) async throws -> String? {
         do {
-            guard let bytes = try await Web.download(address) else { return nil }
-            guard bytes.count <= 2 << 20 else {
-                throw Failure(.invalid, "\(address) is larger than 2 MiB", next: "download its directory, and add that")
-            }
+            guard let bytes = try await Web.download(address, limit: 2 << 20) else { return nil }
             // Servers answer with a page for a directory, and some for what they do not have.
             let start = String(decoding: bytes.prefix(20), as: UTF8.self).lowercased()
             return ["<!doctype html", "<html"].contains(where: start.hasPrefix) && !address.hasSuffix(".html")
                 ? nil : FileText.text(of: bytes)
+        } catch is Web.TooLarge {
+            throw Failure(.invalid, "\(address) is larger than 2 MiB", next: "download its directory, and add that")
         } catch let failure as Web.Failure {
             throw Failure(
                 .unreachable,
