@@ -146,7 +146,7 @@ let package = Package(
             "Systems",
             ["SystemsCommon", "RouterProtocol", "Engines", "Planning", "Estate", "Escaping", "Timeouts"],
             files: [
-                "Backups/backups.sh", "Containers/lead.sh", "Database/load.sh", "Database/member.sh",
+                "Backups/backups.sh", "Containers/lead.sh", "Database/load.sh", "Database/member.sh", "Edge/links.sh",
                 "Monitoring/Rules/alerts.yml",
                 "Monitoring/Rules/galera-alerts.yml", "Monitoring/Rules/mariadb-alerts.yml", "Registry/image.sh",
                 "Servers/install.sh", "Servers/servers.sh", "Stacks/seed.sh", "Updates/copies.sh", "Storage/ceph.sh",

@@ -1,4 +1,5 @@
 internal import Engines
+internal import Hosts
 internal import Logging
 internal import ServiceLifecycle
 internal import Synchronization
@@ -50,6 +51,13 @@ struct EdgeFeeder: Service {
         /// What that was made of.
         var table: RoutingTable?
         var certificates: EdgeCertificates?
+        var forwardedStacks: Set<String> = []
+    }
+
+    /// `trivet move` leaves an empty file for each stack whose visitors an old server may forward.
+    private static func forwardedStacks() -> Set<String> {
+        let servers = (try? FileSystem.names(in: OldServerLinks.directory)) ?? []
+        return Set(servers.flatMap { (try? FileSystem.names(in: "\(OldServerLinks.directory)/\($0)/stacks")) ?? [] })
     }
 
     /// Caddy asks for the tasks itself, so it is loaded only for other routes: each load costs a busy one a request or two.
@@ -57,7 +65,9 @@ struct EdgeFeeder: Service {
         guard let table = await keeper.current() else { return }
         let known = certificates.certificates
         guard !wayIn.isSecure || known != nil else { return }
-        let isSame = memory.table == table && memory.certificates == known
+        let forwarded = Self.forwardedStacks()
+        let isSame = memory.table == table && memory.certificates == known && memory.forwardedStacks == forwarded
+        memory.forwardedStacks = forwarded
         (memory.table, memory.certificates) = (table, known)
         let text =
             try (isSame ? memory.loaded : nil)
@@ -69,7 +79,8 @@ struct EdgeFeeder: Service {
                 wayIn: wayIn,
                 certificates: known ?? EdgeCertificates(),
                 console: console,
-                updateToken: updateToken
+                updateToken: updateToken,
+                forwardedStacks: forwarded
             )
         if memory.loaded == text, let echo = memory.echo, try await caddy.configuration() == echo { return }
         memory.loaded = nil

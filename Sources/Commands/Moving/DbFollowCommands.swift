@@ -112,7 +112,7 @@ struct DbFollowCommand: AsyncParsableCommand {
             isSaid: yes || stop
         )
         // Following must end when the old server is gone, too.
-        do { try await link.open(isSaid: yes) } catch  where stop { Terminal.say("\(error)") }
+        do { try await link.open(isSaid: yes, warns: !stop) } catch  where stop { Terminal.say("\(error)") }
         try await link.perform(stop ? "stop_following" : "follow_alone")
         if !stop { Terminal.say("\(name) follows until `trivet db follow \(source)\(back ? " --back" : "") --stop`.") }
     }

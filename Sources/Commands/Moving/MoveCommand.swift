@@ -66,7 +66,7 @@ struct MoveCommand: AsyncParsableCommand {
         if !back { try await bringImages(link) }
         Terminal.say("copying while \(app) runs: \(data)")
         try await link.perform("warm")
-        for decision in link.plan.decisions where !back { Terminal.say("  ! \(decision)") }
+        for decision in link.plan.decisions + link.unforwardedNames where !back { Terminal.say("  ! \(decision)") }
         guard !warm else { return Terminal.say("\(app) runs on where it is; without --warm it moves.") }
         try Terminal.agree(
             "Stop \(app), and start it \(target)?",
@@ -105,6 +105,11 @@ struct MoveCommand: AsyncParsableCommand {
                 .invalid,
                 "\(file) is missing or damaged",
                 next: "take it from version control, or remove the stack and `trivet adopt \(login)`"
+            )
+        }
+        guard plan.faults.isEmpty else {
+            throw InvalidEstate(
+                faults: plan.faults.map { Fault(file: file, problem: $0, remedy: "correct or remove that entry") }
             )
         }
         guard known.hosts.count == 1 || known.storage.engine == .ceph || plan.folders.isEmpty else {

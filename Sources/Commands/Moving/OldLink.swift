@@ -4,6 +4,7 @@ internal import Hosts
 internal import Moving
 internal import Planning
 internal import Synchronization
+internal import Systems
 
 /// An old server, as the operator reaches it and as the estate's first host does.
 struct OldLink: Sendable {
@@ -71,8 +72,11 @@ struct OldLink: Sendable {
     }
 
     /// Checks its databases, asks for what the old server has to suffer first, and lets the estate's first host in.
-    func open(isSaid: Bool) async throws {
+    ///
+    /// - Parameter warns: whether a database is about to follow, so that the question must say what that allows.
+    func open(isSaid: Bool, warns: Bool = true) async throws {
         let host = estate.hosts[0].name
+        try await restrictEarlierLinks()
         var changes =
             try await run("grep -s ' trivet-moving$' .ssh/authorized_keys || true").isEmpty
             ? ["+ \(login): a key by which \(host) is root there, until `trivet move --finish`"] : []
@@ -83,11 +87,12 @@ struct OldLink: Sendable {
                 changes.append("↻ \(login): MariaDB restarts once, for its binary log; all that use it wait meanwhile")
             }
         }
-        for change in changes { Terminal.say("  \(change)") }
+        let warnings = warns ? plan.databases.map(trustWarning) : []
+        for change in changes + warnings { Terminal.say("  \(change)") }
         try Terminal.agree(
             "Prepare the old server?",
             otherwise: "nothing was changed",
-            isSaid: isSaid || changes.isEmpty
+            isSaid: isSaid || changes.isEmpty && (warnings.isEmpty || !Terminal.isInteractive)
         )
         let key = try await perform("key", isQuiet: true).last ?? ""
         let (file, script) = (
@@ -99,6 +104,37 @@ struct OldLink: Sendable {
             input: script
         )
         try await perform("link", settings["user"] ?? "", settings["hostname"] ?? "", settings["port"] ?? "22", keys)
+    }
+
+    /// Warns of the routes that the edge does not serve to an old server.
+    var unforwardedNames: [String] {
+        let closed = estate.edge.internalNames + (estate.edge.cloudflare?.protected.map(\.hostName) ?? [])
+        return (estate.stack(named: app)?.routes.map(\.hostName) ?? []).filter(closed.contains).map {
+            "\($0) is not public here, so the old server cannot forward its visitors: change the DNS right after the move"
+        }
+    }
+
+    /// MariaDB cannot limit either end of a replication to one database.
+    private func trustWarning(for database: String) -> String {
+        guard !isBack else { return "! While it follows, root at \(login) can read the changes of all databases here." }
+        return "! Following \(database) trusts root at \(login): MariaDB applies its changes here with all rights. "
+            + "If that server may be compromised, use `trivet db load \(database)` instead."
+    }
+
+    /// Comes before any contact with the old server, which could keep an unsafe link by refusing.
+    private func restrictEarlierLinks() async throws {
+        let restriction = OldServerLinks.restriction(in: estate)
+        var command = workspace.connector.command(for: estate.hosts[0], script: "exec \(restriction)")
+        command.timeout = restriction.timeout
+        let result = try await Shell.run(command)
+        guard !result.succeeded else { return }
+        throw Failure(
+            result.status == 255 ? .unreachable : .refused,
+            "the links to old servers could not be checked and restricted",
+            host: estate.hosts[0].name,
+            words: Failure.tail(result.errors),
+            next: "`trivet apply`, then run the same command again"
+        )
     }
 
     private func check(_ databases: OldDatabases) throws {

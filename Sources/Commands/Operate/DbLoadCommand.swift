@@ -60,8 +60,8 @@ struct DbLoadCommand: AsyncParsableCommand {
 
     private func client(_ view: DbView) -> Command {
         let login = root ? ["--no-defaults", "--socket=\(DatabaseNames.socket)"] : view.login(owning: database)
-        // Nothing that a dump says can make the client run a program.
-        return Command("mariadb", login + ["--binary-mode", "--max-allowed-packet=256M", database])
+        // Nothing that a dump says can make the client run a program or read a file of the host.
+        return Command("mariadb", login + ["--binary-mode", "--local-infile=0", "--max-allowed-packet=256M", database])
     }
 
     private func source(_ view: DbView) async throws -> DbLoading.Source {

@@ -103,7 +103,7 @@ struct DbLoading: Sendable {
                 "MariaDB refused it \(after)",
                 host: host.name,
                 words: words,
-                next: "\(Self.again); with --root it is read as MariaDB's root"
+                next: "\(Self.again); if you trust the dump, with --root it is read as MariaDB's root"
             )
         }
     }

@@ -41,7 +41,7 @@ package enum Names {
     }
 
     /// A volume as Docker knows it, and its directory.
-    static func isVolume(_ text: String) -> Bool {
+    package static func isVolume(_ text: String) -> Bool {
         guard let first = text.utf8.first, isAlphanumeric(first) else { return false }
         return (2...128).contains(text.utf8.count) && text.utf8.allSatisfy(isNameByte)
     }
@@ -64,7 +64,7 @@ package enum Names {
     }
 
     /// A database of MariaDB that is also a directory, and that needs no quoting in a shell.
-    static func isDatabase(_ text: String) -> Bool {
+    package static func isDatabase(_ text: String) -> Bool {
         guard let first = text.utf8.first, isAlphanumeric(first) else { return false }
         let own = ["mysql", "information_schema", "performance_schema", "sys"]
         return text.utf8.count <= 64 && !own.contains(text.lowercased())

@@ -26,6 +26,9 @@ enum FactFinder {
             kernelHasCeph: kernelHasCeph()
         )
         facts.otherSSHPorts = await configuredPorts.union([connection?.serverPort ?? 22]).subtracting([22]).sorted()
+        facts.hasOldServerLink = try FileSystem.names(in: "/etc/systemd/system").contains {
+            $0.hasPrefix("trivet-moving-")
+        }
         // A container's kernel belongs to the machine around it.
         if !HostFile.exists("/run/systemd/container") {
             facts.kernelHasAppArmor = HostFile.exists("/sys/kernel/security/apparmor/profiles")

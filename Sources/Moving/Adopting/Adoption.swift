@@ -46,6 +46,7 @@ package struct Adoption: Sendable {
             application.obstacles += all.filter { $0.name != application.name && $0.obstacles.isEmpty }.compactMap {
                 Self.tie(application, $0)
             }
+            application.obstacles += application.plan.faults
             if databases.count > 1 {
                 application.obstacles.append(
                     "it has several databases, and one is followed at a time; move them by `trivet db load --from`"

@@ -3,7 +3,7 @@
 # the same. Names in capitals are given by the caller; lists have an entry a line. A line that begins with `next: ` is what to do about a failure.
 set -eEuo pipefail
 shopt -s inherit_errexit
-home=/var/lib/trivet/moving/$OLD unit=trivet-moving-$OLD
+home=$MOVING/$OLD unit=trivet-moving-$OLD
 # shellcheck disable=SC2153
 port=$((20000 + $(cksum <<< "$OLD" | cut -d' ' -f1) % 9000))
 
@@ -19,12 +19,15 @@ step() {
     say "$(printf '%4d.%d s  %s' $((begin / 1000)) $((begin % 1000 / 100)) "$words")"
 }
 
+# With --binary-mode the client runs no commands of its own, and with --local-infile=0 it sends no files.
+batch=(--batch --skip-column-names --binary-mode --local-infile=0 --default-character-set=utf8mb4 --init-command='SET wsrep_sync_wait = 1')
+
 # shellcheck disable=SC2029
 there() { ssh -F "$home/config" old "$SUDO sh /etc/trivet-moving/$APP.sh ${*@Q}"; }
 here() {
     local login=(--no-defaults --user=root "--socket=$SOCKET" --max-allowed-packet=256M)
     case $1 in
-        sql) mariadb "${login[@]}" --batch --skip-column-names --binary-mode --default-character-set=utf8mb4 --init-command='SET wsrep_sync_wait = 1' "${@:2}" ;;
+        sql) mariadb "${login[@]}" "${batch[@]}" "${@:2}" ;;
         dump) mariadb-dump "${login[@]}" "${@:2}" ;;
         run) "${@:2}" ;;
     esac
@@ -36,30 +39,39 @@ key() {
     cat "$home/key.pub"
 }
 
-# link USER HOST PORT HOST-KEYS: one lasting connection carries forwarded visitors and the changes of databases, so no port is opened.
+# forward UNIT SSH-OPTIONS: keeps a connection to the old server that forwards one port, so no firewall has to open.
+forward() {
+    ! systemctl is-active -q "$1" || return 0
+    printf '%s\n' '[Unit]' "Description=Link to $OLD" 'StartLimitIntervalSec=0' '[Service]' 'Restart=always' 'RestartSec=2' \
+        "ExecStart=ssh -F $home/config -N -S none -o ExitOnForwardFailure=yes $2 old" '[Install]' 'WantedBy=multi-user.target' > "/etc/systemd/system/$1.service"
+    systemctl daemon-reload
+    systemctl enable -q --now "$1"
+}
+
+# remove_units SIDE UNIT…
+remove_units() {
+    # shellcheck disable=SC2016
+    "$1" run sh -c 'cd /etc/systemd/system; for unit; do [ ! -e "$unit" ] || { systemctl disable -q --no-reload "$unit"; systemctl stop -q "$unit" && rm "$unit"; }; done' sh "${@:2}"
+}
+
+# link USER HOST PORT HOST-KEYS
 link() {
     echo "$4" > "$home/known_hosts"
     printf '%s\n' "User $1" "HostName $2" "Port $3" "IdentityFile $home/key" "UserKnownHostsFile $home/known_hosts" 'HostKeyAlias old' 'StrictHostKeyChecking yes' \
         'BatchMode yes' 'ConnectTimeout 8' 'ServerAliveInterval 3' 'ServerAliveCountMax 4' 'LogLevel ERROR' 'ControlMaster auto' 'ControlPersist 60' \
         'ControlPath /run/trivet/moving-%C' > "$home/config"
     there run true || fail "this host cannot log in at $2" "let it reach port $3 there"
-    ! systemctl is-active -q "$unit" || return 0
-    local socket
-    socket=$(there sql -e 'SELECT @@socket' 2> /dev/null) || socket=/run/mysqld/mysqld.sock
-    [[ $socket =~ ^[-/._a-zA-Z0-9]+$ ]]
-    printf '%s\n' '[Unit]' "Description=Link to $OLD" 'StartLimitIntervalSec=0' '[Service]' 'Restart=always' 'RestartSec=2' \
-        "ExecStart=ssh -F $home/config -N -S none -o ExitOnForwardFailure=yes -R 127.0.0.1:9780:127.0.0.1:$EDGE -R 127.0.0.1:9781:$SOCKET -L 127.0.0.1:$port:$socket old" \
-        '[Install]' 'WantedBy=multi-user.target' > "/etc/systemd/system/$unit.service"
-    systemctl daemon-reload
-    systemctl enable -q --now "$unit"
+    forward "$unit" "-R 127.0.0.1:9780:$LISTENER"
 }
 
 unlink() {
     [ -z "$(find /etc/mysql -name '99-trivet-follow-*' 2> /dev/null)" ] || fail 'a database still follows' 'finish its move, or `trivet db follow … --stop`'
     # shellcheck disable=SC2029
     ssh -F "$home/config" old "sed -i '/ trivet-moving$/d' .ssh/authorized_keys" || say "$OLD does not answer: remove the key trivet-moving there, if it returns"
-    systemctl disable -q --now "$unit" || true
-    rm -rf "$home" "/etc/systemd/system/$unit.service"
+    close_changes there
+    close_changes here
+    remove_units here "$unit.service"
+    rm -rf "$home"
 }
 
 lock() {
@@ -67,15 +79,60 @@ lock() {
     flock -n 9 || fail 'another move is under way' 'wait for its end, then run the same command again'
 }
 
-await_link() {
-    for _ in {1..30}; do
-        ! there run bash -c 'exec 3<> /dev/tcp/127.0.0.1/9780 && printf "GET / HTTP/1.0\r\n\r\n" >&3 && read -t 2 <&3' 2> /dev/null || return 0
-        sleep 1
-    done
-    fail "$OLD does not reach the estate through SSH" "allow TCP forwarding in its sshd; see journalctl -u $unit"
+# retry COMMAND…: for about half a minute.
+retry() {
+    for _ in {1..60}; do ! "$@" 2> /dev/null || return 0; sleep 0.5; done
+    return 1
+}
+
+mark_forwarded() { install -D /dev/null "$home/stacks/$APP"; }
+switch() { mark_forwarded; there switch; }
+is_admitted() { [[ $(curl -s --noproxy '*' -m 20 -o /dev/null -w '%{http_code}' -H "Host: $1" "http://$LISTENER/") != @(000|421) ]]; }
+
+# Has the agent admit the stack's names at the edge's listener for old servers, and waits until the old server reaches it.
+admit_visitors() {
+    [ "$TO" = here ] && [ -n "$NAMES" ] || return 0
+    mark_forwarded
+    for name in $NAMES; do retry is_admitted "$name" || fail "the edge does not accept forwarded visitors of $name" '`trivet apply`, then run the same command again'; done
+    retry there run bash -c 'exec 3<> /dev/tcp/127.0.0.1/9780 && printf "GET / HTTP/1.0\r\n\r\n" >&3 && read -t 2 <&3' ||
+        fail "$OLD does not reach the estate through SSH" "allow TCP forwarding in its sshd; see journalctl -u $unit"
 }
 
 ## Databases
+
+owner_of() { awk -v name="$1" '$1 == name { print $2 }' <<< "$OWNERS"; }
+
+# as_owner DATABASE OPTIONS…: a client with the rights of that database alone, for all SQL that the old server has a say in. It talks to this
+# host's member directly, and shows the router's certificate, which the account requires.
+as_owner() {
+    # shellcheck disable=SC2086 # a list of options
+    mariadb "--defaults-file=$CLIENTS/$(owner_of "$1").cnf" "--socket=$SOCKET" $CERTIFICATE --max-allowed-packet=256M "${batch[@]}" "${@:2}"
+}
+
+# Lets TO reach the MariaDB of FROM, at changes_port. MariaDB takes a connection from root on its socket for its own root, and SSH connects as
+# root. The forward therefore ends at a relay whose user has no account in MariaDB.
+open_changes() {
+    local socket relay=trivet-relay-$OLD link=trivet-changes-$TO-$OLD
+    socket=$("$FROM" sql -e 'SELECT @@socket')
+    [[ $socket =~ ^/[-/._a-zA-Z0-9]+$ ]] || fail "MariaDB's socket has an unusual path" 'give it an absolute path without spaces'
+    printf '%s\n' '[Socket]' "ListenStream=/run/trivet-relay-$port.sock" 'RemoveOnStop=yes' '[Install]' 'WantedBy=sockets.target' |
+        "$FROM" run tee "/etc/systemd/system/$relay.socket" > /dev/null
+    printf '%s\n' '[Service]' 'DynamicUser=yes' 'User=trivet-relay' "ExecStart=/lib/systemd/systemd-socket-proxyd $socket" |
+        "$FROM" run tee "/etc/systemd/system/$relay.service" > /dev/null
+    "$FROM" run systemctl enable -q --now "$relay.socket"
+    forward "$link" "$([ "$TO" = here ] && echo -L || echo -R) 127.0.0.1:$(changes_port):/run/trivet-relay-$port.sock"
+    retry "$TO" run bash -c "read -n 1 -t 2 < /dev/tcp/127.0.0.1/$(changes_port)" && return
+    close_changes "$TO"
+    fail "the two databases do not reach each other through SSH" "allow forwarding in the sshd of $OLD; see journalctl -u $link -u $relay on both"
+}
+changes_port() { [ "$TO" = here ] && echo $port || echo 9781; }
+
+# close_changes SIDE: that side follows no more. The old server may be gone by now.
+close_changes() {
+    [ -e "/etc/systemd/system/trivet-changes-$1-$OLD.service" ] || return 0
+    remove_units here "trivet-changes-$1-$OLD.service"
+    remove_units "$([ "$1" = here ] && echo there || echo here)" "trivet-relay-$OLD".{socket,service} || true
+}
 
 # slave SIDE DATABASE FIELD
 slave() { { "$1" sql --column-names --vertical -e "SHOW SLAVE '$2' STATUS" 2> /dev/null || true; } | sed -nE "s/^ *$3: (.)/\1/p"; }
@@ -84,16 +141,36 @@ slave() { { "$1" sql --column-names --vertical -e "SHOW SLAVE '$2' STATUS" 2> /d
 unfollow() {
     for side in "${@:2}"; do
         [ -z "$(slave "$side" "$1" Master_Host)" ] || "$side" sql -e "STOP SLAVE '$1'; RESET SLAVE '$1' ALL"
+        [ -n "$("$side" sql -e 'SHOW ALL SLAVES STATUS')" ] || close_changes "$side"
         "$side" run rm -f "/etc/mysql/mariadb.conf.d/99-trivet-follow-$1.cnf"
     done
 }
 
+# load DATABASE: copies it to TO, and prints the dump's position in the binary log.
+load() {
+    local name=$1 definer client
+    if [ "$TO" = here ]; then
+        [ -e "$CLIENTS/$(owner_of "$name").cnf" ] || fail "the estate has no database $name" 'write it below `database.databases`, then `trivet apply`'
+        definer="\`$(owner_of "$name")\`@\`%\`" client=(as_owner "$name")
+    else
+        definer=$(there sql -e "SELECT CONCAT('\`', user, '\`@\`', host, '\`') FROM mysql.db WHERE '$name' LIKE db AND create_priv = 'Y' ORDER BY user <> '$name' LIMIT 1" | tr -cd '`@%._a-zA-Z0-9-')
+        client=(there sql)
+    fi
+    "$FROM" dump --single-transaction --master-data=2 --skip-add-locks --skip-disable-keys --routines --events --hex-blob --add-drop-database --databases "$name" |
+        LC_ALL=C sed -E -e '1{/sandbox/d}' -e "/^-- CHANGE MASTER TO MASTER_LOG_FILE/w $home/position" \
+            -e "/^(\/\*!5|CREATE DEFINER)/s/DEFINER=\`[^\`]*\`@\`[^\`]*\`/DEFINER=${definer:-CURRENT_USER}/" | "${client[@]}" > /dev/null ||
+        fail "the dump of $name did not load" "fix the error above, then run the same command again. In the estate, a dump may touch only its own database."
+    # The position becomes part of a statement that root runs.
+    LC_ALL=C sed -nE "1s/^-- CHANGE MASTER TO (MASTER_LOG_FILE='[-._a-zA-Z0-9]+', MASTER_LOG_POS=[0-9]+);$/\1/p" "$home/position" | grep . ||
+        fail "the dump of $name has no valid position in the binary log" "stop the application, and use \`trivet db load $name\`"
+}
+
 # TO gets a dump, and from then on all changes.
 follow() {
-    local name=$1 password owner place
+    local name=$1 password place
     # Else the new dump would come back, and drop its own source.
     unfollow "$name" "$FROM"
-    [ "$(slave "$TO" "$name" Slave_SQL_Running)" != Yes ] || [ "$(slave "$TO" "$name" Slave_IO_Running)" = No ] || return 0
+    if [ "$(slave "$TO" "$name" Slave_SQL_Running)" = Yes ] && [ "$(slave "$TO" "$name" Slave_IO_Running)" != No ]; then open_changes; return; fi
     unfollow "$name" "$TO"
     # A server has one connection to another.
     place=$("$TO" sql -e 'SHOW ALL SLAVES STATUS' | cut -f1)
@@ -101,14 +178,11 @@ follow() {
     [ "$FROM" = here ] || there log_changes
     password=$(od -An -N15 -tx1 /dev/urandom | tr -d ' \n')
     "$FROM" sql <<< "CREATE OR REPLACE USER 'follow_$name'@localhost IDENTIFIED BY '$password'; GRANT REPLICATION SLAVE ON *.* TO 'follow_$name'@localhost"
-    owner=$("$TO" sql -e "SELECT CONCAT('\`', user, '\`@\`', host, '\`') FROM mysql.db WHERE '$name' LIKE db AND create_priv = 'Y' ORDER BY user <> '$name' LIMIT 1" | tr -cd '`@%._a-zA-Z0-9-')
-    "$FROM" dump --single-transaction --master-data=2 --skip-add-locks --skip-disable-keys --routines --events --hex-blob --add-drop-database --databases "$name" |
-        LC_ALL=C sed -E -e '1{/sandbox/d}' -e "/^-- CHANGE MASTER TO MASTER_LOG_FILE/w $home/position" \
-            -e "/^(\/\*!5|CREATE DEFINER)/s/DEFINER=\`[^\`]*\`@\`[^\`]*\`/DEFINER=${owner:-CURRENT_USER}/" | "$TO" sql
-    place=$(grep -om 1 "MASTER_LOG_FILE='[^']*', MASTER_LOG_POS=[0-9]*" "$home/position")
+    place=$(load "$name")
+    open_changes
     # A server that restarts follows on, and must not forget that it is this database alone.
     printf '[mysqld]\n%s.replicate_wild_do_table=%s.%%\n' "$name" "$name" | "$TO" run tee "/etc/mysql/mariadb.conf.d/99-trivet-follow-$name.cnf" > /dev/null
-    "$TO" sql <<< "CHANGE MASTER '$name' TO MASTER_HOST='127.0.0.1', MASTER_PORT=$([ "$TO" = here ] && echo $port || echo 9781), MASTER_USER='follow_$name',
+    "$TO" sql <<< "CHANGE MASTER '$name' TO MASTER_HOST='127.0.0.1', MASTER_PORT=$(changes_port), MASTER_USER='follow_$name',
         MASTER_PASSWORD='$password', MASTER_SSL=0, MASTER_SSL_VERIFY_SERVER_CERT=0, MASTER_CONNECT_RETRY=2, MASTER_USE_GTID=no, $place;
         SET default_master_connection = '$name'; SET GLOBAL replicate_wild_do_table = '$name.%'; START SLAVE '$name'"
 }
@@ -143,7 +217,7 @@ compare_rows() {
     while IFS= read -r -u 3 table; do
         [ -n "$table" ] || continue
         query="SET time_zone = '+00:00'; SELECT * FROM \`${table//\`/\`\`}\`"
-        one=$(here sql --quick "$1" -e "$query" | LC_ALL=C sort | sha256sum) && other=$(there sql --quick "$1" -e "$query" | LC_ALL=C sort | sha256sum) && [ "$one" = "$other" ] && continue
+        one=$(as_owner "$1" --quick "$1" -e "$query" | LC_ALL=C sort | sha256sum) && other=$(there sql --quick "$1" -e "$query" | LC_ALL=C sort | sha256sum) && [ "$one" = "$other" ] && continue
         unfollow "$1" "$TO"
         fail "the table $1.$table differs" 'stop what else writes to it, then run the same command again'
     done 3<<< "$tables"
@@ -254,12 +328,12 @@ locate() {
         /0) place=there ;;
         /*) fail "$APP runs here and there, with different data" "to give up what it has here: \`trivet service pause\` for each of its services, then the same command" ;;
         stopping/0) say "a move was cut off: $APP starts again at $OLD"; there start; place=there ;;
-        stopping/*) say "a move was cut off after all data had come"; resume; await_pages; there switch; place=here ;;
+        stopping/*) say "a move was cut off after all data had come"; resume; await_pages; switch; place=here ;;
         *)
             again=$(there running)
             [ -z "$again" ] || say "started again at $OLD, and stopped now: ${again//$'\n'/, }. What it wrote there is not here."
             grep -q 'runs$' <<< "$all" || say "$APP is paused here; \`trivet service resume\` starts its services"
-            there stop; there switch; place=here ;;
+            there stop; switch; place=here ;;
     esac
 }
 
@@ -292,7 +366,7 @@ look() {
 begin() {
     lock; locate
     [ $place = "$FROM" ] || fail "$APP has moved meanwhile" 'run the same command again'
-    await_link
+    admit_visitors
 }
 
 fetch_image() {
@@ -349,15 +423,16 @@ cut_over() {
     if [ "$TO" = here ]; then resume; step 'started, and its pages answer' await_pages; fi
     # Visitors write at the new place from here on.
     trap - EXIT
-    if [ "$TO" = here ]; then step 'forwarded' there switch; else step started there start; fi
+    if [ "$TO" = here ]; then step 'forwarded' switch; else step started there start; rm -f "$home/stacks/$APP"; fi
     for name in $DATABASES; do "$FROM" sql -e "DROP USER IF EXISTS 'follow_$name'@localhost"; done
 }
 
-follow_alone() { lock; await_link; step "$DATABASES: loaded" follow "$DATABASES"; step "$DATABASES: caught up" catch_up "$DATABASES" 3600; }
+follow_alone() { lock; step "$DATABASES: loaded" follow "$DATABASES"; step "$DATABASES: caught up" catch_up "$DATABASES" 3600; }
 stop_following() {
     lock
     [ -n "$(slave "$TO" "$DATABASES" Master_Host)" ] || fail "$DATABASES follows nothing in this direction" 'add --back, or leave it out'
     trap 'unfollow "$DATABASES" "$TO"; say "$DATABASES follows no more"' EXIT
+    open_changes
     step 'last rows, compared and equal' last_rows
     "$FROM" sql -e "DROP USER IF EXISTS 'follow_$DATABASES'@localhost"
 }

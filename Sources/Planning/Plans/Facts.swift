@@ -45,6 +45,8 @@ package struct Facts: Sendable, Equatable, Codable {
     package var kernelAllowsTracing = false
     /// Whether its kernel runs AppArmor, and the host may load profiles.
     package var kernelHasAppArmor = false
+    /// Whether `trivet move` keeps an SSH link from it to an old server.
+    package var hasOldServerLink = false
 
     package init(
         hostname: String,

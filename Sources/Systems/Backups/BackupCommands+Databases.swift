@@ -72,7 +72,8 @@ extension BackupCommands {
     private static let aside = ["--user=root", "--socket=/var/lib/trivet/proof/socket"]
 
     private static func load(_ name: String, _ login: [String]) -> String {
-        let options = ["--no-defaults"] + login + ["--binary-mode", "--max-allowed-packet=256M", name]
+        let options =
+            ["--no-defaults"] + login + ["--binary-mode", "--local-infile=0", "--max-allowed-packet=256M", name]
         return DatabaseLoad.script(.plain, into: Command("mariadb", options))
     }
 

@@ -55,6 +55,7 @@ package enum DatabaseNames {
     ]
 
     static func name(of estate: String) -> String { "trivet-\(estate)" }
+    package static let clients = "\(directory)/clients"
     /// The file by which `trivet db shell` logs in as a user, through the router.
-    package static func client(_ user: String) -> String { "\(directory)/clients/\(user).cnf" }
+    package static func client(_ user: String) -> String { "\(clients)/\(user).cnf" }
 }

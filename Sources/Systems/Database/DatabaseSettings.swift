@@ -33,6 +33,8 @@ package enum DatabaseSettings {
             log_bin = \(DatabaseNames.changes)
             log_slave_updates = ON
             binlog_format = ROW
+            # Otherwise only root could create triggers and functions. The restriction protects logs of statements, not of rows.
+            log_bin_trust_function_creators = ON
             max_binlog_size = 128M
             # Two days, so that each moment of the last one can be restored from the backup before it.
             binlog_expire_logs_seconds = 172800

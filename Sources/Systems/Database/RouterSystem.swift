@@ -14,6 +14,10 @@ package enum RouterSystem: System {
     private static let authority = "\(directory)/ca.pem"
     private static let certificate = "\(directory)/router.pem"
     private static let key = "\(directory)/router.key"
+    /// The options with which root logs in at its own host's member as the router does. A socket has no name to verify.
+    package static let certificateOptions = [
+        "--ssl-cert=\(certificate)", "--ssl-key=\(key)", "--disable-ssl-verify-server-cert",
+    ]
     static let socket = "/run/trivet-router/router.sock"
     /// Where the router says what it does, to root and its own group.
     package static let control = "/run/trivet-router/control.sock"
@@ -58,7 +62,7 @@ package enum RouterSystem: System {
 
     /// Files by which the shell logs in, readable by root alone.
     private static func clients(_ design: Design, _ spec: DatabaseSpec) -> [Resource] {
-        [.directory(Directory("\(DatabaseNames.directory)/clients", mode: "0700"))]
+        [.directory(Directory(DatabaseNames.clients, mode: "0700"))]
             + spec.allUsers.map { user in
                 let password = Quote.mariaDBOption(design.password(of: user).reveal())
                 let text = SealedText(parts: [

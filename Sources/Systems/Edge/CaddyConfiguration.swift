@@ -10,6 +10,8 @@ internal import FoundationEssentials
 /// See docs/design/edge.md, "Retries".
 package enum CaddyConfiguration {
     /// JSON with sorted keys: equal routes give equal text, whatever tasks they have.
+    ///
+    /// - Parameter forwardedStacks: the stacks whose visitors an old server forwards to this host.
     package static func render(
         _ table: RoutingTable,
         port: Int,
@@ -18,7 +20,8 @@ package enum CaddyConfiguration {
         wayIn: WayIn = WayIn(),
         certificates: EdgeCertificates = EdgeCertificates(),
         console: String? = nil,
-        updateToken: String? = nil
+        updateToken: String? = nil,
+        forwardedStacks: Set<String> = []
     ) throws -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .prettyPrinted, .withoutEscapingSlashes]
@@ -26,24 +29,20 @@ package enum CaddyConfiguration {
         let served = Self.served(table, resolverPort, wayIn)
         var servers = [
             "edge": server(
-                on: port,
+                at: ":\(port)",
                 table,
                 guards + challenges(certificates) + own(console) + securely(wayIn)
                     + redirects((certificates.led ?? certificates.names).sorted())
                     + served
             )
         ]
-        if wayIn.isSecure {
-            var secure = server(on: 443, table, guards + served)
-            secure.connectionPolicies = [ConnectionPolicy()]
-            if certificates.source == .here {
-                secure.automaticHTTPS = AutomaticHTTPS(
-                    disable: false,
-                    disableRedirects: true,
-                    skip: wayIn.internalNames
-                )
-            }
-            servers["secure"] = secure
+        if wayIn.isSecure { servers["secure"] = secure(table, guards + served, wayIn, certificates) }
+        if !forwardedStacks.isEmpty {
+            var moved = table
+            moved.routes.removeAll { !forwardedStacks.contains($0.stack) }
+            let routes =
+                oldServerGuards(wayIn, moved) + challenges(certificates) + Self.served(moved, resolverPort, wayIn)
+            servers["moving"] = server(at: OldServerLinks.listener, moved, routes)
         }
         // Each attempt for a route without a task would be a line of the log.
         var logs = ["default": Logging.Log(exclude: ["http.handlers.reverse_proxy", "http.log.error"], level: "WARN")]
@@ -62,6 +61,20 @@ package enum CaddyConfiguration {
             storage: wayIn.acme == nil ? nil : Storage(root: EdgeSystem.certificateStore)
         )
         return String(decoding: try encoder.encode(document), as: UTF8.self) + "\n"
+    }
+
+    private static func secure(
+        _ table: RoutingTable,
+        _ routes: [Route],
+        _ wayIn: WayIn,
+        _ certificates: EdgeCertificates
+    ) -> Server {
+        var secure = server(at: ":443", table, routes)
+        secure.connectionPolicies = [ConnectionPolicy()]
+        if certificates.source == .here {
+            secure.automaticHTTPS = AutomaticHTTPS(disable: false, disableRedirects: true, skip: wayIn.internalNames)
+        }
+        return secure
     }
 
     /// Updates are judged by it, since Caddy's metrics do not tell routes apart. It lies in memory, and says nothing of visitors.
@@ -101,17 +114,17 @@ package enum CaddyConfiguration {
         return pages(wayIn.consoleName) + routes + [unknownName]
     }
 
-    private static func server(on port: Int, _ table: RoutingTable, _ routes: [Route]) -> Server {
+    private static func server(at address: String, _ table: RoutingTable, _ routes: [Route]) -> Server {
         Server(
             automaticHTTPS: AutomaticHTTPS(),
             errors: .init(routes: table.routes.map(noTask)),
             idleTimeout: "2m",
-            listen: [":\(port)"],
+            listen: [address],
             // Whoever connects and says nothing, or little, takes others no room for long. A body may take its time: uploads and
             // streams go on for hours.
             maxHeaderBytes: 65536,
             readHeaderTimeout: "10s",
-            routes: routes
+            routes: [withoutForgedHeaders] + routes
         )
     }
 
@@ -192,7 +205,7 @@ package enum CaddyConfiguration {
         )
     }
 
-    private static var unknownName: Route {
+    static var unknownName: Route {
         Route(handle: [plain(status: 404, body: "No route leads from this host name to a service.\n")])
     }
 
@@ -252,51 +265,7 @@ package enum CaddyConfiguration {
 
     private static let privateRanges = ["10.0.0.0/8", "127.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"]
 
-    /// What strangers do not get: metrics of applications, private names, and those that want a login at Cloudflare. They come before
-    /// all that is sent on to another host, which sees a host of its own ask and not the stranger.
-    private static func guards(_ wayIn: WayIn, _ table: RoutingTable) -> [Route] {
-        var routes: [Route] = []
-        if !wayIn.protectedNames.isEmpty {
-            let body = "This name is reached through Cloudflare alone, after a login there.\n"
-            routes.append(
-                Route(
-                    handle: [plain(status: 403, body: body)],
-                    match: [.init(host: wayIn.protectedNames, not: [.init(remote: .init(ranges: ["127.0.0.0/8"]))])],
-                    terminal: true
-                )
-            )
-        }
-        if wayIn.isPublic, !wayIn.internalNames.isEmpty {
-            let near = (wayIn.hasTunnel ? [] : ["127.0.0.0/8"]) + (wayIn.inside.map { [$0] } ?? [])
-            let others = near.isEmpty ? nil : [Route.Match(remote: .init(ranges: near))]
-            routes.append(
-                Route(
-                    handle: unknownName.handle,
-                    match: [.init(host: wayIn.internalNames, not: others)],
-                    terminal: true
-                )
-            )
-        }
-        if wayIn.isPublic {
-            let inside = wayIn.inside.map { [Route.Match(remote: .init(ranges: [$0]))] }
-            let named = table.routes.compactMap { route in
-                route.metrics.map { Route.Match(host: [route.host], not: inside, path: forms(of: $0)) }
-            }
-            routes.append(
-                Route(
-                    handle: [plain(status: 404, body: "Metrics are read inside the private network alone.\n")],
-                    match: [.init(not: inside, path: forms(of: RoutingTable.metrics))] + named,
-                    terminal: true
-                )
-            )
-        }
-        return routes
-    }
-
-    /// Many applications answer these as the path itself.
-    private static func forms(of path: String) -> [String] { ["", "/*", ".*", ";*"].map { path + $0 } }
-
-    private static func plain(status: Int, body: String, headers: [String: [String]] = [:]) -> Handler {
+    static func plain(status: Int, body: String, headers: [String: [String]] = [:]) -> Handler {
         let type = ["Content-Type": ["text/plain; charset=utf-8"], "Cache-Control": ["no-store"]]
         return Handler(
             handler: "static_response",

@@ -100,7 +100,7 @@ extension CaddyConfiguration {
 
     struct Handler: Encodable {
         enum CodingKeys: String, CodingKey {
-            case handler, upstreams, transport, body, headers
+            case handler, upstreams, transport, body, headers, request
             case loadBalancing = "load_balancing"
             case dynamicUpstreams = "dynamic_upstreams"
             case statusCode = "status_code"
@@ -119,6 +119,8 @@ extension CaddyConfiguration {
         var statusCode: Int?
         var body: String?
         var headers: [String: [String]]?
+        /// The changes that the handler `headers` makes to a request.
+        var request: JSONValue?
     }
 
     struct Upstream: Encodable { var dial: String }

@@ -28,6 +28,8 @@ package enum EdgeSystem: System {
         ]
     }
 
+    package static func clusterStep(in design: Design) -> (any ClusterStep)? { OldServerLinks(design) }
+
     /// For private names: whoever trusts the estate's authority trusts them.
     package static func certificate(for host: Host, in estate: Estate) -> CertificateRequest? {
         let names = estate.edge.internalNames

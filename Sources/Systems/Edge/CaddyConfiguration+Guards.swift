@@ -1,0 +1,75 @@
+internal import Engines
+
+/// The routes that keep strangers from private things. They come before anything that is passed on to another host, because that
+/// host would see a request from inside the estate.
+extension CaddyConfiguration {
+    private static let loopback = "127.0.0.0/8"
+
+    /// Hides applications' metrics, private names, and names that need a login at Cloudflare.
+    static func guards(_ wayIn: WayIn, _ table: RoutingTable) -> [Route] {
+        let login = refusal(of: wayIn.protectedNames, by: loginRequired, exceptFrom: [loopback])
+        guard wayIn.isPublic else { return login }
+        let near = (wayIn.hasTunnel ? [] : [loopback]) + (wayIn.inside.map { [$0] } ?? [])
+        return login + refusal(of: wayIn.internalNames, by: unknownName.handle, exceptFrom: near)
+            + [hiddenMetrics(table, exceptFrom: wayIn.inside)]
+    }
+
+    /// The guards for an old server, which counts as a stranger although its requests come from the loopback address.
+    ///
+    /// - Parameter table: the routes that it may ask for. Any other name gets 421, by which a move sees that the edge is not ready.
+    static func oldServerGuards(_ wayIn: WayIn, _ table: RoutingTable) -> [Route] {
+        let names = table.routes.map(\.host)
+        let otherNames = Route(
+            handle: [plain(status: 421, body: "This name is not forwarded from an old server.\n")],
+            match: names.isEmpty ? nil : [.init(not: [.init(host: names)])],
+            terminal: true
+        )
+        return [otherNames] + refusal(of: wayIn.protectedNames, by: loginRequired, exceptFrom: [])
+            + refusal(of: wayIn.internalNames, by: unknownName.handle, exceptFrom: [])
+            + [hiddenMetrics(table, exceptFrom: nil)]
+    }
+
+    /// Removes what a visitor claims about itself. See docs/design/security.md, "The visitor's address".
+    ///
+    /// A proxy on the loopback address appends the address that it saw to `X-Forwarded-For`, so only the last entry is true. For
+    /// other peers Caddy replaces the header anyway.
+    static var withoutForgedHeaders: Route {
+        let changes: JSONValue = [
+            // The placeholder joins the header's lines.
+            "set": ["X-Forwarded-For": ["{http.request.header.X-Forwarded-For}"]],
+            // CGI, PHP and WSGI read an underscore as a dash.
+            "delete": ["X-Forwarded-Host", "X_Forwarded_For", "X-Forwarded_For", "X_Forwarded-For"],
+            "replace": [
+                "X-Forwarded-For": [["search_regexp": #"^.*,\s*"#, "replace": ""]],
+                // Caddy drops a header that is named here, and the visitor would then seem to come from the loopback address.
+                "Connection": [["search_regexp": "(?i)x-forwarded-", "replace": "x-ignored-"]],
+            ],
+        ]
+        return Route(handle: [Handler(handler: "headers", request: changes)])
+    }
+
+    private static var loginRequired: [Handler] {
+        [plain(status: 403, body: "This name is reached through Cloudflare alone, after a login there.\n")]
+    }
+
+    private static func refusal(of names: [String], by handlers: [Handler], exceptFrom ranges: [String]) -> [Route] {
+        guard !names.isEmpty else { return [] }
+        let admitted = ranges.isEmpty ? nil : [Route.Match(remote: .init(ranges: ranges))]
+        return [Route(handle: handlers, match: [.init(host: names, not: admitted)], terminal: true)]
+    }
+
+    private static func hiddenMetrics(_ table: RoutingTable, exceptFrom range: String?) -> Route {
+        let inside = range.map { [Route.Match(remote: .init(ranges: [$0]))] }
+        let named = table.routes.compactMap { route in
+            route.metrics.map { Route.Match(host: [route.host], not: inside, path: forms(of: $0)) }
+        }
+        return Route(
+            handle: [plain(status: 404, body: "Metrics are read inside the private network alone.\n")],
+            match: [.init(not: inside, path: forms(of: RoutingTable.metrics))] + named,
+            terminal: true
+        )
+    }
+
+    /// Many applications answer these as the path itself.
+    private static func forms(of path: String) -> [String] { ["", "/*", ".*", ";*"].map { path + $0 } }
+}

@@ -1,0 +1,76 @@
+package import Estate
+package import Planning
+
+/// Replaces the SSH links that earlier versions of `trivet move` made. Those lead to MariaDB's socket on both ends, and to the whole edge.
+package struct OldServerLinks: ClusterStep {
+    package struct Action: ClusterAction {
+        package var host: String?
+        var servers: [String]
+
+        package var changesCluster: Bool { true }
+        package var id: String { "restrict the links of \(host ?? "")" }
+        package var change: Change {
+            Change(
+                .change,
+                "restrict the link to \(servers.joined(separator: ", ")): no access to the databases, and only the moved names",
+                caution: "a database that follows pauses until the next `trivet move` or `trivet db follow`"
+            )
+        }
+    }
+
+    /// Has a directory for each old server.
+    package static let directory = "/var/lib/trivet/moving"
+    /// Where Caddy takes an old server's visitors. The port is reserved for the agent, which uses it only for UDP.
+    package static let listener = "127.0.0.1:9741"
+
+    private let estate: Estate
+    private let linkedHosts: [String]
+
+    package var subject: String { "the links to old servers" }
+    package var hint: String { "see `journalctl -u trivet-agent -u 'trivet-moving-*'` on the first host" }
+
+    /// Nil where no host has a link.
+    init?(_ design: Design) {
+        estate = design.estate
+        linkedHosts = design.facts.filter(\.value.hasOldServerLink).keys.sorted()
+        guard !linkedHosts.isEmpty else { return nil }
+    }
+
+    package static func restriction(in estate: Estate) -> Command {
+        call("restrict", estate.stacks.filter { $0.from != nil }.map(\.name))
+    }
+
+    /// The old servers with an unsafe link, by host.
+    package func observe(_ hosts: any HostAccess) async -> [String: [String]] {
+        await hosts.each(linkedHosts) { try await hosts.run(Self.call("unsafe_links"), on: $0).lines }.0
+    }
+
+    package func decide(_ links: [String: [String]]) -> Decision<Action> {
+        var decision = Decision<Action>()
+        for host in linkedHosts {
+            guard let servers = links[host] else {
+                decision.refusals.append(
+                    Failure(
+                        .unreachable,
+                        "\(subject) could not be read",
+                        host: host,
+                        next: "run the same command again"
+                    )
+                )
+                continue
+            }
+            if !servers.isEmpty { decision.actions.append(Action(host: host, servers: servers)) }
+        }
+        return decision
+    }
+
+    package func perform(_ action: Action, _ state: [String: [String]], _ work: StepWork) async throws {
+        guard let host = action.host else { return }
+        try await work.hosts.run(Self.restriction(in: estate), on: host, "restricting \(subject) failed", next: hint)
+    }
+
+    private static func call(_ function: String, _ arguments: [String] = []) -> Command {
+        let values: KeyValuePairs = ["UNITS": "/etc/systemd/system", "MOVING": directory, "LISTENER": listener]
+        return ShellFile(PackageResources.links_sh).call(function, arguments, values: values, timeout: 120)
+    }
+}
