@@ -43,7 +43,9 @@ package struct Survey: Sendable {
         plan.steps.sort { $0.stage < $1.stage }
         plan.obstacles += AllSystems.obstacles(to: plan, in: design)
         plan.obstacles += await PreflightCheck.obstacles(to: plan, blueprint, in: design, hosts)
-        let warnings = await NetworkMTUCheck.warnings(in: design, hosts)
+        let planned = design.stacks.filter { design.selection.stack ?? $0.name == $0.name }
+        let warnings =
+            await NetworkMTUCheck.warnings(in: design, hosts) + planned.flatMap(\.outsideWarnings).map(\.visible)
         plan.warnings = warnings.isEmpty ? nil : warnings
         return Survey(blueprint: blueprint, plan: plan)
     }

@@ -28,7 +28,8 @@ struct AddTests {
             "old/wiki/compose.yaml": "services: { web: { image: a, volumes: ['../a.conf:/a', './pages:/b'] } }",
         ]
         for (path, text) in files { try HostFile.write("\(root)/\(path)", Array(text.utf8), owner: nil, group: nil) }
-        let (workspace, source) = (try Workspace(named: "\(root)/estate"), AddSource("\(root)/old/wiki"))
+        let workspace = try Workspace(named: "\(root)/estate")
+        let source = try AddSource("\(root)/old/wiki", allowing: ["\(root)/old/a.conf"], for: workspace)
         let addition = StackAddition(
             name: "site",
             compose: try await source.composeFile(),
@@ -43,7 +44,7 @@ struct AddTests {
         #expect(copied.lines.sorted() == ["a.conf", "wiki/compose.yaml", "wiki/pages/a"])
         #expect(try workspace.check(secrets: [:]).stacks.first?.volumes.map(\.seed) == ["stacks/site/wiki/pages"])
 
-        let foreign = AddSource("https://apps.example/compose.yaml")
+        let foreign = try AddSource("https://apps.example/compose.yaml", for: workspace)
         #expect(try foreign.files.read("/etc/passwd") == nil)
         let failure = #expect(throws: Failure.self) {
             try AddedStack(addition, from: foreign, into: workspace, secrets: [:])

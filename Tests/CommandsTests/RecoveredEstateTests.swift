@@ -29,6 +29,14 @@ struct RecoveredEstateTests {
         #expect(estate.warnings.count == 4)
     }
 
+    @Test func `a slash that Swift joins with its neighbour hides no path`() async throws {
+        let names = [
+            "\u{600}/../ssh_config", "\u{600}/../recipients.txt", "/\u{301}etc", "ssh_config\0", "\u{600}/.git/config",
+        ]
+        let estate = RecoveredEstate(Dictionary(uniqueKeysWithValues: names.map { ($0, "") }), seal: try await seal())
+        #expect(Array(estate.files.keys) == ["\u{600}/.git/config.from-backup"])
+    }
+
     @Test func `what the operator sealed comes back as it was, without a word`() async throws {
         let seal = try await seal()
         var files = ["trivet.yaml": "estate: x", "ssh_config": "ProxyJump gate"]

@@ -85,7 +85,7 @@ import Testing
         }
         let values = FileText.variables(in: file.joined())
         expect(texts.indices.compactMap { values["QUOTED\($0)"] }, equal: texts)
-        let expansion = Interpolation(lookup: { _ in "expanded" }, report: { _ in })
+        let expansion = Interpolation(spend: { _ in true }, lookup: { _ in "expanded" }, report: { _ in })
         expect(texts.map { expansion.expand(Escape.dollars($0)) }, equal: texts)
     }
 

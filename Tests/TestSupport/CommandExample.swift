@@ -29,7 +29,7 @@ package struct CommandExample: Sendable {
 
     private static let estate = [
         done("init --name weather-watch"),
-        refusal("add /nowhere --name tried --route tried.example --set A=b --yes --format json"),
+        refusal("add /nowhere --name tried --route tried.example --set A=b --allow-path /nowhere --yes --format json"),
         done("check --format json", "check --show site"),
         done(
             "plan --only base --skip firewall --host kestrel --allow-low-memory --exit-code --full --take-over --format json"

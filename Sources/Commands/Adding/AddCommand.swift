@@ -17,6 +17,7 @@ struct AddCommand: AsyncParsableCommand {
             EXAMPLES
               trivet add ~/wiki
               trivet add gitea.yaml --route git.example.org --set TZ=UTC --yes
+              trivet add ~/wiki/docker/compose.yaml --allow-path ~/wiki/config
               trivet add https://github.com/getumbrel/umbrel-apps/tree/master/gitea
             """
     )
@@ -30,6 +31,11 @@ struct AddCommand: AsyncParsableCommand {
     ) var routes: [String] = []
     @Option(name: .customLong("set"), help: ArgumentHelp("The value of a variable.", valueName: "name=value"))
     var values: [String] = []
+    @Option(
+        name: .customLong("allow-path"),
+        help: ArgumentHelp("Let it read this file or directory outside its own directory.", valueName: "path"),
+        completion: .file()
+    ) var allowedPaths: [String] = []
     @Flag(name: .shortAndLong, help: "Ask nothing: other values stay empty.") var yes = false
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
@@ -48,7 +54,7 @@ struct AddCommand: AsyncParsableCommand {
     func run() async throws {
         let workspace = try estate.workspace()
         let (estate, secrets) = (try workspace.estate(), try await workspace.store.load())
-        let source = AddSource(source)
+        let source = try AddSource(source, allowing: allowedPaths, for: workspace)
         let compose = try await source.composeFile()
         let name = try checked(name ?? Self.name(of: compose), in: estate)
         let given = values.reduce(into: [String: String]()) {
@@ -65,7 +71,7 @@ struct AddCommand: AsyncParsableCommand {
         let kept = made.secrets.keys.filter { secrets[$0] != nil }.sorted().map {
             "the secret \($0) keeps the value it has"
         }
-        let files = (added.files.keys + added.directories.keys.map { "\($0)/" }).sorted()
+        let files = (added.layout.files.keys + added.layout.directories.keys.map { "\($0)/" }).sorted()
         let report = Report(
             stack: name,
             files: files,

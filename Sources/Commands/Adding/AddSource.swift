@@ -14,24 +14,30 @@ final class AddSource: Sendable {
         var files: [String: String?] = [:]
         var directories: Set<String> = []
         var toDownload: Set<String> = []
+        var bytes = 0
     }
 
     /// Scheme and host; nil for this machine.
     let server: String?
+    /// Nil for a web server.
+    let boundary: SourceBoundary?
     private let path: String
     private let state = Mutex(State())
 
-    init(_ given: String) {
+    /// - Parameter allowed: paths outside the source that it may read too.
+    init(_ given: String, allowing allowed: [String] = [], for workspace: Workspace) throws {
         let parts = Self.raw(given).splitBytes(at: "/", keepingEmpty: true)
-        guard parts.count > 2, ["http:", "https:"].contains(parts[0]) else {
-            (server, path) = (
-                nil, String(HostFile.followed(Paths.join(FileManager.default.currentDirectoryPath, given)).dropFirst())
-            )
-            return
+        if parts.count > 2, ["http:", "https:"].contains(parts[0]) {
+            server = parts.prefix(3).joined(separator: "/")
+            path = Paths.join("", "./" + parts.dropFirst(3).joined(separator: "/"))
+            boundary = nil
+        } else {
+            let real = HostFile.followed(Paths.join(FileManager.default.currentDirectoryPath, given))
+            let root = FileSystem.isDirectory(real) ? real : Paths.directory(of: real)
+            server = nil
+            path = real.trimmingBytePrefix("/")
+            boundary = try SourceBoundary(root: root, allowed: allowed, in: workspace)
         }
-        (server, path) = (
-            parts.prefix(3).joined(separator: "/"), Paths.join("", "./" + parts.dropFirst(3).joined(separator: "/"))
-        )
     }
 
     /// The address of the file itself, for that of its page at GitHub or GitLab.
@@ -50,22 +56,43 @@ final class AddSource: Sendable {
     }
 
     var files: FileSource {
-        FileSource { [self] path in
-            state.withLock { state in
-                if let known = state.files[path] { return known }
-                let content = server == nil ? HostFile.read("/" + path).map(FileText.text) : nil
-                if server == nil || Self.isOutside(path) {
-                    state.files[path] = .some(content)
-                } else {
-                    state.toDownload.insert(path)
-                }
-                return content
+        var source = FileSource(read) { [self] path in
+            guard server == nil, GuardedFiles.realPath("/" + path).map(FileSystem.isDirectory) == true else {
+                return false
             }
-        } isDirectory: { [self] path in
-            guard server == nil, FileSystem.isDirectory("/" + path) else { return false }
             state.withLock { _ = $0.directories.insert(path) }
             return true
         }
+        source.check = { [boundary] path in try boundary?.check(Paths.join("/", path)) }
+        return source
+    }
+
+    private func read(_ path: String) throws -> String? {
+        if let known = state.withLock({ $0.files[path] }) { return known }
+        guard boundary != nil || Self.isOutside(path) else {
+            state.withLock { _ = $0.toDownload.insert(path) }
+            return nil
+        }
+        let place = Paths.join("/", path)
+        if !FileSystem.isDirectory(place) { try boundary?.check(place) }
+        let content = try boundary?.files.read(place).map(FileText.text)
+        try keep(content, of: path)
+        return content
+    }
+
+    private func keep(_ content: String?, of path: String) throws {
+        try state.withLock { state in
+            state.bytes += content?.utf8.count ?? 0
+            guard state.bytes <= Limit.bytes.maximum else {
+                throw FileRefusal(Limit.bytes.problem, Limit.fileBytes.remedy)
+            }
+            state.files[path] = .some(content)
+        }
+    }
+
+    /// The files that were read by their absolute paths. They are not copied.
+    var absoluteFiles: [String] {
+        state.withLock { $0.files.compactMapValues(\.self) }.keys.filter { Paths.isAbsolute($0) && $0 != "/dev/null" }
     }
 
     /// The files that were read, without those of absolute paths.
@@ -75,7 +102,7 @@ final class AddSource: Sendable {
     var directories: [String] { state.withLock { $0.directories.sorted() } }
     var asked: [String] { state.withLock { Array($0.files.keys) + $0.directories + $0.toDownload } }
 
-    static func isOutside(_ path: String) -> Bool { Paths.isAbsolute(path) || path.splitBytes(at: "/").first == ".." }
+    static func isOutside(_ path: String) -> Bool { !Paths.staysInside(path) }
 
     func composeFile() async throws -> String {
         let isFile =
@@ -105,20 +132,24 @@ final class AddSource: Sendable {
             }
             for path in paths {
                 let content = try await content(of: "\(server)/\(path.replacingBytes(" ", with: "%20"))")
-                state.withLock { $0.files[path] = .some(content) }
+                try keep(content, of: path)
             }
         }
     }
 
     private func content(of address: String) async throws -> String? {
         do {
-            guard let bytes = try await Web.download(address, limit: 2 << 20) else { return nil }
+            guard let bytes = try await Web.download(address, limit: Limit.fileBytes.maximum) else { return nil }
             // Servers answer with a page for a directory, and some for what they do not have.
             let start = String(decoding: bytes.prefix(20), as: UTF8.self).lowercased()
             return ["<!doctype html", "<html"].contains(where: start.hasPrefix) && !address.hasSuffix(".html")
                 ? nil : FileText.text(of: bytes)
         } catch is Web.TooLarge {
-            throw Failure(.invalid, "\(address) is larger than 2 MiB", next: "download its directory, and add that")
+            throw Failure(
+                .invalid,
+                "\(address) is larger than \(Limit.fileBytes.amount)",
+                next: "download its directory, and add that"
+            )
         } catch let failure as Web.Failure {
             throw Failure(
                 .unreachable,

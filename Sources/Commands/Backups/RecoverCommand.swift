@@ -92,9 +92,7 @@ struct RecoverCommand: AsyncParsableCommand {
 
     private func write(_ files: [String: String]) throws {
         for (path, text) in files.sorted(by: { $0.key < $1.key }) {
-            let place = "\(into)/\(path)"
-            try HostFile.makeDirectory(HostFile.parent(of: place))
-            try RecoverySource.write(text, to: place, mode: 0o644)
+            try ConfinedDirectory(into).write(text, to: path)
         }
     }
 

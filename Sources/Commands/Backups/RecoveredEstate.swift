@@ -39,7 +39,7 @@ struct RecoveredEstate: Sendable {
     /// ssh runs what `ssh_config` says, git what the settings of a repository say, and it takes any directory with a `HEAD` for
     /// one. For whom `recipients.txt` names secrets are encrypted.
     private static func isObeyed(_ parts: [String]) -> Bool {
-        parts == ["ssh_config"] || parts == ["recipients.txt"] || parts.last == "HEAD" || parts.last == ".git"
+        ["ssh_config", "recipients.txt", "HEAD", ".git"].contains(parts.last)
             || parts.dropLast().contains { $0.hasBytePrefix(".") }
     }
 }

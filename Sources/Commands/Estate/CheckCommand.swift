@@ -52,6 +52,7 @@ struct CheckCommand: AsyncParsableCommand {
             if !result.faults.isEmpty { throw EndedWith(status: ExitCode.usage.rawValue) }
         case .text:
             for note in result.notes { Terminal.say("note: \(note)") }
+            for warning in result.stacks.flatMap(\.outsideWarnings) { Terminal.say("note: \(warning.visible)") }
             guard result.faults.isEmpty else { throw InvalidEstate(faults: result.faults) }
             guard let estate = result.estate else { return }
             let services = result.stacks.flatMap(\.services).count

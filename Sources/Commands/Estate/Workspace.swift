@@ -74,19 +74,32 @@ struct Workspace: Sendable {
         Connector(directory: directory, admin: (try? estate())?.network.adminRanges)
     }
 
+    /// Never reads the key in use, the one at the usual place, or the one that `trivet recover` has left here.
+    var guardedFiles: GuardedFiles {
+        let usual = OperatorKey(environment: ProcessInfo.processInfo.environment.filter { $0.key == "HOME" })
+        return GuardedFiles(keys: [OperatorKey().path, usual.path, "\(directory)/age.key"])
+    }
+
+    /// The place of a path that counts from the estate's directory.
+    func absolute(_ path: String) -> String { Paths.isAbsolute(path) ? path : "\(directory)/\(path)" }
+
     var files: FileSource {
-        let directory = directory
-        return FileSource { path in
-            if let own = GrafanaFiles.all[path] { return own }
-            let absolute = Paths.isAbsolute(path) ? path : "\(directory)/\(path)"
-            return HostFile.read(absolute).map(FileText.text)
-        } isDirectory: {
-            FileSystem.isDirectory(Paths.join(directory, $0))
-        }
+        let guarded = guardedFiles
+        var source = FileSource { try GrafanaFiles.all[$0] ?? guarded.read(absolute($0)).map(FileText.text) }
+        source.isDirectory = { GuardedFiles.realPath(absolute($0)).map(FileSystem.isDirectory) ?? false }
+        source.check = { try guarded.refuseKey(at: absolute($0)) }
+        source.realPath = { GuardedFiles.realPath(absolute($0)) }
+        return source
+    }
+
+    /// Replaces the estate file, or the file that it is a link to.
+    func write(_ text: String) throws {
+        let path = HostFile.followed(absolute(file))
+        try ConfinedDirectory(Paths.directory(of: path)).write(text, to: Paths.name(of: path))
     }
 
     func text() throws -> String {
-        guard let bytes = HostFile.read("\(directory)/\(file)") else {
+        guard let bytes = try GuardedFiles().read(absolute(file)) else {
             throw Failure(
                 .invalid,
                 "\(directory)/\(file) cannot be read",
@@ -179,9 +192,9 @@ struct Workspace: Sendable {
             cloudflare: estate.edge.cloudflare.map { Self.cloudflare($0, secrets) },
             selection: selection
         )
-        design.send = { [connector, directory] source, script, host in
+        design.send = { [connector] source, script, host in
             let receiver = connector.command(for: host, script: script)
-            return try await Shell.run(VolumeSeeding.sending(Paths.join(directory, source), to: receiver))
+            return try await Shell.run(VolumeSeeding.sending(absolute(source), to: receiver))
         }
         return design
     }
@@ -256,13 +269,13 @@ private final class ReadFiles: Sendable {
     var texts: [String: String] { all.withLock { $0 } }
 
     var source: FileSource {
-        FileSource { [self] path in
+        var source = origin
+        source.read = { [self] path in
             let text = try origin.read(path)
             if let text { all.withLock { $0[path] = text } }
             return text
-        } isDirectory: { [origin] in
-            origin.isDirectory($0)
         }
+        return source
     }
 }
 

@@ -15,14 +15,17 @@ struct BuildSource: Sendable {
     private let ignored: String
 
     /// - Parameter file: the Dockerfile, from here or from the directory; nil for the usual one.
-    init(_ given: String, file: String?) throws {
+    init(_ given: String, file: String?, files: GuardedFiles = GuardedFiles()) throws {
         let root = HostFile.followed(given)
         guard FileStatus(root)?.isDirectory == true else {
             throw Failure(.invalid, "there is no directory \(given)", next: "name the one that has the Dockerfile")
         }
         directory = root
         let places = file.map { [$0, "\(root)/\($0)"] } ?? Self.usual.map { "\(root)/\($0)" }
-        guard let place = places.first(where: HostFile.exists), let recipe = HostFile.read(place) else {
+        // A path that the operator has typed may be a pipe, such as /dev/stdin.
+        guard let place = places.first(where: HostFile.exists),
+            let recipe = try place == file ? HostFile.read(place) : files.read(place)
+        else {
             throw Failure(
                 .invalid,
                 "there is no \(file ?? "Dockerfile") in \(given) that can be read",
@@ -31,7 +34,8 @@ struct BuildSource: Sendable {
         }
         self.recipe = recipe
         name = place.splitBytes(at: "/").last ?? "Dockerfile"
-        ignored = HostFile.text("\(place).dockerignore") ?? HostFile.text("\(root)/.dockerignore") ?? ""
+        let rules = try files.read("\(place).dockerignore") ?? files.read("\(root)/.dockerignore")
+        ignored = String(decoding: rules ?? [], as: UTF8.self)
     }
 
     /// A name for the image; nil for a directory without one, such as `/`.

@@ -26,7 +26,7 @@ struct IgnoreRules: Sendable, Equatable {
 
     /// - Parameter path: from the directory of the file, name by name. The last rule that fits counts.
     func leaveOut(_ path: [String]) -> Bool {
-        rules.last { Self.fits($0.parts[...], path[...]) }.map { !$0.isException } ?? false
+        rules.last { Self.fits($0.parts, path) }.map { !$0.isException } ?? false
     }
 
     /// `**.log` is `**/*.log`.
@@ -35,14 +35,20 @@ struct IgnoreRules: Sendable, Equatable {
         return ["**", String(name.dropFirst())]
     }
 
-    /// What fits a directory fits all that is in it.
-    private static func fits(_ rule: ArraySlice<String>, _ path: ArraySlice<String>) -> Bool {
-        guard let part = rule.first else { return true }
-        guard let name = path.first else { return false }
-        let rest = rule.dropFirst()
-        guard part == "**" else { return unsafe fnmatch(part, name, 0) == 0 && fits(rest, path.dropFirst()) }
-        // At the end it stands for what is in a directory.
-        return rest.isEmpty || fits(rest, path) || fits(rule, path.dropFirst())
+    /// A rule that matches a directory matches everything in it.
+    private static func fits(_ rule: [String], _ path: [String]) -> Bool {
+        // The numbers of names that the rule so far can have matched, in ascending order.
+        var matched = [0]
+        for part in rule {
+            // `**` needs a name too: at the end, it stands for the contents of a directory.
+            guard let least = matched.first, least < path.count else { return false }
+            if part == "**" {
+                matched = Array(least..<path.count)
+            } else {
+                matched = matched.filter { unsafe $0 < path.count && fnmatch(part, path[$0], 0) == 0 }.map { $0 + 1 }
+            }
+        }
+        return !matched.isEmpty
     }
 }
 

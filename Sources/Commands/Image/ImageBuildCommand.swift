@@ -53,7 +53,7 @@ struct ImageBuildCommand: AsyncParsableCommand {
     func run() async throws {
         let workspace = try self.estate.workspace()
         let estate = try workspace.estate()
-        let (source, image) = try request(in: estate)
+        let (source, image) = try request(in: estate, files: workspace.guardedFiles)
         let values = try BuildArguments(arguments, environment: ProcessInfo.processInfo.environment)
         let own = workspace.beside.map { "\(workspace.directory)/\($0)" } + [OperatorKey().path]
         let context = try source.context(neverSending: own)
@@ -68,8 +68,8 @@ struct ImageBuildCommand: AsyncParsableCommand {
     }
 
     /// - Throws: all that is wrong with what was typed.
-    private func request(in estate: Estate) throws -> (BuildSource, OwnImage) {
-        let source = Result { try BuildSource(directory, file: file) }
+    private func request(in estate: Estate, files: GuardedFiles) throws -> (BuildSource, OwnImage) {
+        let source = Result { try BuildSource(directory, file: file, files: files) }
         let image = Result {
             guard let name = try tag ?? source.map(\.imageName).get() else {
                 throw Failure(.invalid, "the directory has no name for the image", next: "say it: --tag NAME")

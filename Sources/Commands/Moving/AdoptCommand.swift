@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Escaping
 internal import Estate
 internal import Hosts
 internal import Moving
@@ -37,24 +38,20 @@ struct AdoptCommand: AsyncParsableCommand {
             source: workspace.files,
             secrets: workspace.store.load()
         )
+        try await write(adoption, into: workspace)
+        try Listing.print(adoption.entries, as: format)
+        Terminal.say("next: read MOVING.md, `trivet apply`, then `trivet move NAME` for each")
+    }
+
+    /// The estate file comes last: until then the same command can be run again.
+    private func write(_ adoption: Adoption, into workspace: Workspace) async throws {
+        let stacks = ConfinedDirectory(workspace.absolute("stacks"))
+        for (path, text) in adoption.files { try stacks.write(text, to: Paths.rest(of: path, behind: "stacks")) }
         if !adoption.secrets.isEmpty {
             try await workspace.store.update { $0.merge(adoption.secrets) { old, _ in old } }
         }
-        // The estate file comes last: until then the same command can be run again.
-        for (name, text) in adoption.files.map({ ($0, $1) }) + [
-            ("MOVING.md", adoption.report), (workspace.file, adoption.estateText),
-        ] {
-            let path = HostFile.followed("\(workspace.directory)/\(name)")
-            try HostFile.write(
-                path,
-                FileText.bytes(of: text),
-                mode: FileStatus(path)?.mode ?? "0644",
-                owner: nil,
-                group: nil
-            )
-        }
-        try Listing.print(adoption.entries, as: format)
-        Terminal.say("next: read MOVING.md, `trivet apply`, then `trivet move NAME` for each")
+        try ConfinedDirectory(workspace.directory).write(adoption.report, to: "MOVING.md")
+        try workspace.write(adoption.estateText)
     }
 }
 

@@ -19,6 +19,8 @@ enum ExitCode: Int32 {
         case let failure as Failure:
             Terminal.say("trivet: \(failure)")
             return code(of: failure.kind).rawValue
+        case let refusal as FileRefusal:
+            return report(Failure(.invalid, refusal.problem, next: refusal.remedy))
         case let failures as Failures:
             for failure in failures.joined {
                 Terminal.say("\n\(failure.kind == .interrupted ? "" : "failed: ")\(failure)")

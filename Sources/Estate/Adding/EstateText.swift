@@ -46,8 +46,9 @@ package enum EstateText {
 
     private static func value(of spec: StackSpec) -> YAMLValue {
         var stack = YAMLValue.mapping([])
-        let more = spec.overrides ?? []
-        stack["compose"] = more.isEmpty ? .text(spec.compose) : .texts([spec.compose] + more)
+        // With a list, no override file that appears beside it is merged unseen.
+        stack["compose"] = spec.overrides.map { .texts([spec.compose] + $0) } ?? .text(spec.compose)
+        stack["reads"] = spec.reads.map(YAMLValue.texts)
         stack["from"] = spec.from.map(YAMLValue.text)
         for route in spec.routes { stack.set(["routes", route.hostName], to: .text("\(route.service):\(route.port)")) }
         for variable in spec.environment.sorted(by: { $0.name < $1.name }) {

@@ -15,6 +15,7 @@ extension StackAddition {
     /// Gives a site a route, if the operator names one.
     @discardableResult
     func name(_ site: ForeignRoute) -> String? {
+        guard catalogueFaults.spend(1, of: .additions, at: nil) else { return nil }
         if let known = spec.routes.first(where: { $0.service == site.service && $0.port == site.port ?? $0.port }),
             site.hostName == nil
         {
@@ -82,13 +83,16 @@ extension StackAddition {
     }
 
     func adjust(_ services: [ServiceConversion]) {
+        let allowsEmpty = services.flatMap { $0.output["environment"]?.entries ?? [] }.contains {
+            $0.key.contains("ALLOW_EMPTY") || $0.key.hasSuffix("AUTH_METHOD")
+        }
         for service in services {
             dropPorts(of: service)
             // Debian 13 has no such file.
             if let target = service.mounts.first(where: { $0["source"]?.text == "/etc/timezone" })?["target"]?.text {
                 changes.set(["services", service.name, "volumes"], to: .texts(["/dev/null:\(target):ro"]))
             }
-            fillPasswords(of: service, among: services)
+            fillPasswords(of: service, allowsEmpty: allowsEmpty)
         }
         shareVolumes(services)
     }
@@ -103,7 +107,8 @@ extension StackAddition {
                 || port.transport == "tcp" && service.routes.contains { $0.port == port.target }
         }
         guard !dropped.isEmpty else { return }
-        let kept = service.published.filter { port in !dropped.contains { $0.onHost == port.onHost } }
+        let gone = Set(dropped.map(\.onHost.description))
+        let kept = service.published.filter { !gone.contains($0.onHost.description) }
         changes.set(
             ["services", service.name, "ports"],
             to: .number(
@@ -118,13 +123,11 @@ extension StackAddition {
     }
 
     /// Manuals leave the passwords of databases for their readers to fill in.
-    private func fillPasswords(of service: ServiceConversion, among services: [ServiceConversion]) {
-        let isMeant = services.flatMap { $0.output["environment"]?.entries ?? [] }.contains {
-            $0.key.contains("ALLOW_EMPTY") || $0.key.hasSuffix("AUTH_METHOD")
-        }
-        for entry in service.output["environment"]?.entries ?? [] where Passwords.canBeMade(entry.key) {
+    private func fillPasswords(of service: ServiceConversion, allowsEmpty: Bool) {
+        for entry in service.output["environment"]?.entries ?? []
+        where !catalogueFaults.budget.isExhausted && Passwords.canBeMade(entry.key) {
             let value = entry.value.text ?? ""
-            if value.isEmpty, !isMeant, ["MYSQL_", "MARIADB_", "POSTGRES_"].contains(where: entry.key.hasPrefix) {
+            if value.isEmpty, !allowsEmpty, ["MYSQL_", "MARIADB_", "POSTGRES_"].contains(where: entry.key.hasPrefix) {
                 set(entry.key, to: Passwords.make(), isSecret: true)
                 changes.set(["services", service.name, "environment", entry.key], to: .text("${\(entry.key)}"))
             } else if !value.isEmpty, !service.stack.secrets.seal(value).hasSecrets {
@@ -135,8 +138,11 @@ extension StackAddition {
 
     /// On one machine services share a volume without a word.
     func shareVolumes(_ services: [ServiceConversion]) {
-        for name in Set(services.flatMap(\.held).map(\.volume)).sorted() {
-            let users = services.filter { !$0.isJob && $0.held.contains { $0.volume == name } }
+        var holders: [String: [ServiceConversion]] = [:]
+        for service in services where !service.isJob {
+            for volume in service.held.map(\.volume).unique { holders[volume, default: []].append(service) }
+        }
+        for (name, users) in holders.sorted(by: { $0.key < $1.key }) {
             let isCeph = estate.storage.engine == .ceph
             guard users.count > 1 && isCeph || users.contains(where: { $0.replicas.map { $0 > 1 } ?? isCeph }) else {
                 continue

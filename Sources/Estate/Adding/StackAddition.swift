@@ -41,6 +41,10 @@ package final class StackAddition {
     let estate: Estate
     let source: FileSource
     var answers: Answers
+    /// Holds the budget of a catalogue's own files, such as `template.toml`.
+    lazy var catalogueFaults = FaultList(file: spec.compose)
+    /// A conversion that has exceeded a limit. It is not repeated.
+    private var exhausted: StackConversion?
     /// Merged over the Compose file.
     var changes = YAMLValue.mapping([])
     /// A catalogue's own value for a variable, given what the file says of a required one.
@@ -52,7 +56,7 @@ package final class StackAddition {
         spec = StackSpec(
             name: name,
             compose: compose,
-            overrides: StackConversion.override(of: compose, in: source).map { [$0] } ?? []
+            overrides: StackConversion.override(of: compose, exists: source.hasFile).map { [$0] } ?? []
         )
         self.estate = estate
         self.source = source
@@ -68,7 +72,7 @@ package final class StackAddition {
         }
         convention = { _, _ in nil }
         let last = convert().conversion.allFaults
-        faults += last
+        faults = catalogueFaults.budget.isExhausted ? catalogueFaults.faults.suffix(1) : faults.unique + last
     }
 
     /// For a stack that has its values already.
@@ -84,12 +88,22 @@ package final class StackAddition {
     func beside(_ path: String) -> String { Paths.join(Paths.directory(of: spec.compose), path) }
 
     func fault(_ problem: String, _ remedy: String) {
-        faults = (faults + [Fault(file: spec.compose, problem: problem, remedy: remedy)]).unique
+        faults.append(Fault(file: spec.compose, problem: problem, remedy: remedy))
+    }
+
+    /// An optional file beside the Compose file. One that is refused is a fault.
+    func catalogueFile(_ name: String) -> String? {
+        do { return try source.text(beside(name)) } catch {
+            if let refusal = error as? FileRefusal { fault(refusal.problem, refusal.remedy) }
+            return nil
+        }
     }
 
     /// The first value of a variable stays.
     func set(_ variable: String, to value: String, isSecret: Bool = false) {
-        guard !spec.environment.contains(where: { $0.name == variable }) else { return }
+        guard catalogueFaults.check(spec.environment.count + 1, against: .additions, at: nil),
+            !spec.environment.contains(where: { $0.name == variable })
+        else { return }
         guard isSecret, !value.isEmpty else {
             return spec.environment.append(EnvironmentValue(name: variable, value: .text(value)))
         }
@@ -101,6 +115,7 @@ package final class StackAddition {
 
     /// With all that is known so far.
     private func convert() -> (conversion: StackConversion, services: [ServiceConversion]) {
+        if let exhausted { return (exhausted, []) }
         if !changes.isEmpty {
             let path = beside("\(spec.name).trivet.yaml")
             written[path] =
@@ -119,15 +134,14 @@ package final class StackAddition {
         conversion.inspect = { services = $0 }
         _ = conversion.run()
         conversion.inspect = { _ in }
+        if conversion.faults.budget.isExhausted { exhausted = conversion }
         return (conversion, services)
     }
 
     private func findValues() {
         var examples: [String: String] = [:]
-        let example = [".env.example", "example.env", ".env.sample"].lazy.compactMap {
-            try? self.source.text(self.beside($0))
-        }.first
-        EnvironmentFile.read(example ?? "", into: &examples, faults: FaultList(file: "")) { _ in nil }
+        let example = [".env.example", "example.env", ".env.sample"].lazy.compactMap(catalogueFile).first
+        EnvironmentFile.read(example ?? "", into: &examples, faults: catalogueFaults) { _ in nil }
         // People are told to copy it; its passwords are known to all.
         if example != nil, (try? source.read(beside(".env"))) == nil, written[beside(".env")] == nil {
             for (variable, value) in examples {

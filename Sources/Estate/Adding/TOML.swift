@@ -3,12 +3,20 @@ import Escaping
 /// Reads as much of TOML as Dokploy's templates use: tables, lists of tables, texts, lists and bare values.
 struct TOML {
     private var rest: Substring.UnicodeScalarView
+    private let faults: FaultList
 
     /// Each table with its name, in the order of the file; nil for what cannot be read.
-    static func tables(in text: String) -> [(name: String, values: YAMLValue)]? {
-        var reader = TOML(rest: text.replacingBytes("\r\n", with: "\n").unicodeScalars.drop { $0 == "\u{feff}" })
+    static func tables(in text: String, faults: FaultList) -> [(name: String, values: YAMLValue)]? {
+        var reader = TOML(
+            rest: text.replacingBytes("\r\n", with: "\n").unicodeScalars.drop { $0 == "\u{feff}" },
+            faults: faults
+        )
         var tables: [(name: String, values: YAMLValue)] = [("", .mapping([]))]
         while reader.skipBlanks() {
+            let keys = tables[tables.count - 1].values.entries.count
+            guard faults.spend(1, of: .values, at: nil), faults.check(keys, against: .additions, at: nil) else {
+                return nil
+            }
             if reader.take("[") {
                 tables.append((String(reader.take { $0 != "]" }.filter { $0 != "[" && $0 != " " }), .mapping([])))
                 _ = reader.take { $0 == "]" }
@@ -26,7 +34,7 @@ struct TOML {
     }
 
     private mutating func value(depth: Int) -> YAMLValue? {
-        guard depth < 10 else { return nil }
+        guard depth < 10, faults.spend(1, of: .values, at: nil) else { return nil }
         for quote in ["\"\"\"", "'''", "\"", "'"] where take(quote) { return text(until: quote).map(YAMLValue.text) }
         if take("[") { return parts(until: "]") { $0.value(depth: depth + 1) }.map(YAMLValue.list) }
         if take("{") { return parts(until: "}") { $0.entry(depth: depth + 1) }.map(YAMLValue.mapping) }

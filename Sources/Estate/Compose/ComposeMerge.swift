@@ -49,16 +49,20 @@ enum ComposeMerge {
         guard case .mapping = base.content, case .mapping(let entries) = over.content, over.tag == nil else {
             return untagged(over)
         }
-        return entries.reduce(into: base) { $0.set($1.key, to: merge($1.key, base[$1.key], $1.value), at: $1.position) }
+        var merged = base
+        merged.set(entries) { present, entry in merge(entry.key, present, entry.value) }
+        return merged
     }
 
     /// A later item takes the place of an earlier one of the same key.
     private static func items(_ base: YAMLNode, _ over: YAMLNode, by key: (YAMLNode) -> String?) -> YAMLNode? {
         guard case .list(var items) = base.content, case .list(let more) = over.content else { return untagged(over) }
+        var indices = Dictionary(zip(items.map(key), 0...)) { first, _ in first }
         for item in more.compactMap(untagged) {
-            if let own = key(item), let index = items.firstIndex(where: { key($0) == own }) {
+            if let own = key(item), let index = indices[own] {
                 items[index] = item
             } else {
+                indices[key(item)] = items.count
                 items.append(item)
             }
         }
@@ -73,12 +77,15 @@ enum ComposeMerge {
     /// A list of `KEY=value` or `KEY` as a mapping.
     static func keyed(_ node: YAMLNode) -> YAMLNode {
         guard case .list(let items) = node.content, items.allSatisfy({ $0.text != nil }) else { return node }
-        return items.reduce(into: YAMLNode(content: .mapping([]), position: node.position)) { mapping, item in
+        let entries = items.map { item in
             let halves = (item.text ?? "").splitBytes(at: "=", maxSplits: 1, keepingEmpty: true)
             var value = item
             value.content = halves.count == 2 ? .scalar(halves[1], plain: false) : .scalar("", plain: true)
-            mapping.set(halves[0], to: value, at: item.position)
+            return YAMLNode.Entry(key: halves[0], position: item.position, value: value)
         }
+        var mapping = YAMLNode(content: .mapping([]), position: node.position)
+        mapping.set(entries) { _, entry in entry.value }
+        return mapping
     }
 
     private static func listed(_ node: YAMLNode) -> YAMLNode {

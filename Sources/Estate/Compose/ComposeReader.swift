@@ -12,7 +12,7 @@ package enum ComposeReader {
         let conversion = StackConversion(spec: stack, estate: estate, files: files, secrets: secrets, places: places)
         let deployable = conversion.run()
         let faults = conversion.allFaults
-        let notes = (conversion.faults.sortedNotes + conversion.otherNotes).map { note in
+        let notes = (conversion.faults.sortedNotes + conversion.otherNotes.unique).map { note in
             var note = note
             note.text = conversion.secrets.shown(note.text)
             return note

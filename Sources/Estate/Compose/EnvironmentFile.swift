@@ -45,6 +45,7 @@ struct EnvironmentFile {
             } else if next.properties.isWhitespace {
                 take(1)
             } else {
+                guard faults.spend(2, of: .values, at: position) else { return }
                 readValue(isBehindAnother: position.line == lineOfValue)
                 lineOfValue = position.line
             }
@@ -80,7 +81,7 @@ struct EnvironmentFile {
     /// A name alone takes its value from the variables. The line may be a part of a secret, so no note repeats it.
     private mutating func inherit(_ name: String, isBehindAnother: Bool, at start: Position) {
         if let value = variables(name) {
-            values[name] = value
+            if faults.spend(value.utf8.count, of: .bytes, at: start) { values[name] = value }
         } else if isBehindAnother {
             faults.note("what stands behind the closing quote is no part of the value", path: "", at: start)
         } else if values[name] == nil {
@@ -123,7 +124,8 @@ struct EnvironmentFile {
     }
 
     private func expand(_ text: String, at start: Position) -> String {
-        Interpolation(lookup: { variables($0) ?? values[$0] }) { problem in
+        Interpolation(spend: { faults.spend($0, of: .bytes, at: start) }, lookup: { variables($0) ?? values[$0] }) {
+            problem in
             if case .required(let name, let message) = problem {
                 faults.add("`\(name)` is required: \(message)", "write `\(name)=…` above", at: start)
             } else if case .unset(let name) = problem {
@@ -149,14 +151,17 @@ extension EnvironmentFile {
             let line = line.drop { $0.properties.isWhitespace || $0 == "\u{feff}" }
             guard let first = line.first, first != "#" else { continue }
             let name = line.prefix { $0 != "=" }
+            let position = Position(line: number + 1, column: 1)
+            guard faults.spend(2, of: .values, at: position) else { return }
             guard isName(name) else {
-                let position = Position(line: number + 1, column: 1)
                 faults.add("this is no `NAME=value`", "write no blank before the `=`", at: position)
                 continue
             }
             let isAlone = name.endIndex == line.endIndex
             let value = isAlone ? variables(String(name)) : String(line[name.endIndex...].dropFirst())
-            if let value { values[String(name)] = value }
+            if let value, faults.spend(isAlone ? value.utf8.count : 0, of: .bytes, at: position) {
+                values[String(name)] = value
+            }
         }
     }
 

@@ -10,17 +10,22 @@ struct Interpolation {
 
     /// Defaults within defaults; nobody writes more.
     private static let deepest = 20
+    /// In bytes. Even an empty variable takes time.
+    private static let costOfVariable = 32
 
+    /// Charges for bytes that are inserted or searched, and says whether the expansion may go on.
+    let spend: (Int) -> Bool
     let lookup: (String) -> String?
     let report: (Problem) -> Void
     var depth = 0
 
     func expand(_ text: String) -> String {
         guard text.utf8.contains(UInt8(ascii: "$")) else { return text }
-        var output = String.UnicodeScalarView()
+        var output = ""
         var rest = text.unicodeScalars[...]
         while let dollar = rest.firstIndex(of: "$") {
-            output.append(contentsOf: rest[..<dollar])
+            guard spend(Self.costOfVariable) else { return "" }
+            output += Substring(rest[..<dollar])
             rest = rest[dollar...].dropFirst()
             switch rest.first {
             case "$":
@@ -32,27 +37,26 @@ struct Interpolation {
                     let end = closing(inside, countingAll: true) ?? closing(inside, countingAll: false)
                 else {
                     report(.malformed("$" + String(rest.prefix(40))))
-                    return String(output) + "$" + String(rest)
+                    return output + "$" + String(rest)
                 }
-                output.append(contentsOf: substitute(String(inside[..<end])).unicodeScalars)
+                output += substitute(String(inside[..<end]))
                 rest = rest[end...].dropFirst()
             default:
                 let name = rest.prefix(while: isNameScalar)
                 if Names.isVariable(String(name)) {
-                    output.append(contentsOf: value(String(name)).unicodeScalars)
+                    output += value(String(name))
                 } else {
                     output.append("$")
-                    output.append(contentsOf: name)
+                    output += Substring(name)
                 }
                 rest = rest.dropFirst(name.count)
             }
         }
-        output.append(contentsOf: rest)
-        return String(output)
+        return output + Substring(rest)
     }
 
     private func value(_ name: String) -> String {
-        if let value = lookup(name) { return value }
+        if let value = lookup(name) { return spend(value.utf8.count) ? value : "" }
         report(.unset(name))
         return ""
     }
@@ -71,11 +75,12 @@ struct Interpolation {
         let found = lookup(name)
         let isThere = alsoEmpty ? found?.isEmpty == false : found != nil
         let operand = String(rest.dropFirst())
+        guard spend(operand.utf8.count) else { return "" }
         switch rest.first {
-        case "-": return isThere ? found ?? "" : inner.expand(operand)
+        case "-": return isThere ? value(name) : inner.expand(operand)
         case "+": return isThere ? inner.expand(operand) : ""
         case "?":
-            if isThere { return found ?? "" }
+            if isThere { return value(name) }
             report(.required(name, message: operand))
         default:
             report(.malformed("${\(inside)}"))
@@ -84,7 +89,7 @@ struct Interpolation {
         return ""
     }
 
-    private var inner: Interpolation { Interpolation(lookup: lookup, report: report, depth: depth + 1) }
+    private var inner: Interpolation { Interpolation(spend: spend, lookup: lookup, report: report, depth: depth + 1) }
 
     /// The brace that closes, past pairs such as JSON's in a default. One without a partner is text: then only nested `${…}` count.
     private func closing(_ text: Substring.UnicodeScalarView, countingAll: Bool) -> String.Index? {
@@ -98,6 +103,7 @@ struct Interpolation {
             }
             previous = text[index]
         }
+        _ = spend(Substring(text).utf8.count)
         return nil
     }
 

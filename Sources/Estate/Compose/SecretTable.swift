@@ -3,13 +3,19 @@ internal import Crypto
 /// Stands in for secret values while a Compose file is worked on: the text holds marks, the values stay here.
 final class SecretTable {
     private var secrets: [(name: String, value: Secret)] = []
+    private var indices: [[String]: Int] = [:]
+    /// Charged for each value that takes the place of a mark.
+    private let faults: FaultList
+
+    init(faults: FaultList) { self.faults = faults }
 
     /// Letters of a private use plane, which no file has.
     private static let open: Unicode.Scalar = "\u{F0000}"
     private static let close: Unicode.Scalar = "\u{F0001}"
 
     func mark(_ name: String, _ value: Secret) -> String {
-        let index = secrets.firstIndex { $0.name == name && $0.value == value } ?? secrets.count
+        let index = indices[[name, value.reveal()]] ?? secrets.count
+        indices[[name, value.reveal()]] = index
         if index == secrets.count { secrets.append((name, value)) }
         var mark = String.UnicodeScalarView()
         mark.append(Self.open)
@@ -32,6 +38,7 @@ final class SecretTable {
             if !clear.isEmpty { parts.append(.text(String(clear))) }
             clear = String.UnicodeScalarView()
             let secret = secrets[index]
+            guard faults.spend(secret.value.reveal().utf8.count, of: .bytes, at: nil) else { continue }
             parts.append(.secret(name: secret.name, Secret(transform(secret.value.reveal()))))
         }
         clear.append(contentsOf: rest)

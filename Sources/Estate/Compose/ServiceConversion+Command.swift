@@ -12,7 +12,8 @@ extension ServiceConversion {
             }
             // A secret may begin with one.
             let escaped = ShellWords.escapingHashes(in: text) { [secrets = stack.secrets] in
-                $0.first == "#" || !($0.first?.isASCII ?? true) && secrets.seal(String($0)).reveal().first == "#"
+                $0.first == "#"
+                    || !($0.first?.isASCII ?? true) && secrets.seal(String($0.prefix(12))).reveal().first == "#"
             }
             output[key] = escaped.map(YAMLValue.text)
         }

@@ -26,7 +26,7 @@ extension ServiceConversion {
         noteTraps(cursor)
         let pairs = cursor.pairs() ?? [:]
         let values = pairs.reduce(into: [:]) {
-            $0.updateValue($1.value ?? stack.variable($1.key, at: cursor), forKey: $1.key)
+            $0.updateValue($1.value ?? stack.copy(of: $1.key, at: cursor), forKey: $1.key)
         }
         for name in values.keys.sorted() where values[name] == .some(nil) {
             let colon = name.firstIndex(of: ":").map { name[..<$0] }

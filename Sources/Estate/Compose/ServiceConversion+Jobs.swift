@@ -39,12 +39,13 @@ extension StackConversion {
         }
         let needs = services.reduce(into: [:]) { $0[$1.name] = $1.needs.map(\.service) }
         let jobs = Set(services.filter(\.isJob).map(\.name))
+        guard faults.check(jobs.count, against: .jobs, at: nil) else { return }
+        let waiting = Stack.waiting(for: jobs, in: needs)
         for service in services {
-            let all = Stack.needs(of: service.name, in: needs)
             let cursor = service.cursor.entries.first { $0.key == "depends_on" }?.name
-            if service.isJob, all.contains(service.name) {
+            if service.isJob, Stack.needs(of: service.name, in: needs).contains(service.name) {
                 cursor?.fault("the job `\(service.name)` waits for itself", "remove one `depends_on` of the circle")
-            } else if !service.isJob, all.isDisjoint(with: jobs) {
+            } else if !service.isJob, !waiting.contains(service.name) {
                 cursor?.note("ignored: Swarm starts all services at once; let the service wait or retry")
             }
         }
@@ -54,8 +55,22 @@ extension StackConversion {
 extension Stack {
     /// All that a service waits for, through others too.
     package static func needs(of name: String, in needs: [String: [String]]) -> Set<String> {
-        var (all, open) = (Set<String>(), needs[name] ?? [])
-        while let next = open.popLast() { if all.insert(next).inserted { open += needs[next] ?? [] } }
+        reachable(from: needs[name] ?? [], by: needs)
+    }
+
+    /// The services that wait for any of these jobs, directly or through others.
+    fileprivate static func waiting(for jobs: Set<String>, in needs: [String: [String]]) -> Set<String> {
+        var dependents: [String: [String]] = [:]
+        for (name, needed) in needs {
+            for other in needed { dependents[other, default: []].append(name) }
+        }
+        return reachable(from: jobs.flatMap { dependents[$0] ?? [] }, by: dependents)
+    }
+
+    private static func reachable(from start: [String], by edges: [String: [String]]) -> Set<String> {
+        var all: Set<String> = []
+        var open = start
+        while let next = open.popLast() { if all.insert(next).inserted { open += edges[next] ?? [] } }
         return all
     }
 
@@ -65,7 +80,8 @@ extension Stack {
         var (rest, rounds) = (services, [[Service]]())
         while !rest.isEmpty {
             let jobs = Set(rest.filter(\.isJob).map(\.name))
-            let ready = rest.filter { Self.needs(of: $0.name, in: direct).isDisjoint(with: jobs) }
+            let waiting = Self.waiting(for: jobs, in: direct)
+            let ready = rest.filter { !waiting.contains($0.name) }
             let round = ready.allSatisfy(\.isJob) ? [ready.first ?? rest[0]] : ready.filter { !$0.isJob }
             rounds.append(round)
             rest.removeAll(where: round.contains)

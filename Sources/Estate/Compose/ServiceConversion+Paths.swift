@@ -10,8 +10,12 @@ extension ServiceConversion {
     /// Nil for a file, and after a fault.
     func volume(for source: String, at target: String, _ isReadOnly: Bool, _ cursor: Cursor) -> String? {
         let path = stack.beside(source, at: cursor)
-        let isDirectory = stack.files.isDirectory(path)
-        guard isDirectory || !Self.looksLikeFile(path) && (try? stack.files.read(path)) == nil else {
+        let isDirectory: Bool
+        do { isDirectory = try stack.files.isDirectory(path) } catch {
+            cursor.fault(error.problem, error.remedy)
+            return nil
+        }
+        guard isDirectory || !Self.looksLikeFile(path) && !stack.files.hasFile(path) else {
             if let content = stack.content(of: source, namedBy: cursor, isText: false) {
                 addConfig(content, named: source, at: target, isReadOnly: isReadOnly, cursor)
             }
@@ -26,8 +30,11 @@ extension ServiceConversion {
             )
             return nil
         }
-        for other in parts.directories.values.sorted()
-        where path.hasBytePrefix("\(other)/") || other.hasBytePrefix("\(path)/") {
+        let below = "\(path)/"
+        let nested = parts.directories.values.filter {
+            $0.hasBytePrefix(below) || path.hasBytePrefix($0) && Paths.isWithin(path, $0)
+        }
+        for other in nested.sorted() {
             cursor.note("`\(path)` and `\(other)` are two volumes here: neither shows what is written to the other")
         }
         declare(name, for: source, seed: isDirectory ? path : nil, cursor)
@@ -70,6 +77,7 @@ extension ServiceConversion {
         // Swarm takes no empty config.
         let content = content.isEmpty && Self.looksLikeFile(source) ? "\n" : content
         let bytes = FileText.bytes(of: content)
+        guard stack.faults.spend(bytes.count, of: .bytes, at: cursor.position) else { return }
         guard (1..<StackConversion.AttachmentKind.config.limit).contains(bytes.count) else {
             return cursor.fault(
                 "`\(source)` is \(bytes.isEmpty ? "empty" : "too large"): a single file becomes a config, which has 1 byte to 1000 KiB and is read-only",
@@ -86,7 +94,7 @@ extension ServiceConversion {
         let isProgram = bytes.starts(with: "#!".utf8) || bytes.starts(with: "\u{7f}ELF".utf8)
         var config = YAMLValue.texts(["source": key, "target": target])
         config["mode"] = .number(String(isProgram ? 0o555 : 0o444))
-        output["configs"] = .list((output["configs"]?.items ?? []) + [config])
+        fileMounts.append(config)
         usedConfigs.insert(key)
         parts.remarks.insert("\(source) is a config")
         cursor.note(

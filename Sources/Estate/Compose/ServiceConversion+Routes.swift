@@ -1,7 +1,7 @@
 import Escaping
 
 /// A site that another proxy would serve: the service would run and nobody reach it.
-package struct ForeignRoute: Sendable, Equatable {
+package struct ForeignRoute: Sendable, Hashable {
     package var service: String
     /// Nil where the other proxy would take the one that the image exposes.
     package var port: Int?
@@ -12,7 +12,14 @@ package struct ForeignRoute: Sendable, Equatable {
 
 /// Reads the labels of Traefik and Caddy, and the variables of nginx-proxy.
 extension ServiceConversion {
-    var foreignRoutes: [ForeignRoute] { (traefik + caddy + nginx).unique }
+    var foreignRoutes: [ForeignRoute] {
+        let usualPort = likelyPort
+        return (traefik + caddy + nginx).map { site in
+            var site = site
+            site.port = site.port ?? usualPort
+            return site
+        }.unique
+    }
 
     /// The first port that the file says it listens on.
     var likelyPort: Int? {
@@ -35,18 +42,19 @@ extension ServiceConversion {
         (place ?? cursor).note(([text] + missing.compactMap(\.caution).unique).joined(separator: "; "))
     }
 
-    /// Whether it is on an external network for the sake of a proxy.
-    func isOfProxy(_ network: String) -> Bool {
-        let name = parts.networks[network]?["name"]?.text ?? network
-        guard usedNetworks.contains(network), !routes.isEmpty || !foreignRoutes.isEmpty else { return false }
+    /// The names of the external networks that it is on for the sake of a proxy.
+    var proxyNetworks: [String] {
+        let external = usedNetworks.filter { parts.networks[$0]?["external"] != nil }
+        let nameOf = { (key: String) in self.parts.networks[key]?["name"]?.text ?? key }
+        guard !external.isEmpty, !routes.isEmpty || !foreignRoutes.isEmpty else { return [] }
         if let named = labels["traefik.docker.network"] ?? labels["traefik.swarm.network"] {
-            return named == name || named == network
+            return external.filter { named == $0 || named == nameOf($0) }.map(nameOf)
         }
         let words = [
             "proxy", "traefik", "caddy", "nginx", "web", "public", "front", "edge", "ingress", "dokploy", "coolify",
         ]
-        let isOnly = usedNetworks.count { parts.networks[$0]?["external"] != nil } == 1
-        return words.contains { name.lowercased().contains($0) } || isOnly && !foreignRoutes.isEmpty
+        let isOnly = external.count == 1 && !foreignRoutes.isEmpty
+        return external.map(nameOf).filter { name in isOnly || words.contains(where: name.lowercased().containsBytes) }
     }
 
     private var labels: [String: String] {
@@ -64,7 +72,7 @@ extension ServiceConversion {
             ? "the other proxy restricts who gets in, and a route lets everybody in"
             : hasPath ? "the other proxy sends some paths there, and a route sends all" : nil
         return (hosts.isEmpty ? [nil] : hosts.map(Optional.some)).map {
-            ForeignRoute(service: name, port: port.flatMap(Names.port) ?? likelyPort, hostName: $0, caution: caution)
+            ForeignRoute(service: name, port: port.flatMap(Names.port), hostName: $0, caution: caution)
         }
     }
 
@@ -111,9 +119,10 @@ extension ServiceConversion {
     /// `caddy: a.example` and `caddy.reverse_proxy: "{{upstreams 80}}"`, or `caddy_1` and so on.
     private var caddy: [ForeignRoute] {
         let all = labels.sorted { $0.key < $1.key }
+        let bySite = Dictionary(grouping: all) { $0.key.bytes(before: ".") }
         return all.filter { $0.key == "caddy" || $0.key.hasPrefix("caddy_") && Int($0.key.dropFirst(6)) != nil }.flatMap
         { key, names -> [ForeignRoute] in
-            let own = all.filter { $0.key.hasPrefix("\(key).") }
+            let own = bySite[key, default: []].filter { $0.key != key }
             guard let proxy = own.first(where: { $0.key.contains("reverse_proxy") }) else { return [] }
             let port = proxy.value.split { " :}".contains($0) }.last { Int($0) != nil } ?? "80"
             let hasLogin = own.contains { Self.restricts($0.key.hasSuffix("import") ? $0.value : $0.key) }

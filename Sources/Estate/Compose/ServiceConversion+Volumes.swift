@@ -125,7 +125,8 @@ extension ServiceConversion {
         } else if let source {
             guard parts.volumes.rendered[source] != nil else {
                 undeclaredVolumes.append(source)
-                let meant = Spelling.nearest(to: source, among: parts.volumes.rendered.keys.sorted())
+                let declared = parts.volumes.rendered.keys
+                let meant = declared.count > 100 ? nil : Spelling.nearest(to: source, among: declared.sorted())
                 let guess = meant.map { "did you mean `\($0)`? Else " } ?? ""
                 cursor.fault(
                     "the volume `\(source)` is not declared",

@@ -13,6 +13,8 @@ final class ServiceConversion {
     var output = YAMLValue.mapping([])
     var deploy = YAMLValue.mapping([])
     var mounts: [YAMLValue] = []
+    /// The configs that stand for mounts of single files.
+    var fileMounts: [YAMLValue] = []
     var ports: [ServicePort] = []
     var usedNetworks: Set<String> = []
     var usedVolumes: Set<String> = []
@@ -81,7 +83,7 @@ final class ServiceConversion {
     }
 
     private func refuseUnknown(_ mapping: MappingCursor) {
-        for entry in mapping.given {
+        for entry in mapping.given where !stack.faults.budget.isExhausted {
             let key = entry.key
             if let reason = ServiceKeys.ignored[key] {
                 entry.name.note("ignored: \(reason)")
@@ -176,6 +178,7 @@ final class ServiceConversion {
 
     private func finish() {
         if !mounts.isEmpty { output["volumes"] = .list(mounts.unique) }
+        if !fileMounts.isEmpty { output["configs"] = .list((output["configs"]?.items ?? []) + fileMounts) }
         if !ports.isEmpty { output["ports"] = .list(ports.map(\.rendered).unique) }
         output["deploy"] = deploy
     }

@@ -27,6 +27,7 @@ extension ServiceConversion {
     func ports(_ cursor: Cursor?) {
         for item in cursor?.list("a list of ports, such as `- \"8080:80\"`") ?? [] {
             let new = item.isMapping ? longPort(item) : shortPorts(item)
+            guard item.faults.spend(new.count, of: .ports, at: item.position) else { return }
             tellWhoReaches(new)
             ports += new
         }

@@ -144,17 +144,17 @@ extension MappingCursor {
     var given: [Entry] { entries.filter { !$0.value.node.isNull && !$0.key.hasPrefix("x-") } }
 
     func refuseUnknown(among known: [String]) {
-        for entry in entries where !known.contains(entry.key) && !entry.key.hasPrefix("x-") {
+        for entry in entries
+        where !faults.budget.isExhausted && !known.contains(entry.key) && !entry.key.hasPrefix("x-") {
             entry.name.fault("unknown key `\(entry.key)`", Spelling.remedy(for: entry.key, among: known))
         }
     }
 }
 
-extension Array where Element: Equatable {
+extension Array where Element: Hashable {
     package var unique: Self {
-        var result: Self = []
-        for value in self where !result.contains(value) { result.append(value) }
-        return result
+        var seen: Set<Element> = []
+        return filter { seen.insert($0).inserted }
     }
 }
 

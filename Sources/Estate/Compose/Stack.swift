@@ -19,6 +19,8 @@ package struct Stack: Codable, Sendable, Equatable {
     package var networks: [String] = []
     /// What the plan says of it, such as what became of each path beside the Compose file.
     package var remarks: [String] = []
+    /// The files and directories outside the estate's directory that it reads on the operator's machine.
+    package var outsidePaths: [String] = []
     /// It has yet to move in: its new services are made paused.
     package var beginsPaused = false
     /// Seconds for which a deployment waits for each job.
@@ -111,6 +113,13 @@ extension Stack {
             self.fixedPorts = fixedPorts
             self.hasHostNetwork = hasHostNetwork
         }
+    }
+}
+
+extension Stack {
+    /// One line for each path outside the estate's directory.
+    package var outsideWarnings: [String] {
+        outsidePaths.map { "The stack \(name) reads \($0), outside the estate's directory." }
     }
 }
 

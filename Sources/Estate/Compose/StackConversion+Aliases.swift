@@ -4,11 +4,11 @@ import Escaping
 extension StackConversion {
     func addAliases(to services: [ServiceConversion]) {
         let names = Set(services.map(\.name))
-        let linked = services.flatMap(\.links)
+        let linked = Dictionary(grouping: services.flatMap(\.links), by: \.service)
         // Most containers' names are there for people. Only those that a service asks for change its networks.
         let asked = services.reduce(into: Set<String>()) { $0.formUnion($1.namedHosts) }
         for service in services where !service.usedNetworks.contains("host") {
-            var aliases = Set(linked.filter { $0.service == service.name }.map(\.alias))
+            var aliases = Set(linked[service.name, default: []].map(\.alias))
             if let name = service.cursor.mappingValue("container_name")?.node.text, asked.contains(name) {
                 aliases.insert(name)
             }
@@ -41,14 +41,13 @@ extension ServiceConversion {
 
     fileprivate func add(aliases: [String]) {
         guard !aliases.isEmpty else { return }
-        var networks = output["networks"] ?? .mapping([.init(key: "default", value: .mapping([]))])
-        for entry in networks.entries {
-            var options = entry.value
-            let own = options["aliases"]?.items ?? []
-            options["aliases"] = .list((own + aliases.map(YAMLValue.text)).unique)
-            networks[entry.key] = options
+        var networks = output["networks"]?.entries ?? [.init(key: "default", value: .mapping([]))]
+        let size = YAMLNode.Size(values: aliases.count, bytes: aliases.joined().utf8.count)
+        for index in networks.indices where stack.faults.spend(size, at: cursor.position) {
+            let own = networks[index].value["aliases"]?.items ?? []
+            networks[index].value["aliases"] = .list((own + aliases.map(YAMLValue.text)).unique)
         }
-        output["networks"] = networks
+        output["networks"] = .mapping(networks)
     }
 }
 

@@ -14,6 +14,7 @@ extension StackConversion {
             let services = mapping.require("services", "write `services:` and below it the services")?
                 .mapping("`services:` and below it the services")
         else { return nil }
+        guard faults.check(services.entries.count, against: .services, at: services.position) else { return nil }
         if services.entries.isEmpty {
             faults.add(
                 "the file has no service",
@@ -27,6 +28,7 @@ extension StackConversion {
             let service = ServiceConversion(entry: entry, parts: parts, stack: self)
             if service.convert() { converted.append(service) }
         }
+        guard !faults.budget.isExhausted else { return nil }
         converted.sort { $0.name < $1.name }
         checkSpecs(parts.volumes)
         settleDirectories(parts, converted)
@@ -36,9 +38,11 @@ extension StackConversion {
         checkPorts(of: converted)
         checkTags(of: converted)
         checkExclusive(converted)
+        guard !faults.budget.isExhausted else { return nil }
         inspect(converted)
         var stack = StackRendering(stack: self, parts: parts, services: converted).render()
         stack.externalUses = externalUses(converted)
+        stack.outsidePaths = files.outside.sorted().map(secrets.shown)
         stack.beginsPaused = spec.from != nil
         stack.remarks =
             parts.remarks.sorted()

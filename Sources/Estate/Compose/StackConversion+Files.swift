@@ -14,7 +14,7 @@ extension StackConversion {
     /// Nil when a file cannot be read.
     func document() -> YAMLNode? {
         let project = Project(directory: Paths.directory(of: spec.compose), variables: environment)
-        let found = spec.overrides == nil ? Self.override(of: spec.compose, in: files) : nil
+        let found = spec.overrides == nil ? Self.override(of: spec.compose, exists: files.hasFile) : nil
         if let found {
             note(
                 inEstate: "compose",
@@ -26,20 +26,20 @@ extension StackConversion {
         }
     }
 
-    static func override(of path: String, in files: FileSource) -> String? {
+    static func override(of path: String, exists: (String) -> Bool) -> String? {
         guard usualNames.contains(Paths.name(of: path)) else { return nil }
         return [
             "compose.override.yml", "compose.override.yaml", "docker-compose.override.yml",
             "docker-compose.override.yaml",
         ]
-        .map { Paths.join(Paths.directory(of: path), $0) }.first { (try? files.read($0)) != nil }
+        .map { Paths.join(Paths.directory(of: path), $0) }.first(where: exists)
     }
 
     /// - Parameter within: the files that include these.
     private func merged(_ paths: [String], _ project: Project, within: [String], fault: (String, String) -> Void)
         -> YAMLNode?
     {
-        var anchors: [String: YAMLText.Anchored] = [:]
+        var anchors: [String: YAMLNode] = [:]
         var whole: YAMLNode?
         var isWhole = true
         for path in paths where path == paths.first || !hasCommentsOnly(path) {
@@ -48,6 +48,9 @@ extension StackConversion {
                 continue
             }
             var services = file["services"]
+            guard faults.check(services?.entries.count ?? 0, against: .services, at: services?.position) else {
+                return nil
+            }
             for service in services?.entries ?? [] where service.value["extends"] != nil {
                 services?.set(service.key, to: extended(service.key, of: file, project, through: []))
             }
@@ -66,17 +69,11 @@ extension StackConversion {
     private func load(
         _ path: String,
         _ project: Project,
-        anchors: inout [String: YAMLText.Anchored],
+        anchors: inout [String: YAMLNode],
         isOfEstate: Bool = false,
         fault: (String, String) -> Void
     ) -> YAMLNode? {
-        filesRead += 1
-        guard filesRead <= 500 else {
-            if filesRead == 501 {
-                fault("the stack is made of more than 500 files", "use fewer `include` and `extends`")
-            }
-            return nil
-        }
+        guard faults.spend(1, of: .composeFiles, at: nil) else { return nil }
         do {
             guard let text = try files.text(path) else {
                 fault(
@@ -85,12 +82,12 @@ extension StackConversion {
                 )
                 return nil
             }
-            let own = FaultList(file: path)
+            let own = FaultList(file: path, budget: faults.budget)
             defer { faults.add(own) }
             projects[path] = projects[path] ?? project
             return YAMLText.read(text, faults: own, anchors: &anchors).map { interpolate($0, path: "") }
         } catch {
-            fault("`\(path)` cannot be read: \(error)", "correct its permissions, and save it as UTF-8 text")
+            fault(error.problem, error.remedy)
             return nil
         }
     }
@@ -111,9 +108,12 @@ extension StackConversion {
         }
         var (source, project) = (file, project)
         if let named = mapping?["file"], let path = named.text(example).map({ Paths.join(project.directory, $0) }) {
-            var anchors: [String: YAMLText.Anchored] = [:]
+            var anchors: [String: YAMLNode] = [:]
             project.directory = Paths.directory(of: path)
-            guard let loaded = load(path, project, anchors: &anchors, fault: named.fault) else { return service }
+            guard let loaded = extendedFiles[path] ?? load(path, project, anchors: &anchors, fault: named.fault) else {
+                return service
+            }
+            extendedFiles[path] = loaded
             source = loaded
         }
         guard let base = extended(other, of: source, project, through: through + [node.position]) else {
@@ -123,6 +123,7 @@ extension StackConversion {
             )
             return service
         }
+        guard faults.spend(base.size, at: node.position) else { return service }
         service.set("extends", to: nil)
         return ComposeMerge.merge(base, service, at: ["services", name])
     }
@@ -146,7 +147,7 @@ extension StackConversion {
             }
             let directory = paths(mapping?["project_directory"]).first ?? Paths.directory(of: first)
             let given = paths(mapping?["env_file"])
-            for path in given where (try? files.read(path)) == nil {
+            for path in given.unique where (try? files.text(path)) == nil && !files.hasFile(path) {
                 item.fault("there is no file `\(path)`", "make it, or correct the path")
             }
             let own = Project(
@@ -166,6 +167,9 @@ extension StackConversion {
             }
             fresh.set("services", to: services)
             whole = ComposeMerge.merge(whole, fresh)
+            guard faults.check(whole?["services"]?.entries.count ?? 0, against: .services, at: item.position) else {
+                break
+            }
         }
         return whole.flatMap { ComposeMerge.merge($0, file) } ?? file
     }

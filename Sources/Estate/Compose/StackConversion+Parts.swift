@@ -60,6 +60,7 @@ extension StackConversion {
         return declarations(cursor, of: kind.rawValue, known: known) { name, mapping in
             if let external = external(name, mapping) { return external }
             guard let content = content(of: mapping, kind: kind) else { return .mapping([]) }
+            guard faults.spend(content.utf8.count, of: .bytes, at: mapping.position) else { return .mapping([]) }
             checkSize(of: content, mapping, name, kind)
             let file = "\(kind.folder)/\(name)"
             attachments.append(Stack.Attachment(path: file, content: secrets.seal(content)))
@@ -111,7 +112,7 @@ extension StackConversion {
         }
         if let text = mapping["content"] { return text.text("the content as a text") }
         guard let source = mapping["environment"], let name = source.text("the name of a variable") else { return nil }
-        if let value = variable(name, at: source) { return value }
+        if let value = copy(of: name, at: source) { return value }
         source.fault(
             "the variable `\(name)` is not set",
             "write `env: { \(name): !secret … }` for `\(spec.name)` in the estate file"

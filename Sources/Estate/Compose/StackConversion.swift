@@ -4,8 +4,8 @@ import Escaping
 final class StackConversion {
     let spec: StackSpec
     let estate: Estate
-    let files: FileSource
-    let secrets = SecretTable()
+    let files: StackFiles
+    let secrets: SecretTable
     let faults: FaultList
     /// Faults of other files: the estate file's, environment files'.
     var otherFaults: [Fault] = []
@@ -16,7 +16,8 @@ final class StackConversion {
     private(set) var environment: [String: String] = [:]
     /// By the paths of the stack's Compose files.
     var projects: [String: Project] = [:]
-    var filesRead = 0
+    /// The files that services extend, each read once.
+    var extendedFiles: [String: YAMLNode] = [:]
     /// Variables without a value; of a required one what the file says to that.
     private(set) var missing: [String: String?] = [:]
     /// Sees the services once they are converted, also where they have faults.
@@ -25,10 +26,11 @@ final class StackConversion {
     init(spec: StackSpec, estate: Estate, files: FileSource, secrets values: [String: Secret], places: Places) {
         self.spec = spec
         self.estate = estate
-        self.files = files
         self.values = values
         self.places = places
         faults = FaultList(file: spec.compose)
+        self.files = StackFiles(files, of: spec, faults: faults)
+        secrets = SecretTable(faults: faults)
     }
 
     /// Values for `${…}`: the estate's over those of `.env`; never the operator's own environment.
@@ -43,10 +45,10 @@ final class StackConversion {
         var values: [String: String] = [:]
         for path in paths {
             do { read(environment: try files.text(path) ?? "", file: path, into: &values) { given[$0] } } catch {
-                let remedy = "correct its permissions, and save it as UTF-8 text"
-                otherFaults.append(Fault(file: path, problem: "the file cannot be read: \(error)", remedy: remedy))
+                otherFaults.append(Fault(file: path, problem: error.problem, remedy: error.remedy))
             }
         }
+        guard !values.isEmpty, faults.spend(given.count, of: .values, at: nil) else { return given }
         return values.merging(given) { $1 }
     }
 
@@ -69,7 +71,12 @@ final class StackConversion {
         (projects[cursor.position.file ?? ""]?.variables ?? environment)[name]
     }
 
-    /// Adds what a file of variables sets. Several services may have the same: what is wrong with it is said once.
+    /// The value of a variable that is used without interpolation, and charged as that would.
+    func copy(of name: String, at cursor: Cursor) -> String? {
+        variable(name, at: cursor).map { faults.spend($0.utf8.count, of: .bytes, at: cursor.position) ? $0 : "" }
+    }
+
+    /// Adds what a file of variables sets.
     func read(
         environment text: String,
         file: String,
@@ -77,15 +84,16 @@ final class StackConversion {
         into values: inout [String: String],
         variables: @escaping (String) -> String?
     ) {
-        let faults = FaultList(file: file)
+        let faults = FaultList(file: file, budget: faults.budget)
         let read = isRaw ? EnvironmentFile.readRaw : EnvironmentFile.read
         read(text, &values, faults, variables)
-        otherFaults += faults.sorted.filter { !otherFaults.contains($0) }
-        otherNotes += faults.notes.filter { !otherNotes.contains($0) }
+        otherFaults += faults.sorted
+        otherNotes += faults.notes
     }
 
     /// A fault at the stack's part of the estate file.
     func fault(inEstate path: String, _ problem: String, _ remedy: String) {
+        guard faults.spend(1, of: .faults, at: nil) else { return }
         otherFaults.append(places.fault(at: "stacks.\(spec.name).\(path)", problem, remedy))
     }
 
@@ -114,10 +122,7 @@ final class StackConversion {
                     : "make it, or correct the path: it counts from the Compose file"
             )
         } catch {
-            cursor.fault(
-                "the file `\(beside(path, at: cursor))` cannot be read: \(error)",
-                "correct its permissions, and save it as UTF-8 text"
-            )
+            cursor.fault(error.problem, error.remedy)
         }
         return nil
     }
@@ -130,8 +135,11 @@ extension StackConversion {
         switch node.content {
         case .scalar(let text, _):
             let cursor = Cursor(node: node, path: path, faults: faults)
-            let expanded = Interpolation(lookup: { self.variable($0, at: cursor) }) { self.report($0, at: cursor) }
-                .expand(text)
+            let expanded = Interpolation(
+                spend: { self.faults.spend($0, of: .bytes, at: cursor.position) },
+                lookup: { self.variable($0, at: cursor) }
+            ) { self.report($0, at: cursor) }
+            .expand(text)
             // What a variable brought is a text, even when it is empty.
             if expanded != text { node.content = .scalar(expanded, plain: false) }
         case .list(let items):

@@ -5,6 +5,20 @@ struct StackRendering {
     let stack: StackConversion
     let parts: StackParts
     let services: [ServiceConversion]
+    /// With the hosts' own network where a service asked for it.
+    private var networks: [String: YAMLValue]
+
+    init(stack: StackConversion, parts: StackParts, services: [ServiceConversion]) {
+        self.stack = stack
+        self.parts = parts
+        self.services = services
+        networks = parts.networks
+        if services.contains(where: { $0.usedNetworks.contains("host") }), networks["host"] == nil {
+            networks["host"] = .mapping([
+                .init(key: "external", value: .flag(true)), .init(key: "name", value: .text("host")),
+            ])
+        }
+    }
 
     func render() -> Stack {
         let described = services.map(describe)
@@ -27,10 +41,7 @@ struct StackRendering {
             + externals(.config, parts.configs, services.map(\.usedConfigs))
             + externals(.secret, parts.secrets, services.map(\.usedSecrets))
             + externals(.volume, parts.volumes.rendered, services.map(\.usedVolumes))
-        deployable.proxyNetworks = parts.networks.filter { key, network in
-            network["external"] != nil && services.contains { $0.isOfProxy(key) }
-        }
-        .compactMap { $1["name"]?.text }.sorted()
+        deployable.proxyNetworks = services.flatMap(\.proxyNetworks).unique.sorted()
         let own = parts.networks.filter { $0.value["external"] == nil }
         deployable.networks = own.mapValues { $0["name"]?.text }.merging(["default": nil]) { first, _ in first }
             .map { $1 ?? "\(stack.spec.name)_\($0)" }.sorted()
@@ -45,15 +56,14 @@ struct StackRendering {
             .compactMap { $1["name"]?.text }.sorted().map { ExternalPart(kind, $0) }
     }
 
-    /// With the hosts' own network where a service asked for it.
-    private var networks: [String: YAMLValue] {
-        var networks = parts.networks
-        if services.contains(where: { $0.usedNetworks.contains("host") }), networks["host"] == nil {
-            networks["host"] = .mapping([
-                .init(key: "external", value: .flag(true)), .init(key: "name", value: .text("host")),
-            ])
-        }
-        return networks
+    /// The declarations that one service uses. Each service is charged for them, because they go into its digest.
+    private func section(_ parts: [String: YAMLValue], only used: Set<String>) -> YAMLValue? {
+        guard !stack.faults.budget.isExhausted,
+            let section = section(used.reduce(into: [:]) { own, name in own[name] = parts[name] })
+        else { return nil }
+        let text = section.block.utf8
+        let lines = text.count { $0 == UInt8(ascii: "\n") }
+        return stack.faults.spend(text.count + 32 * lines, of: .bytes, at: nil) ? section : nil
     }
 
     private func section(_ parts: [String: YAMLValue]) -> YAMLValue? {
@@ -105,10 +115,10 @@ struct StackRendering {
     /// The service with all it uses.
     private func whole(_ service: ServiceConversion) -> YAMLValue {
         var whole = YAMLValue.mapping([.init(key: "service", value: sorted(service.output))])
-        whole["networks"] = section(networks.filter { service.usedNetworks.contains($0.key) })
-        whole["volumes"] = section(parts.volumes.rendered.filter { service.usedVolumes.contains($0.key) })
-        whole["configs"] = section(parts.configs.filter { service.usedConfigs.contains($0.key) })
-        whole["secrets"] = section(parts.secrets.filter { service.usedSecrets.contains($0.key) })
+        whole["networks"] = section(networks, only: service.usedNetworks)
+        whole["volumes"] = section(parts.volumes.rendered, only: service.usedVolumes)
+        whole["configs"] = section(parts.configs, only: service.usedConfigs)
+        whole["secrets"] = section(parts.secrets, only: service.usedSecrets)
         return whole
     }
 

@@ -14,7 +14,7 @@ struct Cursor {
 
     /// A single value without a tag; numbers and booleans are the text they were written as.
     func text(_ example: String) -> String? {
-        guard isUntagged(example) else { return nil }
+        guard isReadable(example) else { return nil }
         guard case .scalar(let text, _) = node.content, !node.isNull else {
             fault("expected a single value, found \(node.kind)", "write \(example)")
             return nil
@@ -22,7 +22,8 @@ struct Cursor {
         return text
     }
 
-    private func isUntagged(_ example: String) -> Bool {
+    private func isReadable(_ example: String) -> Bool {
+        guard !faults.budget.isExhausted else { return false }
         guard let tag = node.tag else { return true }
         let meant = tag == "!secret" ? "a secret cannot stand here" : "the tag `\(tag)` is unknown"
         fault(meant, "write \(example)")
@@ -64,7 +65,7 @@ struct Cursor {
     }
 
     func list(_ example: String) -> [Cursor]? {
-        guard isUntagged(example) else { return nil }
+        guard isReadable(example) else { return nil }
         guard case .list(let items) = node.content else {
             fault("expected a list, found \(node.kind)", "write \(example)")
             return nil
@@ -78,7 +79,7 @@ struct Cursor {
     func mapping(_ example: String, known: [String]? = nil, later: [String] = [], remedies: [String: String] = [:])
         -> MappingCursor?
     {
-        guard isUntagged(example) else { return nil }
+        guard isReadable(example) else { return nil }
         guard case .mapping(let entries) = node.content else {
             fault("expected a mapping, found \(node.kind)", "write \(example)")
             return nil

@@ -28,8 +28,9 @@ package enum EstateReader {
     /// The estate as far as it can be read, for those who only look at its hosts; nil without a host.
     package static func draft(of text: String) -> Estate? {
         let faults = FaultList(file: "")
-        let node = YAMLText.read(text, faults: faults) ?? YAMLText.read(legible(text), faults: faults)
-        let draft = node.flatMap { read(Cursor(node: $0, path: "", faults: faults)) }
+        var node = YAMLText.read(text, faults: faults)
+        if node == nil, !faults.budget.isExhausted { node = YAMLNode.read(legible(text)) }
+        let draft = node.flatMap { read(Cursor(node: $0, path: "", faults: FaultList(file: ""))) }
         return draft?.hosts.isEmpty == false ? draft : nil
     }
 
@@ -41,7 +42,8 @@ package enum EstateReader {
             if isKey || parts.isEmpty { parts.append("") }
             parts[parts.count - 1] += line + "\n"
         }
-        return parts.filter { YAMLText.read($0, faults: FaultList(file: "")) != nil }.joined()
+        let faults = FaultList(file: "")
+        return parts.filter { YAMLText.read($0, faults: faults) != nil }.joined()
     }
 
     private static let keys = [

@@ -6,6 +6,10 @@ package struct FileSource: Sendable {
     package var read: @Sendable (String) throws -> String?
 
     package var isDirectory: @Sendable (String) -> Bool
+    /// Throws a ``FileRefusal`` for a file or directory that no stack may have.
+    package var check: @Sendable (String) throws -> Void = { _ in }
+    /// The absolute path without links, or nil for a path that is not on a disk.
+    package var realPath: @Sendable (String) -> String? = { _ in nil }
 
     package init(
         _ read: @escaping @Sendable (String) throws -> String?,
@@ -23,16 +27,24 @@ package struct FileSource: Sendable {
     /// The same files, with others in front of them.
     package func below(_ files: [String: String]) -> FileSource {
         let own = FileSource(files)
-        return FileSource {
-            try files[$0] ?? read($0)
-        } isDirectory: {
-            isDirectory($0) || own.isDirectory($0)
-        }
+        var both = self
+        both.read = { try files[$0] ?? read($0) }
+        both.isDirectory = { isDirectory($0) || own.isDirectory($0) }
+        both.check = { if files[$0] == nil { try check($0) } }
+        both.realPath = { files[$0] == nil ? realPath($0) : nil }
+        return both
+    }
+
+    /// Also true of a file that is refused, so that reading it reports why.
+    func hasFile(_ path: String) -> Bool {
+        do { return try read(path) != nil } catch { return true }
     }
 
     /// A file that must be text. Windows also saves it in UTF-16.
-    package func text(_ path: String) throws -> String? {
-        guard let content = try read(path), FileText.isBinary(content) else { return try read(path) }
+    package func text(_ path: String) throws -> String? { try read(path).map(Self.decoded) }
+
+    static func decoded(_ content: String) throws -> String {
+        guard FileText.isBinary(content) else { return content }
         let bytes = FileText.bytes(of: content)
         let pairs = stride(from: 0, to: bytes.count - 1, by: 2).map { (UInt16(bytes[$0]), UInt16(bytes[$0 + 1])) }
         switch pairs.first {
@@ -44,6 +56,26 @@ package struct FileSource: Sendable {
 
     private struct NotText: Error, CustomStringConvertible {
         var description: String { "it is no text in UTF-8" }
+    }
+}
+
+/// Why a file that exists is not read.
+package struct FileRefusal: Error, Equatable {
+    package var problem: String
+    package var remedy: String
+
+    package init(_ problem: String, _ remedy: String) {
+        self.problem = problem
+        self.remedy = remedy
+    }
+
+    init(_ error: any Error, reading path: String) {
+        self =
+            error as? FileRefusal
+            ?? FileRefusal(
+                "the file `\(path)` cannot be read: \(error)",
+                "correct its permissions, and save it as UTF-8 text"
+            )
     }
 }
 

@@ -42,7 +42,7 @@ struct MappingCursor {
     }
 
     func refuseOthers(than known: [String], later: [String], remedies: [String: String] = [:]) {
-        for entry in entries where !known.contains(entry.key) {
+        for entry in entries where !faults.budget.isExhausted && !known.contains(entry.key) {
             if later.contains(entry.key) {
                 entry.name.fault("this version of Trivet does not do `\(entry.key)` yet", "remove it for now")
             } else {

@@ -153,7 +153,10 @@ extension Cursor {
     }
 
     /// A value of a mapping, without a fault when there is none.
-    func mappingValue(_ key: String) -> Cursor? { entries.first { $0.key == key && !$0.value.node.isNull }?.value }
+    func mappingValue(_ key: String) -> Cursor? {
+        guard !faults.budget.isExhausted, let entry = node.entries.first(where: { $0.key == key }) else { return nil }
+        return MappingCursor(entries: [entry], position: position, path: path, faults: faults)[key]
+    }
 
     /// The entries of a mapping; none when it is something else.
     var entries: [MappingCursor.Entry] {

@@ -1,7 +1,7 @@
 import Escaping
 
 enum StacksReader {
-    private static let keys = ["compose", "routes", "update", "env", "volumes", "metrics", "from"]
+    private static let keys = ["compose", "routes", "update", "env", "volumes", "metrics", "from", "reads"]
 
     static func read(_ cursor: Cursor) -> [StackSpec] {
         let stacks = (cursor.mapping("`site: { compose: stacks/site.yaml }`")?.entries ?? []).compactMap(stack)
@@ -38,6 +38,9 @@ enum StacksReader {
             metrics: (mapping["metrics"].map(metrics) ?? []).sorted { $0.service < $1.service }
         )
         stack.updateRule = update?.rule ?? UpdateRule()
+        stack.reads = mapping["reads"]?.list("a list of paths, such as `reads: [stacks/\(entry.key)]`")?.compactMap {
+            $0.text("a path")
+        }
         stack.from = mapping["from"]?.text(
             "the old server, such as `from: root@old.example`",
             where: { SSHTarget(login: $0) != nil },

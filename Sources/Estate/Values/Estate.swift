@@ -175,6 +175,8 @@ package struct StackSpec: Sendable, Equatable {
     package var compose: String
     /// Files that are merged into it, in this order; nil for the override file beside it, if there is one.
     package var overrides: [String]?
+    /// The only files and directories that its Compose files may read; nil where the estate file does not restrict them.
+    package var reads: [String]?
     /// Sorted by host name.
     package var routes: [Route]
     package var update: UpdatePolicy

@@ -1,5 +1,5 @@
 /// One thing that is wrong in a file the operator wrote, and what to write instead.
-package struct Fault: Sendable, Equatable, Codable {
+package struct Fault: Sendable, Hashable, Codable {
     /// As the operator named it, relative to the estate file's directory where it lies below.
     package var file: String
     /// From 1; nil when the fault is of the file as a whole.

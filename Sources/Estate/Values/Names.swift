@@ -78,6 +78,11 @@ package enum Names {
         return text.utf8.count <= 64 && !own.contains(text.lowercased()) && text.utf8.allSatisfy(isNameByte)
     }
 
+    /// Whether such a file would make its directory a Git repository or an estate, whose settings can run commands.
+    package static func isObeyedFile(_ path: String) -> Bool {
+        Paths.components(of: path).contains(".git") || ["HEAD", "trivet.yaml"].contains(Paths.name(of: path))
+    }
+
     package static func isVariable(_ text: String) -> Bool {
         guard let first = text.utf8.first, !isDigit(first) else { return false }
         return text.utf8.allSatisfy { isAlphanumeric($0) || $0 == underscore }

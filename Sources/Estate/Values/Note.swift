@@ -1,5 +1,5 @@
 /// Something in a file that was changed or ignored on the way to the engine, and that the operator should know of.
-package struct Note: Sendable, Equatable, Codable {
+package struct Note: Sendable, Hashable, Codable {
     package var file: String
     package var line: Int?
     package var column: Int?

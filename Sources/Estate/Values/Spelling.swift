@@ -2,12 +2,12 @@
 package enum Spelling {
     /// The known word nearest to what was written, when it is near enough to be meant.
     package static func nearest(to word: String, among known: [String]) -> String? {
-        let limit = max(1, min(3, word.count / 3 + 1))
-        return
-            known
-            .map { ($0, distance(word.lowercased(), $0.lowercased())) }
-            .filter { $0.1 <= limit }
-            .min { $0.1 < $1.1 }?.0
+        let limit = max(1, min(3, word.prefix(9).count / 3 + 1))
+        let word = word.prefix(64).lowercased()
+        // A file with very many names and very many faults must not take their product in time.
+        let candidates = known.lazy.filter { abs($0.utf8.count - word.utf8.count) <= 2 * limit }.prefix(100)
+        return candidates.map { name in (name: name, distance: distance(word, name.lowercased())) }
+            .min { $0.distance < $1.distance }.flatMap { $0.distance <= limit ? $0.name : nil }
     }
 
     /// `did you mean …?`, or all that could be written.
@@ -15,9 +15,11 @@ package enum Spelling {
         if word.unicodeScalars.contains(where: { $0.properties.isWhitespace && !$0.isASCII }) {
             return "write spaces before it: what stands there are no-break spaces, as they come from a page"
         }
-        if let longer = known.first(where: { $0.hasPrefix("\(word)_") }) { return "did you mean `\(longer)`?" }
+        let start = "\(word)_"
+        if let longer = known.first(where: { $0.hasPrefix(start) }) { return "did you mean `\(longer)`?" }
         if let nearest = nearest(to: word, among: known) { return "did you mean `\(nearest)`?" }
-        return "known here: " + known.map { "`\($0)`" }.joined(separator: ", ")
+        return "known here: " + known.prefix(100).map { "`\($0)`" }.joined(separator: ", ")
+            + (known.count > 100 ? ", …" : "")
     }
 
     /// Insertions, deletions, replacements and swaps of neighbours between two words.

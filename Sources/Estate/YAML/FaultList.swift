@@ -5,10 +5,23 @@ final class FaultList {
     private(set) var secretUses: [SecretUse] = []
     private(set) var positions: [String: Position] = [:]
     let file: String
+    let budget: ReadingBudget
 
-    init(file: String) { self.file = file }
+    /// - Parameter budget: shared by all files of one stack.
+    init(file: String, budget: ReadingBudget = ReadingBudget()) {
+        self.file = file
+        self.budget = budget
+    }
 
     func add(_ problem: String, _ remedy: String, path: String = "", at position: Position? = nil) {
+        guard spend(1, of: .faults, at: position),
+            spend(problem.utf8.count + remedy.utf8.count, of: .bytes, at: position)
+        else { return }
+        record(problem, remedy, path: path, at: position)
+    }
+
+    /// Adds a fault whatever the budget says.
+    func record(_ problem: String, _ remedy: String, path: String = "", at position: Position?) {
         faults.append(
             Fault(
                 file: position?.file ?? file,
@@ -22,6 +35,8 @@ final class FaultList {
     }
 
     func note(_ text: String, path: String, at position: Position, keepsVisitorsOut: Bool = false) {
+        guard spend(1, of: .values, at: position), spend(text.utf8.count + path.utf8.count, of: .bytes, at: position)
+        else { return }
         notes.append(
             Note(
                 file: position.file ?? file,
@@ -38,7 +53,7 @@ final class FaultList {
         secretUses.append(SecretUse(name: name, file: file, line: position.line, column: position.column, path: path))
     }
 
-    func add(_ other: FaultList) { faults += other.faults.filter { !faults.contains($0) } }
+    func add(_ other: FaultList) { faults += other.faults }
 
     func remember(_ position: Position, of path: String) { positions[path] = position }
 

@@ -48,6 +48,24 @@ package struct YAMLNode: Sendable {
         content = .mapping(entries)
     }
 
+    /// Sets many keys of a mapping in linear time.
+    ///
+    /// - Parameter value: makes a key's value of its present one and the new entry; nil removes the key.
+    mutating func set(_ changes: [Entry], to value: (YAMLNode?, Entry) -> YAMLNode?) {
+        var all: [Entry?] = entries
+        var indices = Dictionary(zip(entries.map(\.key), 0...)) { first, _ in first }
+        for change in changes {
+            let index = indices[change.key] ?? all.count
+            if index == all.count { all.append(nil) }
+            indices[change.key] = index
+            let present = all[index]
+            all[index] = value(present?.value, change).map {
+                Entry(key: change.key, position: present?.position ?? change.position, value: $0)
+            }
+        }
+        content = .mapping(all.compactMap(\.self))
+    }
+
     /// As a message names it: "a list", "a text", …
     var kind: String {
         switch content {

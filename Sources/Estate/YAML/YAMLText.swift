@@ -1,25 +1,21 @@
+import Escaping
+
 /// Reads YAML text into nodes; whatever is wrong with it becomes a fault.
 struct YAMLText {
-    /// What an alias repeats, and how many nodes that is.
-    struct Anchored {
-        var node: YAMLNode
-        var size: Int
-    }
-
     private let faults: FaultList
     private let text: String
     private let events: YAMLEvents
-    private var anchors: [String: Anchored] = [:]
-    /// Aliases can blow a small file up without bound.
-    private var budget = 50_000
+    private var anchors: [String: YAMLNode] = [:]
+    /// The lists and mappings that are open.
+    private var depth = 0
 
     static func read(_ text: String, faults: FaultList) -> YAMLNode? {
-        var anchors: [String: Anchored] = [:]
+        var anchors: [String: YAMLNode] = [:]
         return read(text, faults: faults, anchors: &anchors)
     }
 
     /// - Parameter anchors: of the files before it, and afterwards its own too.
-    static func read(_ text: String, faults: FaultList, anchors: inout [String: Anchored]) -> YAMLNode? {
+    static func read(_ text: String, faults: FaultList, anchors: inout [String: YAMLNode]) -> YAMLNode? {
         var reader = YAMLText(text, faults: faults)
         reader.anchors = anchors
         defer { anchors = reader.anchors }
@@ -53,18 +49,27 @@ struct YAMLText {
 
     /// Reads on to the end of what an event begins.
     private mutating func node(_ event: YAMLEvents.Event, path: String) throws(YAMLEvents.Failure) -> YAMLNode? {
-        let before = budget
         var node = YAMLNode(content: .list([]), tag: own(event.tag), position: event.position)
         node.position.file = faults.file
-        budget -= 1
+        // A `%TAG` directive lets a short tag stand for a long one.
+        guard faults.spend(YAMLNode.Size(bytes: event.tag?.utf8.count ?? 0), at: event.position),
+            faults.check(depth, against: .depth, at: event.position),
+            faults.check(path.utf8.count, against: .keyBytes, at: event.position)
+        else { return nil }
+        depth += 1
+        defer { depth -= 1 }
         switch event.kind {
         case .scalar(let text, let plain): node.content = .scalar(text, plain: plain)
         case .alias(let name):
             guard let anchored = anchors[name] else {
                 throw YAMLEvents.Failure(problem: "found undefined alias", position: event.position)
             }
-            budget -= anchored.size
-            node = anchored.node
+            let size = anchored.size
+            guard faults.spend(size, at: event.position),
+                faults.check(depth - 1 + size.depth, against: .depth, at: event.position),
+                faults.check(path.utf8.count + size.keyBytes, against: .keyBytes, at: event.position)
+            else { return nil }
+            node = anchored
         case .list:
             var items: [YAMLNode] = []
             while let next = try events.part() {
@@ -76,17 +81,14 @@ struct YAMLText {
             guard let entries = try entries(path: path) else { return nil }
             node.content = .mapping(entries)
         }
-        guard budget > 0 else {
-            faults.add("the file is too large once its aliases are followed", "use fewer aliases (`*name`)")
-            return nil
-        }
-        if let anchor = event.anchor { anchors[anchor] = Anchored(node: node, size: before - budget) }
+        if let anchor = event.anchor { anchors[anchor] = node }
         return node
     }
 
     private mutating func entries(path: String) throws(YAMLEvents.Failure) -> [YAMLNode.Entry]? {
         var entries: [YAMLNode.Entry] = []
         var merged: [YAMLNode.Entry] = []
+        var indices: [String: Int] = [:]
         while let event = try events.part() {
             guard let key = try node(event, path: path) else { return nil }
             guard case .scalar(let name, let plain) = key.content else {
@@ -108,13 +110,15 @@ struct YAMLText {
             var position = event.position
             position.file = faults.file
             let entry = YAMLNode.Entry(key: name, position: position, value: value)
-            if let first = entries.firstIndex(where: { $0.key == name }) {
+            if let first = indices[name] {
                 let problem = "`\(name)` stands here and again in line \(event.position.line)"
                 faults.add(problem, "remove one of the two", path: place, at: entries[first].position)
                 entries[first] = entry
             } else {
+                indices[name] = entries.count
                 entries.append(entry)
             }
+            guard faults.check(entries.count, against: .keys, at: event.position) else { return nil }
         }
         var known = Set(entries.map(\.key))
         return entries + merged.filter { known.insert($0.key).inserted }
@@ -136,14 +140,14 @@ struct YAMLText {
         return tag
     }
 
-    /// Refuses what is no text, and nesting that would exhaust the parser's stack.
+    /// Refuses a file that is too large, or that is not text.
     private func isReadable() -> Bool {
-        guard text.utf8.count <= 1 << 20 else {
-            faults.add("the file is larger than 1 MB", "this cannot be meant: check which file it is")
-            return false
-        }
+        // libyaml compares each `%TAG` directive with all earlier ones.
+        let directives = ByteSearch(for: "%TAG").ranges(in: text.utf8).count
+        guard faults.check(text.utf8.count, against: .yamlBytes, at: nil),
+            faults.spend(directives * 100, of: .values, at: nil)
+        else { return false }
         var place = Position(line: 1, column: 1)
-        var depth = 0
         for scalar in text.unicodeScalars {
             let isControl =
                 scalar.value < 32 && !"\t\n\r".unicodeScalars.contains(scalar)
@@ -155,13 +159,6 @@ struct YAMLText {
                     "save the file as plain UTF-8 text",
                     at: place
                 )
-                return false
-            }
-            if scalar == "[" || scalar == "{" { depth += 1 }
-            if scalar == "]" || scalar == "}" { depth = max(0, depth - 1) }
-            let runs = place.column > 2000 && scalar == "-"
-            guard depth < 1000, !runs else {
-                faults.add("the file is nested too deeply", "write it with fewer levels", at: place)
                 return false
             }
             place =

@@ -1,6 +1,6 @@
 /// A value to be written as YAML.
-package indirect enum YAMLValue: Sendable, Equatable {
-    package struct Entry: Sendable, Equatable {
+package indirect enum YAMLValue: Sendable, Hashable {
+    package struct Entry: Sendable, Hashable {
         package var key: String
         package var value: YAMLValue
     }

@@ -14,7 +14,7 @@ package enum HostFile {
         read(path, flags: O_NONBLOCK | O_NOCTTY, limit: 1 << 20).map { String(decoding: $0, as: UTF8.self) }
     }
 
-    private static func read(_ path: String, flags: Int32, limit: Int) -> [UInt8]? {
+    static func read(_ path: String, flags: Int32, limit: Int) -> [UInt8]? {
         let file = unsafe open(path, O_RDONLY | O_CLOEXEC | flags)
         guard file >= 0 else { return nil }
         defer { close(file) }

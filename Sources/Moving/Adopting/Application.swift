@@ -15,7 +15,10 @@ struct Application {
     /// Why it is not added.
     var obstacles: [String] = []
 
-    init(_ name: String) { spec = StackSpec(name: name, compose: "stacks/\(name)/compose.yaml") }
+    init(_ name: String) {
+        spec = StackSpec(name: name, compose: "stacks/\(name)/compose.yaml", overrides: [])
+        spec.reads = ["stacks/\(name)"]
+    }
 
     var name: String { spec.name }
 

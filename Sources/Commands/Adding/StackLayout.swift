@@ -1,0 +1,122 @@
+import Escaping
+import Estate
+import FoundationEssentials
+import Hosts
+import Planning
+
+/// Where the files of an added stack go in the estate's directory. They keep their places among each other, below `stacks/NAME`. A source
+/// that lies in the estate's directory stays where it is.
+struct StackLayout {
+    /// Contents by their paths.
+    var files: [String: String] = [:]
+    /// The source of each directory that is copied whole, by its path.
+    private(set) var directories: [String: String] = [:]
+    /// The stack's `reads` in the estate file.
+    private(set) var reads: [String] = []
+    /// Files that only their owner could read in the source.
+    private var privateFiles: Set<String> = []
+    /// The directory of the source that `destination` stands for.
+    private let origin: String
+    private let destination: String
+    private let workspace: Workspace
+
+    init(_ addition: StackAddition, from source: AddSource, into workspace: Workspace) throws {
+        self.workspace = workspace
+        let estate = HostFile.followed(workspace.directory).trimmingBytePrefix("/")
+        let needed = (source.asked + addition.written.keys).filter(Paths.staysInside)
+        var top = Paths.directory(of: addition.spec.compose)
+        while !top.isEmpty, !needed.allSatisfy({ Paths.isWithin($0, top) }) { top = Paths.directory(of: top) }
+        if let boundary = source.boundary, Paths.isWithin(top, estate) {
+            origin = estate
+            destination = ""
+            try stay(addition, source, within: boundary)
+        } else {
+            origin = top
+            destination = "stacks/\(addition.spec.name)"
+            copy(source)
+        }
+        for (path, content) in addition.written { files[placed(path)] = content }
+        reads += source.absoluteFiles.sorted()
+        if let path = files.keys.filter(Names.isObeyedFile).min() {
+            throw Failure(
+                .invalid,
+                "the source wants to write \(path), which Git or Trivet would obey",
+                next: "rename that file in the source"
+            )
+        }
+    }
+
+    /// The path in the estate's directory for a path of the source.
+    func placed(_ path: String) -> String { Paths.join(destination, Paths.rest(of: path, behind: origin)) }
+
+    private mutating func copy(_ source: AddSource) {
+        reads = [destination]
+        for path in source.directories { directories[placed(path)] = path }
+        for (path, content) in source.found {
+            files[placed(path)] = content
+            if source.server == nil, FileStatus("/" + path)?.mode.hasSuffix("0") == true {
+                privateFiles.insert(placed(path))
+            }
+        }
+    }
+
+    private mutating func stay(_ addition: StackAddition, _ source: AddSource, within boundary: SourceBoundary) throws {
+        if let path = addition.written.keys.filter({ boundary.isClosed("/" + $0) }).min() {
+            throw Failure(
+                .invalid,
+                "the source wants to write /\(path), which is not its own",
+                next: "move the source out of the estate's directory"
+            )
+        }
+        // A directory that the stack shares with others is not granted whole.
+        let isShared = boundary.isClosed(boundary.root) || placed(boundary.root) == "stacks"
+        let used = (source.found.keys + source.directories + addition.written.keys).filter { path in
+            isShared || !Paths.isWithin(HostFile.followed("/" + path), boundary.root)
+        }
+        reads = ((isShared ? [] : [boundary.root]) + used.sorted()).map(placed).unique.map { $0.isEmpty ? "." : $0 }
+    }
+
+    /// The estate's files as they will be after ``write()``.
+    func preview(with source: AddSource) -> FileSource {
+        let present = workspace.files
+        let original = { @Sendable [directories] (path: String) in
+            directories.first { Paths.isWithin(path, $0.key) }.map {
+                Paths.join($0.value, Paths.rest(of: path, behind: $0.key))
+            }
+        }
+        var all = present
+        all.read = { path in try original(path).flatMap(source.files.read) ?? present.read(path) }
+        all.isDirectory = { path in original(path).map(source.files.isDirectory) ?? present.isDirectory(path) }
+        return all.below(files)
+    }
+
+    /// Builds the stack in a new directory and then renames it, so that a refusal leaves nothing behind.
+    func write() async throws {
+        guard !destination.isEmpty else { return try writeFiles(into: ConfinedDirectory(workspace.directory)) }
+        let stacks = ConfinedDirectory(workspace.absolute("stacks"))
+        let staging = ConfinedDirectory("\(stacks.root)/.adding-\(Paths.name(of: destination))")
+        try? FileManager.default.removeItem(atPath: staging.root)
+        defer { try? FileManager.default.removeItem(atPath: staging.root) }
+        for (path, origin) in directories.sorted(by: { $0.key < $1.key }) {
+            let place = try staging.absolute("\(path)/.")
+            // It has come with a directory above it.
+            guard !HostFile.exists(place) else { continue }
+            try HostFile.makeDirectory(Paths.directory(of: place))
+            try await Shell.check(
+                Command("cp", ["-a", "/\(origin)/.", place], timeout: 86_400),
+                what: "copying /\(origin) failed"
+            )
+        }
+        try writeFiles(into: staging)
+        try stacks.move(staging.absolute(destination), to: Paths.name(of: destination))
+    }
+
+    private func writeFiles(into directory: ConfinedDirectory) throws {
+        for path in files.keys { _ = try directory.absolute(path) }
+        for (path, content) in files {
+            // Files of variables may hold passwords that Trivet does not know.
+            let isPrivate = path.hasSuffix(".env") || privateFiles.contains(path)
+            try directory.write(content, to: path, mode: isPrivate ? "0600" : "0644")
+        }
+    }
+}

@@ -1,0 +1,60 @@
+internal import Escaping
+internal import FoundationEssentials
+
+/// Fills in `${variable}` and helpers such as `${password:32}`. Any other stays as it is.
+struct DokployTemplate {
+    typealias Value = (text: String, isSecret: Bool)
+
+    var variables: YAMLValue
+    var faults: FaultList
+    var host: () -> String
+    var known: [String: Value] = [:]
+    var unknown: [String] = []
+
+    /// - Parameter hide: gives the text that is written in place of a secret.
+    mutating func fill(_ text: String, depth: Int = 0, hiding hide: (String) -> String = { $0 }) -> Value {
+        guard depth < 10 else { return (text, false) }
+        let pieces = text.splitBytes(at: "${", keepingEmpty: true)
+        var filled: Value = (pieces[0], false)
+        for piece in pieces.dropFirst() where faults.spend(1, of: .values, at: nil) {
+            guard let rest = piece.bytes(after: "}"), let value = value(of: piece.bytes(before: "}"), depth: depth)
+            else {
+                filled.text += "${" + piece
+                continue
+            }
+            guard faults.spend(value.text.utf8.count, of: .bytes, at: nil) else { break }
+            filled.text += (value.isSecret ? hide(value.text) : value.text) + rest
+            filled.isSecret = filled.isSecret || value.isSecret
+        }
+        return filled
+    }
+
+    private mutating func value(of name: String, depth: Int) -> Value? {
+        if known[name] == nil, let own = variables[name]?.text {
+            // It may have the name of the helper that it calls.
+            variables[name] = nil
+            known[name] = fill(own, depth: depth + 1)
+        }
+        if let value = known[name] { return value }
+        return helper(name).flatMap { faults.spend(1, of: .additions, at: nil) ? $0 : nil }
+    }
+
+    private mutating func helper(_ call: String) -> Value? {
+        let words = call.split(separator: ":")
+        let length = words.dropFirst().first.flatMap { Int($0) }
+        switch words.first {
+        case "domain": return (host(), false)
+        case "email": return ("admin@\(host())", false)
+        case "username": return (Passwords.name(), false)
+        case "randomPort": return ("\(Int.random(in: 21000...29999))", false)
+        case "uuid": return (UUID().uuidString.lowercased(), true)
+        case "password": return (Passwords.make(length ?? 16).lowercased(), true)
+        case "base64": return (Passwords.base64(bytes: length ?? 32), true)
+        case "hash": return (Passwords.hex(length ?? 8), true)
+        case "jwt":
+            if length == nil { unknown.append(call) }
+            return length.map { (Passwords.hex(max(1, min($0, 512)) * 2), true) }
+        default: return nil
+        }
+    }
+}

@@ -1,0 +1,67 @@
+import Escaping
+
+/// In Dokploy's catalogue, `template.toml` beside the Compose file has its variables, sites and files.
+extension StackAddition {
+    /// - Returns: whether there is such a file.
+    func readDokploy() -> Bool {
+        guard let text = catalogueFile("template.toml") else { return false }
+        guard let tables = TOML.tables(in: text, faults: catalogueFaults) else {
+            fault(
+                "`template.toml` beside it cannot be read",
+                "correct it, or copy the Compose file elsewhere and give its values by `--set`"
+            )
+            return true
+        }
+        func all(_ key: String) -> [YAMLValue] {
+            tables.filter { $0.name == "config.\(key)" }.map(\.values)
+                + tables.filter { $0.name == "config" }.compactMap { $0.values[key] }.flatMap {
+                    $0.entries.isEmpty ? $0.items : [$0]
+                }
+        }
+        var template = DokployTemplate(
+            variables: tables.first { $0.name == "variables" }?.values ?? .mapping([]),
+            faults: catalogueFaults,
+            host: { self.hostName() }
+        )
+        for site in all("domains") {
+            let variable = String((site["host"]?.text ?? "").dropFirst(2).dropLast())
+            guard let service = site["serviceName"]?.text else { continue }
+            let name = name(ForeignRoute(service: service, port: site["port"]?.text.flatMap(Names.port)))
+            if let name, template.known[variable] == nil { template.known[variable] = (name, false) }
+        }
+        setVariables(all("env"), &template)
+        for mount in all("mounts") where catalogueFaults.spend(1, of: .additions, at: nil) { write(mount, &template) }
+        remarks += template.unknown.unique.map {
+            "`${\($0)}` is a token that Dokploy would sign: replace it with one of yours"
+        }
+        return true
+    }
+
+    private func setVariables(_ entries: [YAMLValue], _ template: inout DokployTemplate) {
+        let lines = entries.flatMap { entry in
+            entry.text.map { [$0] } ?? entry.entries.map { "\($0.key)=\($0.value.text ?? "")" }
+        }
+        var names: [String] = []
+        for line in lines {
+            let name = line.bytes(before: "=")
+            guard let value = line.bytes(after: "="), Names.isVariable(name) else { continue }
+            let isQuoted =
+                value.utf8.count > 1 && ["\"", "'"].contains { value.hasBytePrefix($0) && value.hasByteSuffix($0) }
+            let filled = template.fill(isQuoted ? String(value.unicodeScalars.dropFirst().dropLast()) : value)
+            set(name, to: filled.text, isSecret: filled.isSecret)
+            if template.known[name] == nil { template.known[name] = filled }
+            names.append(name)
+        }
+        passOn(names)
+    }
+
+    private func write(_ mount: YAMLValue, _ template: inout DokployTemplate) {
+        guard let name = mount["filePath"]?.text, let content = mount["content"]?.text else { return }
+        let path = "../files/" + Paths.components(of: name).filter { $0 != ".." }.joined(separator: "/")
+        let filled = template.fill(content)
+        written[beside(path)] = filled.text
+        if filled.isSecret {
+            remarks.append("\(Paths.name(of: path)) holds a password: keep it out of version control")
+        }
+    }
+}

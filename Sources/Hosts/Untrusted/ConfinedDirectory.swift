@@ -1,0 +1,52 @@
+import Escaping
+import Estate
+import Glibc
+import Planning
+
+/// Writes files with a stranger's names below one directory, and follows no link on the way.
+package struct ConfinedDirectory: Sendable {
+    /// The operator chose it, so it may be a link itself.
+    package let root: String
+
+    package init(_ root: String) { self.root = root }
+
+    /// Replaces a file or a link at the path. A file that is replaced keeps its mode.
+    package func write(_ text: String, to path: String, mode: String = "0644") throws {
+        let place = try absolute(path)
+        let kept = Self.kind(of: place) == S_IFREG ? FileStatus(place)?.mode : nil
+        try HostFile.write(place, FileText.bytes(of: text), mode: kept ?? mode, owner: nil, group: nil)
+    }
+
+    /// Renames a file or directory to the path. A directory that is there already keeps its other entries.
+    package func move(_ origin: String, to path: String) throws {
+        let place = try absolute(path)
+        guard Self.kind(of: origin) == S_IFDIR, Self.kind(of: place) != nil else {
+            guard unsafe rename(origin, place) == 0 else { throw HostFile.systemFailure("writing \(place)") }
+            return
+        }
+        for name in try FileSystem.names(in: origin) { try move("\(origin)/\(name)", to: "\(path)/\(name)") }
+    }
+
+    /// - Throws: ``Failure`` when the path leaves the root, or when a directory on its way is a link.
+    package func absolute(_ path: String) throws -> String {
+        guard Paths.staysInside(path), !path.isEmpty else {
+            throw Failure(.invalid, "\(path) would be written outside \(root)", next: "correct that path in the source")
+        }
+        var directory = ""
+        for name in Paths.components(of: path).dropLast() {
+            directory = Paths.join(directory, name)
+            guard Self.kind(of: "\(root)/\(directory)") == S_IFLNK else { continue }
+            throw Failure(
+                .invalid,
+                "\(path) would be written through the link \(directory)",
+                next: "replace the link with a directory"
+            )
+        }
+        return "\(root)/\(path)"
+    }
+
+    private static func kind(of path: String) -> mode_t? {
+        var status = stat()
+        return unsafe lstat(path, &status) == 0 ? status.st_mode & S_IFMT : nil
+    }
+}
