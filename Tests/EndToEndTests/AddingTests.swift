@@ -33,7 +33,11 @@ extension EndToEnd.Deploying {
             ] {
                 try HostFile.write("\(source)/\(path)", Array(text.utf8))
             }
-            try await lab.trivet("add", source).expect(0).says("wrote stacks/wiki/data/", "wiki.weather.example")
+            try await lab.trivet("add", source).expect(4).says("app: the external network traefik")
+            try await lab.trivet("add", source, "--yes").expect(0).says(
+                "wrote stacks/wiki/data/",
+                "wiki.weather.example"
+            )
             try await lab.trivet("plan", "--only", "stacks").says(
                 "no host meets the constraints",
                 "labels: { disk: ssd }"

@@ -14,6 +14,8 @@ struct AddCommand: AsyncParsableCommand {
             Copies the files to stacks/NAME, makes passwords, asks for other values and for routes, and writes the stack into the
             estate file. It knows the catalogues of Coolify, Dokploy and Umbrel. No host is changed before `trivet apply`.
 
+            It reads only the directory of the Compose file, and asks before it adds a stack with privileges, such as the Docker socket.
+
             EXAMPLES
               trivet add ~/wiki
               trivet add gitea.yaml --route git.example.org --set TZ=UTC --yes
@@ -36,7 +38,8 @@ struct AddCommand: AsyncParsableCommand {
         help: ArgumentHelp("Let it read this file or directory outside its own directory.", valueName: "path"),
         completion: .file()
     ) var allowedPaths: [String] = []
-    @Flag(name: .shortAndLong, help: "Ask nothing: other values stay empty.") var yes = false
+    @Flag(name: .shortAndLong, help: "Ask nothing: other values stay empty, and privileges are granted.") var yes =
+        false
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     private struct Report: Encodable {
@@ -45,6 +48,7 @@ struct AddCommand: AsyncParsableCommand {
         var secrets: [String]
         var routes: [Route]
         var notes: [String]
+        var privileges: [AddedStack.Grant]
     }
 
     func validate() throws {
@@ -67,6 +71,7 @@ struct AddCommand: AsyncParsableCommand {
         try await source.download { _ = addition(asking: false) }
         let made = addition(asking: !yes && Terminal.isInteractive)
         let added = try AddedStack(made, from: source, into: workspace, secrets: secrets)
+        try confirm(added.grants)
         try await added.write()
         let kept = made.secrets.keys.filter { secrets[$0] != nil }.sorted().map {
             "the secret \($0) keeps the value it has"
@@ -77,7 +82,8 @@ struct AddCommand: AsyncParsableCommand {
             files: files,
             secrets: added.secrets.keys.sorted(),
             routes: added.spec.routes,
-            notes: made.remarks + kept
+            notes: made.remarks + kept,
+            privileges: added.grants
         )
         if format == .json { try Listing.json(report) } else { tell(report, added.spec, workspace) }
     }
@@ -105,6 +111,17 @@ struct AddCommand: AsyncParsableCommand {
             throw Failure(.invalid, "the estate has a stack \(name) already", next: "`--name OTHER` adds a second one")
         }
         return name
+    }
+
+    private func confirm(_ grants: [AddedStack.Grant]) throws {
+        guard !grants.isEmpty else { return }
+        Terminal.say("The stack asks for these privileges:")
+        for grant in grants { Terminal.say("  ! \(grant.service): \(grant.privilege)".visible) }
+        try Terminal.agree(
+            "Do you trust its author and its images with them?",
+            otherwise: "nothing was added",
+            isSaid: yes
+        )
     }
 
     private static func ask(_ question: StackAddition.Question) -> String {

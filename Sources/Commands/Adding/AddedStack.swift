@@ -6,6 +6,13 @@ import Trust
 
 /// An addition in the paths of the estate's directory, checked together with the estate and ready to be written.
 struct AddedStack {
+    struct Grant: Encodable {
+        var service: String
+        var privilege: Privilege
+    }
+
+    /// The privileges of its services, which the operator must agree to.
+    private(set) var grants: [Grant] = []
     private(set) var spec: StackSpec
     private(set) var layout: StackLayout
     private(set) var secrets: [String: Secret]
@@ -41,7 +48,8 @@ struct AddedStack {
             )
         }
         estateText = text
-        try check(known.merging(secrets) { old, _ in old }, source)
+        let result = try check(known.merging(secrets) { old, _ in old }, source)
+        grants = grants(in: result)
     }
 
     private static func named(_ fault: Fault, at source: AddSource) -> Fault {
@@ -54,7 +62,7 @@ struct AddedStack {
         return fault
     }
 
-    private func check(_ secrets: [String: Secret], _ source: AddSource) throws {
+    private func check(_ secrets: [String: Secret], _ source: AddSource) throws -> CheckResult {
         for (path, content) in layout.files.sorted(by: { $0.key < $1.key })
         where try workspace.files.read(path) ?? content != content {
             throw Failure(
@@ -63,7 +71,7 @@ struct AddedStack {
                 next: "move it away, or choose another `--name`"
             )
         }
-        let before = try workspace.check(secrets: secrets).faults.map { [$0.path, $0.problem] }
+        let before = try workspace.check(secrets: secrets).faults.map { [$0.file, $0.path, $0.problem] }
         let result = EstateCheck.check(
             estateText: estateText,
             file: workspace.file,
@@ -71,8 +79,19 @@ struct AddedStack {
             secretNames: Set(secrets.keys),
             values: secrets
         )
-        let faults = result.faults.filter { !before.contains([$0.path, $0.problem]) }
+        let faults = result.faults.filter { !before.contains([$0.file, $0.path, $0.problem]) }
         guard faults.isEmpty else { throw InvalidEstate(faults: faults) }
+        return result
+    }
+
+    private func grants(in result: CheckResult) -> [Grant] {
+        let services = result.stacks.first { $0.name == spec.name }?.services ?? []
+        let own = result.secretUses.filter { $0.path.hasPrefix("stacks.\(spec.name).") }
+        let others = Set(result.secretUses.filter { !own.contains($0) }.map(\.name))
+        let shared = own.map(\.name).filter(others.contains).map { Privilege(.estateSecret, $0) }
+        return services.flatMap { service in
+            (service.privileges + shared).map { Grant(service: service.name, privilege: $0) }
+        }
     }
 
     /// The estate file comes last: until then the same command can be run again.

@@ -41,6 +41,7 @@ enum PlanText {
         let subject = step.isOfCluster ? "" : "\(step.resource): "
         var text = "    \(mark(step.change.action)) \(subject)\(step.change.summary)\n"
         for detail in step.change.details { text += "        \(detail)\n" }
+        for privilege in step.change.privileges ?? [] { text += "        \(Paint.yellow("! \(privilege)"))\n" }
         if let caution = step.change.caution { text += "        \(Paint.yellow("! \(caution)"))\n" }
         // A new file is shown in full only where asked for: its lines are the estate's words in an engine's.
         if full || step.change.action != .create { text += diff(step.change.diff) }

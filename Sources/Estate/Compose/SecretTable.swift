@@ -10,7 +10,7 @@ final class SecretTable {
     init(faults: FaultList) { self.faults = faults }
 
     /// Letters of a private use plane, which no file has.
-    private static let open: Unicode.Scalar = "\u{F0000}"
+    static let open: Unicode.Scalar = "\u{F0000}"
     private static let close: Unicode.Scalar = "\u{F0001}"
 
     func mark(_ name: String, _ value: Secret) -> String {

@@ -8,7 +8,7 @@ extension ServiceConversion {
         "monitor": .duration, "max_failure_ratio": .number, "order": .oneOf(["start-first", "stop-first"]),
     ])
     private static let shapes: [String: Shape] = [
-        "labels": .pairs, "replicas": .count, "update_config": update, "rollback_config": rollback,
+        "labels": .labels, "replicas": .count, "update_config": update, "rollback_config": rollback,
         "mode": .oneOf(["replicated", "global", "replicated-job", "global-job"]),
         "endpoint_mode": .oneOf(["vip", "dnsrr"]),
         "resources": .object([

@@ -4,7 +4,7 @@ enum ServiceKeys {
     static let kept: [String: Shape] = [
         "cap_add": .set, "cap_drop": .set, "command": .words, "dns": .textsAsList,
         "dns_search": .textsAsList, "entrypoint": .words, "hostname": .text, "image": .text, "init": .flag,
-        "labels": .pairs,
+        "labels": .labels,
         "logging": .object(["driver": .text, "options": .pairs]), "read_only": .flag, "stdin_open": .flag,
         "stop_grace_period": .duration, "stop_signal": .text, "sysctls": .pairs, "tty": .flag, "user": .text,
         "working_dir": .text,

@@ -23,6 +23,8 @@ indirect enum Shape: Sendable {
     case set
     /// A mapping of texts, or a list of `key=value`.
     case pairs
+    /// Pairs without Trivet's own labels.
+    case labels
     case map(Shape)
     case object([String: Shape])
     case either(Shape, Shape)
@@ -66,6 +68,7 @@ extension Cursor {
         case .textsAsList: return isList ? value(.set) : value(.text).map { .list([$0]) }
         case .set: return value(.list(.text)).map { .list($0.items.unique) }
         case .pairs: return pairs().map { pairs in .texts(pairs.mapValues { $0 ?? "" }) }
+        case .labels: return labels()
         case .map(let shape): return map(shape)
         case .object(let shapes): return object(shapes)
         case .either(let one, let other):

@@ -75,6 +75,7 @@ extension Stack {
         package var fixedPorts: [OpenPorts]
         /// Its ports are the hosts' own, and no file says which they are.
         package var hasHostNetwork: Bool
+        package var privileges: [Privilege] = []
         /// Swarm's, such as `node.labels.disk == ssd`.
         package var constraints: [String] = []
         /// It has the constraint ``Labels/notLost``.
@@ -134,7 +135,7 @@ extension Stack.Service {
 }
 
 /// A network, config, secret or volume that must be there before the stack is.
-package struct ExternalPart: Codable, Sendable, Equatable {
+package struct ExternalPart: Codable, Sendable, Hashable {
     package enum Kind: String, Codable, Sendable { case network, config, secret, volume }
     package var kind: Kind
     package var name: String

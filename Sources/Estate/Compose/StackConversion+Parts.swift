@@ -28,7 +28,7 @@ extension StackConversion {
             network["driver"] = .text("overlay")
             network["driver_opts"] = mapping["driver_opts"]?.value(.pairs)
             for key in ["attachable", "internal"] { network[key] = mapping[key]?.value(.flag) }
-            network["labels"] = mapping["labels"]?.value(.pairs)
+            network["labels"] = mapping["labels"]?.value(.labels)
             network["ipam"] = mapping["ipam"].flatMap(ipam)
             for key in ["enable_ipv4", "enable_ipv6"] { mapping[key]?.note("ignored: Swarm does not support it") }
             return network
@@ -71,7 +71,7 @@ extension StackConversion {
             var attachment = YAMLValue.mapping([])
             attachment["name"] = .text("\(base.prefix(50))_\(secrets.digest(of: whole, length: 12))")
             attachment["file"] = .text("./\(file)")
-            attachment["labels"] = mapping["labels"]?.value(.pairs)
+            attachment["labels"] = mapping["labels"]?.value(.labels)
             attachment["template_driver"] = driver
             return attachment
         }

@@ -33,7 +33,7 @@ extension StackConversion {
             } else {
                 checkForeign(volume, mapping)
             }
-            volume["labels"] = mapping["labels"]?.value(.pairs)
+            volume["labels"] = mapping["labels"]?.value(.labels)
             return volume
         }
         return StackVolumes(rendered: rendered, own: own)

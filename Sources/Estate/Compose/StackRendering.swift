@@ -41,6 +41,10 @@ struct StackRendering {
             + externals(.config, parts.configs, services.map(\.usedConfigs))
             + externals(.secret, parts.secrets, services.map(\.usedSecrets))
             + externals(.volume, parts.volumes.rendered, services.map(\.usedVolumes))
+        let external = Set(deployable.externals)
+        for (index, service) in services.enumerated() {
+            deployable.services[index].privileges = service.privileges(externals: external)
+        }
         deployable.proxyNetworks = services.flatMap(\.proxyNetworks).unique.sorted()
         let own = parts.networks.filter { $0.value["external"] == nil }
         deployable.networks = own.mapValues { $0["name"]?.text }.merging(["default": nil]) { first, _ in first }

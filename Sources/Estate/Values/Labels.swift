@@ -1,5 +1,7 @@
 /// The labels that Trivet puts on Swarm services; what the agents know of a service, they read from these.
 package enum Labels {
+    /// No Compose file may set a label that starts with it.
+    package static let prefix = "trivet."
     /// Docker's own label for the stack a service belongs to.
     package static let stack = "com.docker.stack.namespace"
     /// The estate's name: a stack with it that left the estate file is Trivet's to remove.

@@ -8,6 +8,12 @@ extension Stack: HostResource {
         async let followed = published(services.filter(\.isFollowed))
         var observed = Observed(services: try await deployed(), published: await followed)
         observed.refused = observed.services.isEmpty ? nil : try await refused()
+        if !observed.services.isEmpty, change(from: observed, in: PlanContext()) != nil {
+            let held = try await heldPrivileges(Docker.Client())
+            for (index, service) in observed.services.enumerated() {
+                observed.services[index].privileges = held[service.name]
+            }
+        }
         // A deployment needs to know of all, but one that only brings the constraint for lost hosts changes no image.
         var plain = observed
         for index in plain.services.indices { plain.services[index].leavesLostHost = nil }

@@ -36,6 +36,11 @@ extension Application {
             origin += ", since \(path) is gone or says something else"
         }
         fit(to: estate)
+        for service in read(in: estate).stack?.services ?? [] {
+            plan.decisions += service.privileges.map {
+                "\(service.name) has a privilege: \($0); remove it unless you trust that server"
+            }
+        }
     }
 
     private mutating func environment(of service: OldService, _ old: OldServer, _ estate: Estate) -> YAMLValue {
@@ -78,7 +83,7 @@ extension Application {
     }
 
     /// A short password may be a usual word, and is replaced only beside its variable.
-    private func hiding(_ line: String) -> String {
+    func hiding(_ line: String) -> String {
         let known = spec.environment.compactMap { one -> (name: String, value: String)? in
             if case .secret(let secret) = one.value, let value = secrets[secret.name]?.reveal() {
                 (one.name, value)
@@ -215,87 +220,8 @@ extension Application {
         }
     }
 
-    /// The same with the files that people wrote, and one over them for images, volumes and ports; nil where none say what runs.
-    private func withOwnFiles(_ services: [OldService], _ document: YAMLValue, _ old: OldServer, _ estate: Estate)
-        -> Application?
-    {
-        let ofPortainer = old.files.keys.filter { $0.contains("/compose/") && $0.hasSuffix("ml") }.sorted().map { [$0] }
-        guard let wanted = meaning(in: estate) else { return nil }
-        for paths in [services[0].composeFiles] + ofPortainer
-        where !paths.isEmpty && paths.allSatisfy({ old.files[$0] != nil }) {
-            var (own, changes) = (self, document)
-            let beside = old.files.filter {
-                Paths.directory(of: $0.key) == Paths.directory(of: paths[0]) && $0.key.hasSuffix(".env")
-            }.sorted(by: <)
-            let short = { (path: String) in Paths.name(of: path) }
-            own.files["compose.yaml"] = nil
-            for (path, text) in beside {
-                own.files[short(path)] = FileText.variables(in: text).sorted(by: <).map { key, value in
-                    Self.isSecret(key, value)
-                        ? "\(key)=${\(own.variable(key, holding: value))}\n"
-                        : "\(key)=\(Quote.environmentValue(value))\n"
-                }.joined()
-            }
-            for path in paths {
-                own.files[short(path)] = old.files[path]?.split(separator: "\n", omittingEmptySubsequences: false).map {
-                    own.hiding(String($0))
-                }.joined(separator: "\n")
-            }
-            // A password that is a part of a longer value, or quoted, may have stayed.
-            let passwords = services.flatMap { $0.environment.filter(Self.isSecret).values }.filter { $0.count > 8 }
-            guard !own.files.values.contains(where: { text in passwords.contains { text.contains($0) } }) else {
-                continue
-            }
-            for key in ["volumes", "configs", "secrets"] {
-                changes[key] = document[key].map { .number("!override \($0.flow)") }
-            }
-            for service in services {
-                let keys = document["services"]?[service.name] ?? .mapping([])
-                var change = YAMLValue.mapping(keys.entries.filter { ["image", "stop_grace_period"].contains($0.key) })
-                if service.localImage != nil { change["build"] = .number("!reset null") }
-                for key in ["volumes", "ports", "configs", "secrets"] {
-                    change[key] = keys[key].map { .number("!override \($0.flow)") }
-                }
-                if !service.ports.isEmpty { change.setDefault("ports", .number("!reset []")) }
-                for entry in keys["environment"]?.entries ?? []
-                where wanted[service.name]?[entry.key] != service.environment[entry.key].map(Escape.dollars) {
-                    change.set(["environment", entry.key], to: entry.value)
-                }
-                changes["services"]?[service.name] = change
-            }
-            own.files["here.yaml"] = "# What differs in this estate.\n" + changes.block
-            let all = (paths.map(short) + ["here.yaml"]).map { "stacks/\(name)/\($0)" }
-            (own.spec.compose, own.spec.overrides, own.origin) = (
-                all[0], Array(all.dropFirst()), paths.joined(separator: ", ")
-            )
-            if own.meaning(in: estate) == wanted { return own }
-        }
-        return nil
-    }
-
-    /// Each service's environment and command, as Docker would get them; nil where its files have faults.
-    private func meaning(in estate: Estate) -> [String: [String: String]]? {
-        var fitted = self
-        fitted.fit(to: estate)
-        let stack = ComposeReader.read(
-            stack: fitted.spec,
-            of: estate,
-            files: FileSource(fitted.placed),
-            secrets: fitted.secrets
-        ).stack
-        return stack.flatMap { YAMLNode.read($0.text.reveal())?["services"] }?.entries.reduce(into: [:]) {
-            all,
-            service in
-            let words = [service.value["command"]?.text] + (service.value["command"]?.items.map(\.text) ?? [])
-            let command = words.compactMap(\.self).joined().splitBytes(atAnyOf: " \t\r\n'\"").joined()
-            all[service.key] = (service.value["environment"]?.entries ?? []).reduce(into: ["": command]) {
-                $0[$1.key] = $1.value.text
-            }
-        }
-    }
-
     /// As `trivet add` does: routes from labels, the engines' ports, volumes that services share.
-    private mutating func fit(to estate: Estate) {
+    mutating func fit(to estate: Estate) {
         let addition = StackAddition(fitting: spec, secrets: secrets, to: estate, from: FileSource(placed))
         (spec, secrets) = (addition.spec, addition.secrets)
         for (path, text) in addition.written { files[String(path.trimmingBytePrefix("stacks/\(name)/"))] = text }

@@ -24,6 +24,17 @@ struct Application {
 
     var placed: [String: String] { files.reduce(into: [:]) { $0["stacks/\(name)/\($1.key)"] = $1.value } }
 
+    /// Reads its files as the estate will. They may not name any other file, not even an optional one.
+    func read(in estate: Estate) -> ComposeReading {
+        var source = FileSource(placed)
+        source.check = { [directory = "stacks/\(name)"] path in
+            guard Paths.isWithin(path, directory) else {
+                throw FileRefusal("`\(path)` is outside \(directory)", "remove it")
+            }
+        }
+        return ComposeReader.read(stack: spec, of: estate, files: source, secrets: secrets)
+    }
+
     static func isSecret(_ variable: String, _ value: String) -> Bool {
         let name = variable.uppercased()
         guard !["", "true", "false", "yes", "no", "0", "1"].contains(value.lowercased()), !name.hasSuffix("_FILE")

@@ -25,6 +25,7 @@ struct OldService {
     /// With their restart policies.
     var containers: [String: String] = [:]
     var composeFiles: [String] = []
+    var networks: [String] = []
     var swarm = JSONValue.null
     /// Why no Swarm can run it.
     var obstacle: String?
@@ -115,7 +116,8 @@ struct OldService {
         keys["labels"] = Self.value(
             .object(
                 config["Labels"].members.filter {
-                    !$0.key.hasPrefix("com.docker.") && found["Config"]["Labels"][$0.key] != $0.value
+                    !$0.key.hasPrefix("com.docker.") && !$0.key.hasBytePrefix(Labels.prefix)
+                        && found["Config"]["Labels"][$0.key] != $0.value
                 }
             )
         )
@@ -135,6 +137,7 @@ struct OldService {
                 keys["healthcheck"]?[name] = config["Healthcheck"][key].integer.map { .text("\($0 / 1_000_000)ms") }
             }
         }
+        networks = Array(container["NetworkSettings"]["Networks"].members.keys)
         if host["NetworkMode"] == "host" { keys["network_mode"] = .text("host") }
         if own != name, !own.hasPrefix(group) { keys["container_name"] = .text(own) }
         keys["restart"] = .text("always")

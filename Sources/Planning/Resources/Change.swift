@@ -19,6 +19,8 @@ package struct Change: Sendable, Equatable, Codable {
     package var isOfContent: Bool
     /// Of a stack: each service's image with the digest that the plan knew. These run, whatever the tags lead to by then.
     package var images: [String: String]?
+    /// Of a stack: the privileges that its services gain or lose.
+    package var privileges: [PrivilegeChange]?
     /// The packages that an installation may remove. It removes no other.
     package var removedPackages: [String]?
 

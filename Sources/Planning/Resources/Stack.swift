@@ -30,6 +30,8 @@ extension Stack: ResourceValue {
             /// In nanoseconds.
             package var restartDelay: Int?
             package var leavesLostHost: Bool?
+            /// Read only when the stack changes.
+            package var privileges: [Privilege]?
 
             package init(
                 name: String,
@@ -67,6 +69,8 @@ extension Stack: ResourceValue {
         guard var change = difference(from: observed) else { return nil }
         let images = images(from: observed)
         if !images.isEmpty { change.images = images }
+        let privileges = privilegeChanges(from: observed)
+        if !privileges.isEmpty { change.privileges = privileges }
         return change
     }
 

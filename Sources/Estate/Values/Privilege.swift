@@ -1,0 +1,38 @@
+/// Something by which a service reaches beyond its own stack. See docs/estate.md, "Privileges".
+package struct Privilege: Sendable, Hashable, Codable {
+    package enum Kind: String, Sendable, Codable {
+        case dockerSocket, hostPath, capability, hostNetwork, volumeDriver, logDriver
+        case externalVolume, externalNetwork, externalSecret, externalConfig
+        /// Only `trivet add` lists this one: a new stack's secret has the name of one that is in use.
+        case estateSecret
+    }
+
+    package var kind: Kind
+    package var name: String
+    package var isReadOnly: Bool
+
+    package init(_ kind: Kind, _ name: String, isReadOnly: Bool = false) {
+        self.kind = kind
+        self.name = name
+        self.isReadOnly = isReadOnly
+    }
+}
+
+extension Privilege: CustomStringConvertible {
+    package var description: String {
+        let access = isReadOnly ? "read-only" : "writable"
+        return switch kind {
+        case .dockerSocket: "the Docker socket, through \(name) (root on every host)"
+        case .hostPath: "the host path \(name) (\(access))"
+        case .capability: "the capability \(name)"
+        case .hostNetwork: "the host's network"
+        case .volumeDriver: "a volume that the host mounts from \(name) (\(access))"
+        case .logDriver: "the log driver \(name), which connects from the host"
+        case .externalVolume: "the external volume \(name) (\(access))"
+        case .externalNetwork: "the external network \(name)"
+        case .externalSecret: "the external secret \(name)"
+        case .externalConfig: "the external config \(name)"
+        case .estateSecret: "the secret \(name), which the estate uses already"
+        }
+    }
+}

@@ -1,0 +1,54 @@
+import Engines
+import Escaping
+import Estate
+
+extension Stack {
+    /// The privileges of its running services, by service. They are read from the Swarm, so it does not matter who has deployed them.
+    func heldPrivileges(_ docker: Docker.Client) async throws -> [String: [Privilege]] {
+        let networks = try await docker.networkNames()
+        // The stack has a network of its own in the place of these, and keeps it.
+        let replaced = Set(proxyNetworks).subtracting(networks.values).map { Privilege(.externalNetwork, $0) }
+        var held: [String: [Privilege]] = [:]
+        for spec in try await docker.serviceSpecs(labelled: "\(Labels.stack)=\(name)") {
+            let service = (spec["Name"].text ?? "").trimmingBytePrefix("\(name)_")
+            let wanted = services.first { $0.name == service }?.privileges ?? []
+            held[service] =
+                access(of: spec["TaskTemplate"], networks: networks).privileges.map {
+                    wanted.contains($0) ? $0 : withoutSecrets($0)
+                }
+                + replaced.filter(wanted.contains)
+        }
+        return held
+    }
+
+    private func access(of task: JSONValue, networks: [String: String]) -> ServiceAccess {
+        let container = task["ContainerSpec"]
+        var access = ServiceAccess(stack: name, externals: Set(externals))
+        access.mounts = container["Mounts"].items.map { found in
+            var mount = ServiceAccess.Mount(
+                kind: found["Type"].text ?? "",
+                source: found["Source"].text ?? "",
+                isReadOnly: found["ReadOnly"] == true
+            )
+            let driver = found["VolumeOptions"]["DriverConfig"]
+            mount.driver = driver["Name"].text
+            mount.options = driver["Options"].members.compactMapValues(\.text)
+            return mount
+        }
+        access.capabilities = container["CapabilityAdd"].items.compactMap(\.text)
+        // Docker does not list the Swarm's own record of the host's network.
+        access.networks = task["Networks"].items.compactMap(\.["Target"].text).map { networks[$0] ?? "host" }
+        access.secrets = container["Secrets"].items.compactMap(\.["SecretName"].text)
+        access.configs = container["Configs"].items.compactMap(\.["ConfigName"].text)
+        access.logDriver = task["LogDriver"]["Name"].text
+        return access
+    }
+
+    private func withoutSecrets(_ privilege: Privilege) -> Privilege {
+        var shown = privilege
+        for case .secret(let name, let value) in text.parts {
+            shown.name = shown.name.replacingBytes(value.reveal(), with: SealedText(secret: name, value).shown)
+        }
+        return shown
+    }
+}

@@ -1,0 +1,89 @@
+internal import Escaping
+internal import Estate
+
+/// An application keeps the Compose files that people wrote, with one file over them for images, volumes and ports.
+extension Application {
+    /// - Parameter generated: the Compose file that was made of the running containers.
+    /// - Returns: nil where no files say exactly what runs.
+    func withOwnFiles(_ services: [OldService], _ generated: YAMLValue, _ old: OldServer, _ estate: Estate)
+        -> Application?
+    {
+        let ofPortainer = old.files.keys.filter { $0.containsBytes("/compose/") && $0.hasSuffix("ml") }.sorted().map {
+            [$0]
+        }
+        let joined = Set(services.flatMap(\.networks))
+        guard let wanted = meaning(in: estate, joined: joined) else { return nil }
+        // A password that is a part of a longer value, or quoted, may stay in a file.
+        let passwords = services.flatMap { $0.environment.filter(Self.isSecret).values }.filter { $0.count > 8 }
+        let overrides = "# What differs in this estate.\n" + Self.overrides(services, generated, wanted).block
+        for paths in [services[0].composeFiles] + ofPortainer {
+            guard !paths.isEmpty, paths.allSatisfy({ old.files[$0] != nil && Self.isComposeName($0) }) else { continue }
+            var own = self
+            own.copy(paths, from: old)
+            let copies = own.files.filter { files[$0.key] != $0.value }.values
+            guard !copies.contains(where: { text in passwords.contains(where: text.containsBytes) }) else { continue }
+            own.files["here.yaml"] = overrides
+            let all = (paths.map(Paths.name) + ["here.yaml"]).map { "stacks/\(name)/\($0)" }
+            own.spec.compose = all[0]
+            own.spec.overrides = Array(all.dropFirst())
+            own.origin = paths.joined(separator: ", ")
+            if own.meaning(in: estate, joined: joined) == wanted { return own }
+        }
+        return nil
+    }
+
+    private static func isComposeName(_ path: String) -> Bool {
+        [".yml", ".yaml"].contains(where: path.hasByteSuffix) && !Names.isObeyedFile(path)
+    }
+
+    /// Takes the Compose files and the env files beside them, with variables in the place of passwords.
+    private mutating func copy(_ paths: [String], from old: OldServer) {
+        files["compose.yaml"] = nil
+        let beside = old.files.filter {
+            Paths.directory(of: $0.key) == Paths.directory(of: paths[0]) && $0.key.hasSuffix(".env")
+        }
+        for (path, text) in beside.sorted(by: <) {
+            files[Paths.name(of: path)] = FileText.variables(in: text).sorted(by: <).map { key, value in
+                Self.isSecret(key, value)
+                    ? "\(key)=${\(variable(key, holding: value))}\n" : "\(key)=\(Quote.environmentValue(value))\n"
+            }.joined()
+        }
+        for path in paths {
+            files[Paths.name(of: path)] = old.files[path]?.splitBytes(at: "\n", keepingEmpty: true).map(hiding).joined(
+                separator: "\n"
+            )
+        }
+    }
+
+    private static func overrides(_ services: [OldService], _ generated: YAMLValue, _ wanted: [String: ServiceMeaning])
+        -> YAMLValue
+    {
+        var changes = generated
+        for key in ["volumes", "configs", "secrets"] {
+            changes[key] = generated[key].map { .number("!override \($0.flow)") }
+        }
+        for service in services {
+            let keys = generated["services"]?[service.name] ?? .mapping([])
+            var change = YAMLValue.mapping(keys.entries.filter { ["image", "stop_grace_period"].contains($0.key) })
+            if service.localImage != nil { change["build"] = .number("!reset null") }
+            for key in ["volumes", "ports", "configs", "secrets"] {
+                change[key] = keys[key].map { .number("!override \($0.flow)") }
+            }
+            if !service.ports.isEmpty { change.setDefault("ports", .number("!reset []")) }
+            if !service.mounts.isEmpty { change.setDefault("volumes", .number("!reset []")) }
+            for entry in keys["environment"]?.entries ?? []
+            where wanted[service.name]?.environment[entry.key] != service.environment[entry.key].map(Escape.dollars) {
+                change.set(["environment", entry.key], to: entry.value)
+            }
+            changes["services"]?[service.name] = change
+        }
+        return changes
+    }
+
+    /// Nil where its files have faults.
+    private func meaning(in estate: Estate, joined: Set<String>) -> [String: ServiceMeaning]? {
+        var fitted = self
+        fitted.fit(to: estate)
+        return fitted.read(in: estate).stack.flatMap { ServiceMeaning.all(of: $0, joined: joined) }
+    }
+}
