@@ -28,6 +28,20 @@ package enum Escape {
     /// For an argument without spaces in a command line of a systemd unit.
     package static func systemdArgument(_ text: String) -> String { text.escaping(["$": "$$", "\\": #"\\"#]) }
 
+    /// For the command of a line in a crontab.
+    package static func cron(_ text: String) -> String { text.backslashing("%") }
+
+    /// For one line of Markdown. Code spans stay, and nothing else becomes HTML, a link or emphasis.
+    package static func markdown(_ line: String) -> String {
+        let prose = { (text: String) in text.escaping(["&": "&amp;", "<": "&lt;"]).backslashing(#"\`*[]"#) }
+        let parts = line.splitBytes(at: "`", keepingEmpty: true)
+        // Markdown would pair an odd backtick, or two in a row, differently.
+        guard !parts.count.isMultiple(of: 2), !line.containsBytes("``") else { return prose(line) }
+        return parts.enumerated().map { index, part in index.isMultiple(of: 2) ? prose(part) : part }.joined(
+            separator: "`"
+        )
+    }
+
     /// For `LIKE`, and for the database in a `GRANT`.
     package static func sqlPattern(_ text: String) -> String { text.backslashing(#"\_%"#) }
 

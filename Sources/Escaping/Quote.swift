@@ -9,6 +9,25 @@ package enum Quote {
     /// One word for a POSIX shell, in quotes even where it needs none.
     package static func shellAlways(_ word: String) -> String { "'" + word.replacingBytes("'", with: #"'\''"#) + "'" }
 
+    /// Expands a variable without splitting it, whichever quotes the script before it has left open.
+    package static func shellVariable(_ name: String, after script: some Sequence<UInt8>) -> String {
+        let single = UInt8(ascii: "'")
+        let double = UInt8(ascii: "\"")
+        var open: UInt8?
+        var isEscaped = false
+        for byte in script {
+            if !isEscaped, byte == open || open == nil && [single, double].contains(byte) {
+                open = open == nil ? byte : nil
+            }
+            isEscaped = !isEscaped && byte == UInt8(ascii: "\\") && open != single
+        }
+        return switch open {
+        case single: #"'"${\#(name)}"'"#
+        case double: "${\(name)}"
+        default: #""${\#(name)}""#
+        }
+    }
+
     /// The name of a database, table or column in MariaDB.
     package static func sqlName(_ name: String) -> String { "`" + name.replacingBytes("`", with: "``") + "`" }
 

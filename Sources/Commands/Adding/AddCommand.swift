@@ -73,16 +73,13 @@ struct AddCommand: AsyncParsableCommand {
         let added = try AddedStack(made, from: source, into: workspace, secrets: secrets)
         try confirm(added.grants)
         try await added.write()
-        let kept = made.secrets.keys.filter { secrets[$0] != nil }.sorted().map {
-            "the secret \($0) keeps the value it has"
-        }
         let files = (added.layout.files.keys + added.layout.directories.keys.map { "\($0)/" }).sorted()
         let report = Report(
             stack: name,
             files: files,
             secrets: added.secrets.keys.sorted(),
             routes: added.spec.routes,
-            notes: made.remarks + kept,
+            notes: added.remarks,
             privileges: added.grants
         )
         if format == .json { try Listing.json(report) } else { tell(report, added.spec, workspace) }

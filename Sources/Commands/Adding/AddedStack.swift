@@ -16,6 +16,8 @@ struct AddedStack {
     private(set) var spec: StackSpec
     private(set) var layout: StackLayout
     private(set) var secrets: [String: Secret]
+    private(set) var remarks: [String] = []
+    private let knownSecrets: KnownSecrets
     private var estateText = ""
     private let workspace: Workspace
 
@@ -34,12 +36,20 @@ struct AddedStack {
         guard addition.faults.isEmpty else {
             throw InvalidEstate(faults: addition.faults.map { Self.named($0, at: source) })
         }
-        // A secret of an earlier try may be in the application's data already.
-        secrets = addition.secrets.filter { known[$0.key] == nil }
+        secrets = addition.secrets
+        knownSecrets = KnownSecrets(
+            Array(known.values) + addition.secrets.values,
+            publicNames: addition.publicNames + [spec.name] + spec.routes.map(\.hostName)
+        )
         layout = try StackLayout(addition, from: source, into: workspace)
         spec.compose = layout.placed(spec.compose)
         spec.overrides = spec.overrides?.map(layout.placed)
         spec.reads = layout.reads
+        remarks = addition.remarks.map(knownSecrets.redacted)
+        extractSecrets(parsed: Set(addition.parsedFiles.map(layout.placed)))
+        // A secret of an earlier try may be in the application's data already.
+        remarks += secrets.keys.filter { known[$0] != nil }.sorted().map { "the secret \($0) keeps the value it has" }
+        secrets = secrets.filter { known[$0.key] == nil }
         guard let text = EstateText.adding(spec, to: try workspace.text()) else {
             throw Failure(
                 .invalid,
@@ -60,6 +70,41 @@ struct AddedStack {
             with: "there is no file `\(source.server ?? "")/"
         )
         return fault
+    }
+
+    private mutating func extractSecrets(parsed: Set<String>) {
+        var extraction = SecretExtraction(spec: spec, secrets: secrets)
+        extraction.extractFromEnvironment(knownSecrets)
+        for (path, text) in layout.files.sorted(by: { $0.key < $1.key }) {
+            layout.files[path] = extraction.extract(knownSecrets, from: text, isParsed: parsed.contains(path))
+            if layout.files[path] != text { remarks.append("\(path) has a placeholder where the source has a secret") }
+        }
+        spec = extraction.spec
+        secrets = extraction.secrets
+    }
+
+    /// Searches everything that is about to be written.
+    private func refuseRemainingSecrets() async throws {
+        var texts = layout.files
+        texts[workspace.file] = EstateText.lines(of: spec).joined(separator: "\n")
+        let files = texts.filter { !knownSecrets.matches(in: $0.value).isEmpty }.keys.sorted()
+        let inDirectories = try await DirectorySearch.files(
+            in: layout.directories.values.map { "/" + $0 },
+            containing: knownSecrets.distinctiveTexts
+        )
+        let problem = "it contains the value of a secret, which would be written to a plain file of the estate"
+        let faults =
+            files.map {
+                Fault(file: $0, problem: problem, remedy: "remove the value from the source, or choose another secret")
+            }
+            + inDirectories.map {
+                Fault(
+                    file: $0,
+                    problem: problem,
+                    remedy: "move it out of the source, and later into the volume with `trivet volume copy`"
+                )
+            }
+        guard faults.isEmpty else { throw InvalidEstate(faults: faults) }
     }
 
     private func check(_ secrets: [String: Secret], _ source: AddSource) throws -> CheckResult {
@@ -96,6 +141,7 @@ struct AddedStack {
 
     /// The estate file comes last: until then the same command can be run again.
     func write() async throws {
+        try await refuseRemainingSecrets()
         try await layout.write()
         if !secrets.isEmpty { try await workspace.store.update { $0.merge(secrets) { old, _ in old } } }
         try workspace.write(estateText)

@@ -6,6 +6,7 @@ internal import Hosts
 internal import Moving
 internal import Planning
 internal import Systems
+internal import Trust
 
 /// `trivet move`
 struct MoveCommand: AsyncParsableCommand {
@@ -99,7 +100,7 @@ struct MoveCommand: AsyncParsableCommand {
             )
         }
         let file = Paths.join(Paths.directory(of: stack.compose), MovePlan.file)
-        guard let plan = try? JSONDecoder().decode(MovePlan.self, from: Data((workspace.files.text(file) ?? "").utf8))
+        guard var plan = try? JSONDecoder().decode(MovePlan.self, from: Data((workspace.files.text(file) ?? "").utf8))
         else {
             throw Failure(
                 .invalid,
@@ -107,6 +108,7 @@ struct MoveCommand: AsyncParsableCommand {
                 next: "take it from version control, or remove the stack and `trivet adopt \(login)`"
             )
         }
+        plan.revealCron(of: stack, secrets: try await workspace.store.load())
         guard plan.faults.isEmpty else {
             throw InvalidEstate(
                 faults: plan.faults.map { Fault(file: file, problem: $0, remedy: "correct or remove that entry") }

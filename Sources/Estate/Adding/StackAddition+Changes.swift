@@ -90,11 +90,17 @@ extension StackAddition {
             dropPorts(of: service)
             // Debian 13 has no such file.
             if let target = service.mounts.first(where: { $0["source"]?.text == "/etc/timezone" })?["target"]?.text {
-                changes.set(["services", service.name, "volumes"], to: .texts(["/dev/null:\(target):ro"]))
+                addMount("/dev/null:\(target):ro", to: service)
             }
+            mountFilesWithSecrets(of: service)
             fillPasswords(of: service, allowsEmpty: allowsEmpty)
         }
         shareVolumes(services)
+    }
+
+    func addMount(_ mount: String, to service: ServiceConversion) {
+        let earlier = changes["services"]?[service.name]?["volumes"]?.items ?? []
+        changes.set(["services", service.name, "volumes"], to: .list(earlier + [.text(mount)]))
     }
 
     /// A route takes the place of a fixed port, and the engines keep theirs.

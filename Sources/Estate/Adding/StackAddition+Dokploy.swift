@@ -58,10 +58,26 @@ extension StackAddition {
     private func write(_ mount: YAMLValue, _ template: inout DokployTemplate) {
         guard let name = mount["filePath"]?.text, let content = mount["content"]?.text else { return }
         let path = "../files/" + Paths.components(of: name).filter { $0 != ".." }.joined(separator: "/")
-        let filled = template.fill(content)
+        var extraction = SecretExtraction(spec: spec, secrets: secrets)
+        let filled = template.fill(content) { SecretPlaceholder.text(for: extraction.variable(holding: $0)) }
+        spec = extraction.spec
+        secrets = extraction.secrets
         written[beside(path)] = filled.text
-        if filled.isSecret {
-            remarks.append("\(Paths.name(of: path)) holds a password: keep it out of version control")
+        if filled.isSecret { filesWithSecrets.append(path) }
+    }
+
+    /// A directory is copied into its volume as it is. A file in it that has a placeholder is therefore mounted over its copy.
+    func mountFilesWithSecrets(of service: ServiceConversion) {
+        for mount in service.mounts {
+            guard let directory = service.parts.directories[mount["source"]?.text ?? ""],
+                let target = mount["target"]?.text
+            else { continue }
+            for file in filesWithSecrets
+            where catalogueFaults.spend(1, of: .values, at: nil) && Paths.isWithin(beside(file), directory) {
+                let place = Paths.join(target, Paths.rest(of: beside(file), behind: directory))
+                addMount(Escape.dollars("\(file):\(place):ro"), to: service)
+                remarks.append("\(service.name): \(place) holds a secret, so it is a read-only config")
+            }
         }
     }
 }

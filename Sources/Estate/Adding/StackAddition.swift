@@ -30,11 +30,15 @@ package final class StackAddition {
 
     package internal(set) var spec: StackSpec
     /// New ones, by their names.
-    package private(set) var secrets: [String: Secret] = [:]
+    package internal(set) var secrets: [String: Secret] = [:]
     /// Files to write, by their paths among those of the source.
     package internal(set) var written: [String: String] = [:]
     /// What the operator should know.
     package internal(set) var remarks: [String] = []
+    /// The Compose and env files among those of the source.
+    package private(set) var parsedFiles: Set<String> = []
+    /// The names of its services and images.
+    package private(set) var publicNames: [String] = []
     /// Why it cannot be added.
     package private(set) var faults: [Fault] = []
 
@@ -45,6 +49,8 @@ package final class StackAddition {
     lazy var catalogueFaults = FaultList(file: spec.compose)
     /// A conversion that has exceeded a limit. It is not repeated.
     private var exhausted: StackConversion?
+    /// The files of a template that have placeholders for secrets, by their paths from the Compose file.
+    var filesWithSecrets: [String] = []
     /// Merged over the Compose file.
     var changes = YAMLValue.mapping([])
     /// A catalogue's own value for a variable, given what the file says of a required one.
@@ -135,6 +141,8 @@ package final class StackAddition {
         _ = conversion.run()
         conversion.inspect = { _ in }
         if conversion.faults.budget.isExhausted { exhausted = conversion }
+        parsedFiles = conversion.files.parsed
+        publicNames = services.flatMap { [$0.name, $0.image] }
         return (conversion, services)
     }
 

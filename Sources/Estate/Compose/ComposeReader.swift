@@ -17,7 +17,9 @@ package enum ComposeReader {
             note.text = conversion.secrets.shown(note.text)
             return note
         }
-        return ComposeReading(stack: faults.isEmpty ? deployable : nil, faults: faults, notes: notes)
+        var reading = ComposeReading(stack: faults.isEmpty ? deployable : nil, faults: faults, notes: notes)
+        reading.parsedFiles = conversion.files.parsed
+        return reading
     }
 }
 

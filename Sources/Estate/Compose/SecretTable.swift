@@ -1,4 +1,5 @@
 internal import Crypto
+internal import Escaping
 
 /// Stands in for secret values while a Compose file is worked on: the text holds marks, the values stay here.
 final class SecretTable {
@@ -26,7 +27,7 @@ final class SecretTable {
 
     /// The text with its secrets, each value passed through `transform` first.
     func seal(_ text: String, transform: (String) -> String = { $0 }) -> SealedText {
-        guard !secrets.isEmpty else { return SealedText(text) }
+        guard !secrets.isEmpty, text.containsBytes(String(Self.open)) else { return SealedText(text) }
         var parts: [SealedText.Part] = []
         var clear = String.UnicodeScalarView()
         var rest = text.unicodeScalars[...]

@@ -76,7 +76,8 @@ extension ServiceConversion {
     func addConfig(_ content: String, named source: String, at target: String, isReadOnly: Bool, _ cursor: Cursor) {
         // Swarm takes no empty config.
         let content = content.isEmpty && Self.looksLikeFile(source) ? "\n" : content
-        let bytes = FileText.bytes(of: content)
+        let sealed = stack.secrets.seal(content)
+        let bytes = FileText.bytes(of: sealed.reveal())
         guard stack.faults.spend(bytes.count, of: .bytes, at: cursor.position) else { return }
         guard (1..<StackConversion.AttachmentKind.config.limit).contains(bytes.count) else {
             return cursor.fault(
@@ -86,7 +87,7 @@ extension ServiceConversion {
         }
         let key = "\(stack.name(of: stack.beside(source, at: cursor)))_\(stack.secrets.digest(of: content, length: 12))"
         if parts.configs[key] == nil {
-            stack.attachments.append(Stack.Attachment(path: "configs/\(key)", content: SealedText(content)))
+            stack.attachments.append(Stack.Attachment(path: "configs/\(key)", content: sealed))
             let name = "\(stack.spec.name)_\(key.suffix(62 - min(40, stack.spec.name.count)))"
             parts.configs[key] = .texts(["name": name, "file": "./configs/\(key)"])
         }

@@ -185,6 +185,8 @@ package struct ComposeReading: Sendable, Equatable {
     package var stack: Stack?
     package var faults: [Fault]
     package var notes: [Note]
+    /// The Compose and env files that were read.
+    package var parsedFiles: Set<String> = []
 
     package init(stack: Stack?, faults: [Fault], notes: [Note] = []) {
         self.stack = stack

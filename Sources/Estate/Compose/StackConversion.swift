@@ -36,6 +36,7 @@ final class StackConversion {
     /// Values for `${…}`: the estate's over those of `.env`; never the operator's own environment.
     func loadVariables() {
         let given = spec.environment.reduce(into: [:]) { $0[$1.name] = value(of: $1) }
+        files.variables = given
         environment = variables(in: [Paths.join(Paths.directory(of: spec.compose), ".env")], under: given)
         environment["COMPOSE_PROJECT_NAME"] = environment["COMPOSE_PROJECT_NAME"] ?? spec.name
     }

@@ -4,6 +4,10 @@ import Escaping
 final class StackFiles {
     /// The real paths of the files and directories that were read outside the estate's directory.
     private(set) var outside: Set<String> = []
+    /// The Compose and env files among those that were read.
+    private(set) var parsed: Set<String> = []
+    /// The values for placeholders: the stack's `env`, with marks for its secrets.
+    var variables: [String: String] = [:]
     private let source: FileSource
     private let spec: StackSpec
     private let faults: FaultList
@@ -22,7 +26,8 @@ final class StackFiles {
             // `.env` may be a link to the directory of a virtual environment.
             if source.realPath(path) != nil, source.isDirectory(path) { return nil }
             try admit(path)
-            return try source.read(path)
+            return try source.read(path).map { text in try SecretPlaceholder.fill(text) { try value(of: $0, in: path) }
+            }
         } catch {
             throw FileRefusal(error, reading: path)
         }
@@ -31,6 +36,7 @@ final class StackFiles {
     /// A file that is parsed, and therefore charged for each use.
     func text(_ path: String) throws(FileRefusal) -> String? {
         guard let content = charge(try read(path), of: path) else { return nil }
+        parsed.insert(path)
         do { return try FileSource.decoded(content) } catch { throw FileRefusal(error, reading: path) }
     }
 
@@ -44,6 +50,16 @@ final class StackFiles {
         guard count(path), source.isDirectory(path) else { return false }
         try admit(path)
         return true
+    }
+
+    private func value(of variable: String, in path: String) throws -> String {
+        guard let value = variables[variable] else {
+            throw FileRefusal(
+                "`\(path)` uses `\(SecretPlaceholder.text(for: variable))`, which is not set",
+                "write `env: { \(variable): !secret … }` for `\(spec.name)` in the estate file"
+            )
+        }
+        return charge(value, of: path) ?? ""
     }
 
     private func count(_ path: String) -> Bool {

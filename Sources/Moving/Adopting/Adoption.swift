@@ -1,8 +1,6 @@
-internal import Engines
 internal import Escaping
 package import Estate
 internal import FoundationEssentials
-internal import Systems
 
 /// What an old server adds to an estate's directory. Pure; an application that cannot move is only told of.
 package struct Adoption: Sendable {
@@ -17,14 +15,23 @@ package struct Adoption: Sendable {
         package var decisions: [String]
         /// Why it was not added.
         package var obstacles: [String]
+
+        func redacted(by known: KnownSecrets) -> Entry {
+            var entry = self
+            entry.origin = known.redacted(origin)
+            entry.moves = moves.map(known.redacted)
+            entry.decisions = decisions.map(known.redacted)
+            entry.obstacles = obstacles.map(known.redacted)
+            return entry
+        }
     }
 
     package private(set) var estateText: String
     package private(set) var files: [String: String] = [:]
     package private(set) var secrets: [String: Secret] = [:]
     package private(set) var entries: [Entry] = []
-    private var rest: [String] = []
-    private let login: String
+    private(set) var rest: [String] = []
+    let login: String
 
     package init(
         _ old: OldServer,
@@ -36,6 +43,7 @@ package struct Adoption: Sendable {
     ) {
         (estateText, self.login) = (text, login)
         let all = Self.applications(of: old, in: estate, login: login)
+        let search = KnownSecrets(all, of: old, besides: known)
         for var application in all {
             let databases = application.logins.map(\.database).unique
             application.spec.from = login
@@ -58,32 +66,11 @@ package struct Adoption: Sendable {
                 )
             }
             if application.obstacles.isEmpty, estate.stack(named: application.name) == nil {
-                application.obstacles = add(application, source, known)
+                application.obstacles = add(application, to: estate, source, known, search)
             }
-            entries.append(entry(application, old))
+            entries.append(entry(application, old).redacted(by: search))
         }
-        let engines = ["sshd", "apache2", "nginx", "mariadbd", "mysqld", "docker", "containerd", "systemd"]
-        rest = old.databases.sizes.keys.sorted().filter { name in
-            !all.contains { $0.logins.contains { $0.database == name } }
-        }.map {
-            "the database \($0): no application's settings have its password; `trivet db follow \(login):\($0)` brings it"
-        }
-        rest += CronLine.all(of: old).filter { line in !all.contains { $0.plan.cron.contains(line.text) } }.map {
-            "a line of cron that runs `\($0.command.prefix { $0 != " " })`"
-        }
-        rest += OldSite.all(of: old).map { $0.names[0] }.filter { name in !entries.contains { $0.routes.contains(name) }
-        }.map { "the site \($0)" }
-        rest += old.lines("host", "ports").filter { !engines.contains(where: $0.hasPrefix) }.map {
-            $0.replacingBytes(" ", with: " at port ")
-        }
-        rest += old.lines("host", "timers").map { "the timer \($0)" }
-        rest += old.docker("containers").filter {
-            $0["State"]["Running"] != true && $0["Config"]["Labels"]["com.docker.swarm.task.id"] == .null
-        }
-        .map { "the stopped container \($0["Name"].text?.dropFirst() ?? "")" }
-        rest += (old.found["certificate"] ?? [:]).keys.sorted().map {
-            "the certificate of \($0): change the DNS before \(old.lines("certificate", $0).joined())"
-        }
+        rest = remains(of: old, besides: all).map(search.redacted)
     }
 
     private static func applications(of old: OldServer, in estate: Estate, login: String) -> [Application] {
@@ -120,24 +107,43 @@ package struct Adoption: Sendable {
     }
 
     /// - Returns: its faults; then nothing is added.
-    private mutating func add(_ application: Application, _ source: FileSource, _ known: [String: Secret]) -> [String] {
+    private mutating func add(
+        _ application: Application,
+        to estate: Estate,
+        _ source: FileSource,
+        _ known: [String: Secret],
+        _ search: KnownSecrets
+    ) -> [String] {
         var application = application
+        let password = application.logins.first.map { application.secret($0.password, for: "db") }
+        application.extract(search, in: estate)
         var text = EstateText.adding(application.spec, to: estateText)
-        if let login = application.logins.first {
+        if let login = application.logins.first, let password {
             var database = YAMLValue.texts(["user": login.user, "routing": "writer"])
-            database["password"] = .number("!secret \(application.secret(login.password, for: "db"))")
+            database["password"] = .number("!secret \(password)")
             text = text.flatMap {
                 EstateText.adding(.number(database.flow), at: ["database", "databases", login.database], to: $0)
             }
         }
         for (index, job) in application.jobs.enumerated() {
-            text = text.flatMap { EstateText.adding(job, at: ["jobs", "\(application.name)-\(index + 1)"], to: $0) }
+            text = text.flatMap {
+                EstateText.adding(
+                    job.entry(in: application.name),
+                    at: ["jobs", "\(application.name)-\(index + 1)"],
+                    to: $0
+                )
+            }
         }
         guard let text else { return ["the estate file has a database or job of its name already, or no place for it"] }
-        let encoder = StatusCoding.encoder()
-        encoder.outputFormatting.formUnion([.prettyPrinted, .withoutEscapingSlashes])
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys, .prettyPrinted, .withoutEscapingSlashes]
         application.files[MovePlan.file] = (try? encoder.encode(application.plan)).map {
             String(decoding: $0, as: UTF8.self) + "\n"
+        }
+        var leaking = application.placed.filter { !search.matches(in: $0.value).isEmpty }.keys.sorted()
+        if search.matches(in: text).count > search.matches(in: estateText).count { leaking.append("the estate file") }
+        guard leaking.isEmpty else {
+            return leaking.map { "\($0) would hold a password in plain text; write its stack by hand" }
         }
         let taken =
             application.placed.filter { (try? source.read($0)) ?? $1 != $1 }.map(\.key)
@@ -168,7 +174,7 @@ package struct Adoption: Sendable {
             + application.spec.routes.map { "the route \($0.hostName)" }
         moves +=
             plan.images.keys.sorted().map { "the image \($0)" }
-            + application.jobs.map { "a job, \($0["at"]?.text ?? "")" }
+            + application.jobs.map { "a job, \($0.schedule)" }
         let findings = old.databases.findings(of: plan.databases).map {
             "\($0.object): \($0.problem)"
                 + ($0.statement == nil ? "" : "; `trivet db check \(login):\($0.database) --fix`")
@@ -184,23 +190,5 @@ package struct Adoption: Sendable {
             decisions: plan.decisions + findings,
             obstacles: application.obstacles
         )
-    }
-
-    /// `MOVING.md`
-    package var report: String {
-        func list(_ title: String, _ lines: [String]) -> String {
-            lines.isEmpty ? "" : "\n\(title)\n\n" + lines.map { "- \($0)\n" }.joined()
-        }
-        let parts = entries.sorted {
-            ($0.obstacles.count, $0.outage, $0.name) < ($1.obstacles.count, $1.outage, $1.name)
-        }.map { entry in
-            let head = "\n## \(entry.name)\n\nMade of \(entry.origin). \(ByteCount.text(entry.bytes))"
-            guard entry.obstacles.isEmpty else { return "\(head).\n" + list("Not added:", entry.obstacles) }
-            return "\(head), about \(Age.text(entry.outage)) of outage: `trivet move \(entry.name)`\n"
-                + list("Goes by itself:", entry.moves) + list("For you to decide:", entry.decisions)
-        }
-        return
-            "# Moving in from \(login)\n\nFirst `trivet apply`, which makes the new stacks paused. Then one after the other, in this order.\n"
-            + parts.joined() + list("## What stays there", rest)
     }
 }

@@ -209,7 +209,7 @@ extension Application {
                 ).first
             else { continue }
             let command = String(line.command[end...])
-            add(line, to: service.name, as: ["sh", "-c", command])
+            add(line, to: service.name, script: command)
             if service.isDatabase || line.command[..<end].contains("-u")
                 || command.contains(where: ">|".contains) && !command.contains("/dev/null")
             {

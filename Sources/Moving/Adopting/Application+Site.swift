@@ -57,7 +57,7 @@ extension Application {
             plan.decisions.append("if it sends mail by the old server, give it a relay")
         }
         for line in CronLine.all(of: old) where line.command.contains(top + "/") || line.command.contains(top + " ") {
-            add(line, to: "web", as: ["with-database", "runuser", "-u", line.user, "--", "sh", "-c", line.command])
+            add(line, to: "web", script: line.command, launcher: ["with-database", "runuser", "-u", line.user, "--"])
             if !["root", "www-data"].contains(line.user) {
                 plan.decisions.append("a job runs as \(line.user): add that user in the Dockerfile")
             }

@@ -3,13 +3,27 @@ internal import Estate
 
 /// One application of an old server, on its way to a stack.
 struct Application {
+    struct CronJob {
+        var service: String
+        var schedule: String
+        /// The words before `sh -c`.
+        var launcher: [String]
+        var script: String
+
+        func entry(in stack: String) -> YAMLValue {
+            var job = YAMLValue.texts(["run": "\(stack)/\(service)", "at": schedule])
+            job["command"] = .number(YAMLValue.texts(launcher + ["sh", "-c", script]).flow)
+            return job
+        }
+    }
+
     var spec: StackSpec
     var plan = MovePlan()
     /// By their names in its directory.
     var files: [String: String] = [:]
     var secrets: [String: Secret] = [:]
     var logins: [OldDatabases.Login] = []
-    var jobs: [YAMLValue] = []
+    var jobs: [CronJob] = []
     /// What it is made of.
     var origin = ""
     /// Why it is not added.
@@ -78,14 +92,12 @@ struct Application {
         return short
     }
 
-    mutating func add(_ line: CronLine, to service: String, as command: [String]) {
+    mutating func add(_ line: CronLine, to service: String, script: String, launcher: [String] = []) {
         plan.cron.append(line.text)
         guard let schedule = line.schedule else {
             return plan.decisions.append("`jobs:` has no words for the times of `\(line.text)`; it stops with the move")
         }
-        var job = YAMLValue.texts(["run": "\(name)/\(service)", "at": schedule])
-        job["command"] = .number(YAMLValue.texts(command).flow)
-        jobs.append(job)
+        jobs.append(CronJob(service: service, schedule: schedule, launcher: launcher, script: script))
     }
 
     /// A site that restricts its visitors is not opened to all by a slip.

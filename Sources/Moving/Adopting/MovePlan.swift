@@ -1,5 +1,5 @@
 internal import Escaping
-internal import Estate
+package import Estate
 
 /// What belongs to one application on an old server: `moving.json` beside its Compose file. See docs/moving-in.md.
 package struct MovePlan: Sendable, Equatable, Codable {
@@ -25,6 +25,8 @@ package struct MovePlan: Sendable, Equatable, Codable {
     /// `USER@HOST` of MariaDB that no other application has.
     var accounts: [String] = []
     var cron: [String] = []
+    /// The variables of the stack's `env` whose secrets hold further lines of cron, because those have passwords.
+    var secretCron: [String]?
     /// Images that only the old server has: their IDs, by their names here.
     var images: [String: String] = [:]
     /// The image that is built from the Dockerfile beside it.
@@ -32,6 +34,15 @@ package struct MovePlan: Sendable, Equatable, Codable {
     package var decisions: [String] = []
 
     package init() {}
+
+    /// Takes the lines of cron that have passwords from the secrets.
+    package mutating func revealCron(of stack: StackSpec, secrets: [String: Secret]) {
+        for variable in stack.environment where secretCron?.contains(variable.name) == true {
+            guard case .secret(let reference) = variable.value, let line = secrets[reference.name] else { continue }
+            cron.append(line.reveal())
+            secretCron?.removeAll { $0 == variable.name }
+        }
+    }
 
     /// The values that the scripts of a move would misread. They come from the old server, and travel as lists with an entry a line.
     package var faults: [String] {
@@ -44,5 +55,6 @@ package struct MovePlan: Sendable, Equatable, Codable {
             + volumes.map { "\(Quote.json($0)) is not a valid volume name" }
             + databases.filter { !Names.isDatabase($0) }.map { "\(Quote.json($0)) is not a valid database name" }
             + ids.sorted().map { "\(Quote.json($0)) is not a valid image ID" }
+            + (secretCron ?? []).map { "the stack's `env` has no secret \($0) with a line of cron" }
     }
 }

@@ -34,6 +34,28 @@ struct CronLine: Equatable {
             ? ["@hourly": "hourly", "@daily": "daily 00:00", "@weekly": "sunday 00:00"][words[0]] : Self.schedule(words)
     }
 
+    /// The first word of its command. Of a variable only the name is given, since its value may be a password.
+    var program: String { command.bytes(before: " ").bytes(before: "=") }
+
+    /// The passwords that its command gives as `-pWORD` to a client of MariaDB, as `--password=WORD`, or in a variable.
+    var passwords: [String] {
+        let marks = ["--password=", "PASSWORD=", "PASSPHRASE=", "_PWD=", "TOKEN=", "SECRET="]
+        let named = marks.flatMap { command.splitBytes(at: $0, keepingEmpty: true).dropFirst() }
+        // For any other program, `-p` means something else.
+        let pieces = command.splitBytes(at: " -p", keepingEmpty: true)
+        let ofClients = zip(pieces, pieces.dropFirst()).compactMap { before, rest in
+            let program = before.splitBytes(atAnyOf: ";|&").last ?? ""
+            return ["mysql", "mariadb"].contains(where: program.containsBytes) ? rest : nil
+        }
+        return (named + ofClients).compactMap { rest in
+            let quote = ["'", "\""].first(where: rest.hasBytePrefix)
+            let unquoted = String(decoding: rest.utf8.prefix { !" \t;|&<>)'\"".utf8.contains($0) }, as: UTF8.self)
+            let word = quote.map { rest.trimmingBytePrefix($0).bytes(before: $0) } ?? unquoted
+            // Outside of single quotes, the shell would put something else in its place.
+            return word.isEmpty || quote != "'" && word.containsByte(of: "$`\\") ? nil : word
+        }
+    }
+
     private static func schedule(_ words: [String]) -> String? {
         let step = { (word: String) in word == "*" ? 1 : word.hasBytePrefix("*/") ? UInt8(word.dropFirst(2)) : nil }
         let days = ["sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"]

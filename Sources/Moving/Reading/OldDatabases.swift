@@ -2,7 +2,6 @@ internal import Crypto
 internal import Escaping
 internal import Estate
 internal import Planning
-internal import Systems
 
 /// The MariaDB or MySQL of an old server.
 package struct OldDatabases: Sendable {

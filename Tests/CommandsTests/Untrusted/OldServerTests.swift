@@ -60,6 +60,15 @@ extension OperatorMachine {
         #expect(machine.files.text("estate/MOVING.md")?.contains("the capability NET_ADMIN") == true)
     }
 
+    @Test func `do not put escapes, HTML or links into the report`() async throws {
+        let machine = try await OperatorMachine()
+        try await machine.adopt([
+            "host\ttimers": "\u{1b}[2J <img src=a> ![a](b)", "cron\t/etc/crontab": "@daily root a`<b>",
+        ]).expect(0)
+        let report = try #require(machine.files.text("estate/MOVING.md"))
+        #expect(report.contains(#"^\[\[2J &lt;img src=a> !\[a\](b)"#) && !report.containsByte(of: "\u{1b}<"))
+    }
+
     @Test func `do not get the operator's SSH agent`() async throws {
         let machine = try await OperatorMachine(["config": "ForwardAgent yes\nRemoteForward 1 127.0.0.1:1\n"])
         try await machine.adopt().expect(0)

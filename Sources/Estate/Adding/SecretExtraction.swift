@@ -1,0 +1,54 @@
+/// Moves secret values out of a new stack's files and settings, into secrets of its own.
+package struct SecretExtraction {
+    package private(set) var spec: StackSpec
+    /// The stack's new secrets, by name.
+    package private(set) var secrets: [String: Secret]
+
+    package init(spec: StackSpec, secrets: [String: Secret]) {
+        self.spec = spec
+        self.secrets = secrets
+    }
+
+    /// The variable of the stack's `env` that holds this value as a secret. It is added if there is none.
+    package mutating func variable(holding value: String) -> String {
+        let held = secret(holding: value)
+        if let known = spec.environment.first(where: { $0.value == held }) { return known.name }
+        let name = Self.numbered("TRIVET_SECRET_", besides: Set(spec.environment.map(\.name)))
+        spec.environment.append(EnvironmentValue(name: name, value: held))
+        return name
+    }
+
+    /// Returns the file with a placeholder for each secret. A binary file cannot have placeholders, and stays as it is.
+    ///
+    /// - Parameter isParsed: whether it is a Compose or env file, whose escapes Trivet undoes.
+    package mutating func extract(_ known: KnownSecrets, from text: String, isParsed: Bool) -> String {
+        guard !FileText.isBinary(text) else { return text }
+        return known.replacingMatches(in: text) { match in
+            SecretPlaceholder.text(for: variable(holding: isParsed ? match.parsed : match.written))
+        }
+    }
+
+    /// A plain value that contains a secret, such as the URL of a database, becomes a secret as a whole.
+    package mutating func extractFromEnvironment(_ known: KnownSecrets) {
+        for (index, variable) in spec.environment.enumerated() {
+            guard case .text(let text) = variable.value, !known.matches(in: "\(variable.name)=\(text)").isEmpty else {
+                continue
+            }
+            spec.environment[index].value = secret(holding: text)
+        }
+    }
+
+    private mutating func secret(holding value: String) -> EnvironmentValue.Value {
+        let name =
+            secrets.filter { $0.value == Secret(value) }.keys.min()
+            ?? Self.numbered("\(spec.name)-secret-", besides: Set(secrets.keys))
+        secrets[name] = Secret(value)
+        return .secret(SecretReference(name))
+    }
+
+    private static func numbered(_ stem: String, besides taken: Set<String>) -> String {
+        var number = 1
+        while taken.contains("\(stem)\(number)") { number += 1 }
+        return "\(stem)\(number)"
+    }
+}

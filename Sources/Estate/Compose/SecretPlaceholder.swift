@@ -1,0 +1,19 @@
+import Escaping
+
+/// `${trivet:NAME}` in any file that a stack reads stands for the value of `NAME` in the stack's `env`. It keeps a password out of a
+/// configuration file, in which Compose expands no variables.
+enum SecretPlaceholder {
+    private static let start = "${trivet:"
+
+    static func text(for variable: String) -> String { start + variable + "}" }
+
+    static func fill(_ text: String, with value: (_ variable: String) throws -> String) rethrows -> String {
+        guard !FileText.isBinary(text), text.containsBytes(start) else { return text }
+        let pieces = text.splitBytes(at: start, keepingEmpty: true)
+        return try pieces.dropFirst().reduce(into: pieces[0]) { filled, piece in
+            let name = piece.bytes(before: "}")
+            guard Names.isVariable(name), let rest = piece.bytes(after: "}") else { return filled += start + piece }
+            filled += try value(name) + rest
+        }
+    }
+}

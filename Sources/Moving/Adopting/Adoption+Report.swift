@@ -1,0 +1,54 @@
+internal import Engines
+internal import Escaping
+internal import Estate
+internal import Planning
+
+extension Adoption {
+    /// `MOVING.md`
+    package var report: String {
+        func list(_ title: String, _ lines: [String]) -> String {
+            lines.isEmpty ? "" : "\n\(title)\n\n" + lines.map { "- \(Self.markdown($0))\n" }.joined()
+        }
+        let parts = entries.sorted {
+            ($0.obstacles.count, $0.outage, $0.name) < ($1.obstacles.count, $1.outage, $1.name)
+        }.map { entry in
+            let head = "\n## \(entry.name)\n\nMade of \(Self.markdown(entry.origin)). \(ByteCount.text(entry.bytes))"
+            guard entry.obstacles.isEmpty else { return "\(head).\n" + list("Not added:", entry.obstacles) }
+            return "\(head), about \(Age.text(entry.outage)) of outage: `trivet move \(entry.name)`\n"
+                + list("Goes by itself:", entry.moves) + list("For you to decide:", entry.decisions)
+        }
+        return
+            "# Moving in from \(login)\n\nFirst `trivet apply`, which makes the new stacks paused. Then one after the other, in this order.\n"
+            + parts.joined() + list("## What stays there", rest)
+    }
+
+    /// The old server has written parts of each line, and the report is read in terminals and browsers.
+    private static func markdown(_ line: String) -> String { Escape.markdown(line.visible) }
+
+    /// Everything on the old server that belongs to no application.
+    func remains(of old: OldServer, besides all: [Application]) -> [String] {
+        let engines = ["sshd", "apache2", "nginx", "mariadbd", "mysqld", "docker", "containerd", "systemd"]
+        var rest = old.databases.sizes.keys.sorted().filter { name in
+            !all.contains { $0.logins.contains { $0.database == name } }
+        }.map {
+            "the database \($0): no application's settings have its password; `trivet db follow \(login):\($0)` brings it"
+        }
+        rest += CronLine.all(of: old).filter { line in !all.contains { $0.plan.cron.contains(line.text) } }.map {
+            "a line of cron that runs `\($0.program)`"
+        }
+        rest += OldSite.all(of: old).map { $0.names[0] }.filter { name in !entries.contains { $0.routes.contains(name) }
+        }.map { "the site \($0)" }
+        rest += old.lines("host", "ports").filter { !engines.contains(where: $0.hasPrefix) }.map {
+            $0.replacingBytes(" ", with: " at port ")
+        }
+        rest += old.lines("host", "timers").map { "the timer \($0)" }
+        rest += old.docker("containers").filter {
+            $0["State"]["Running"] != true && $0["Config"]["Labels"]["com.docker.swarm.task.id"] == .null
+        }
+        .map { "the stopped container \($0["Name"].text?.dropFirst() ?? "")" }
+        rest += (old.found["certificate"] ?? [:]).keys.sorted().map {
+            "the certificate of \($0): change the DNS before \(old.lines("certificate", $0).joined())"
+        }
+        return rest
+    }
+}

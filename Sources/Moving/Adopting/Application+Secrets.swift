@@ -1,0 +1,56 @@
+internal import Escaping
+internal import Estate
+
+extension KnownSecrets {
+    /// The estate's secrets, and every password that was found on the old server.
+    init(_ applications: [Application], of old: OldServer, besides estate: [String: Secret]) {
+        let logins = applications.flatMap(\.logins)
+        let passwords = logins.map(\.password) + CronLine.all(of: old).flatMap(\.passwords)
+        var names = logins.flatMap { [$0.database, $0.account] }
+        for application in applications {
+            names += [application.name] + application.spec.routes.map(\.hostName) + application.plan.folders.map(\.path)
+        }
+        for service in OldService.all(of: old) {
+            names += [service.name, service.image] + service.containers.keys + service.mounts.map(\.target)
+        }
+        self.init(
+            Array(estate.values) + applications.flatMap(\.secrets.values) + passwords.map(Secret.init),
+            publicNames: names
+        )
+    }
+}
+
+extension Application {
+    /// The last step before it is written. Its files get placeholders, and its jobs get their passwords from variables.
+    mutating func extract(_ known: KnownSecrets, in estate: Estate) {
+        let parsed = read(in: estate).parsedFiles
+        var extraction = SecretExtraction(spec: spec, secrets: secrets)
+        for (file, text) in files.sorted(by: <) {
+            files[file] = extraction.extract(known, from: text, isParsed: parsed.contains("stacks/\(name)/\(file)"))
+        }
+        var jobVariables = YAMLValue.mapping([])
+        for (index, job) in jobs.enumerated() {
+            jobs[index].script = known.replacingMatches(in: job.script) { match in
+                let variable = extraction.variable(holding: match.written)
+                // The service may have a variable of the plain name, with another value.
+                jobVariables.set(
+                    ["services", job.service, "environment", "JOB_\(variable)"],
+                    to: .text("${\(variable)}")
+                )
+                return Quote.shellVariable("JOB_\(variable)", after: job.script.utf8.prefix(match.range.lowerBound))
+            }
+        }
+        // The move needs the exact line to find it. A digest of it would let anybody try out passwords.
+        for line in plan.cron where !known.matches(in: line).isEmpty {
+            plan.cron.removeAll { $0 == line }
+            plan.secretCron = (plan.secretCron ?? []) + [extraction.variable(holding: line)]
+        }
+        spec = extraction.spec
+        secrets = extraction.secrets
+        plan.decisions = plan.decisions.map(known.redacted)
+        guard !jobVariables.isEmpty else { return }
+        files["jobs.trivet.yaml"] =
+            "# The passwords of jobs, which run with the environment of their service.\n" + jobVariables.block
+        spec.overrides = (spec.overrides ?? []) + ["stacks/\(name)/jobs.trivet.yaml"]
+    }
+}
