@@ -65,6 +65,27 @@ import Testing
         }
     }
 
+    @Test func `put back the tags that an old server's image has taken`() async throws {
+        let estate = try #require(EstateReader.read(AdoptionTests.text, file: "").value)
+        let functions = MovePlan().hostScript([":"], of: "a", in: estate, old: ("old", true), isBack: false, timeout: 1)
+        let call = #"""
+            there() { :; }
+            docker() {
+                case $1 in
+                    images) echo 'anchor:1 sha256:a' ;;
+                    load) printf 'Loaded image: %s\n' anchor:1 debian:latest ;;
+                    *) echo "$*" >&2 ;;
+                esac
+            }
+            load_image sha256:b wiki:1
+            """#
+        let result = try await Shell.run(Command("bash", ["-c", functions + "\n" + call]))
+        #expect(
+            !result.succeeded
+                && result.errors.hasPrefix("tag sha256:a anchor:1\nrmi -f debian:latest\nold has sent other")
+        )
+    }
+
     @Test func `get no entries that an old server has hidden behind a line break`() throws {
         let adoption = try AdoptionTests.adopted { container, old in
             let path = "/data\r\nother_files -t /payload"

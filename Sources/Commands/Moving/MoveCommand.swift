@@ -47,7 +47,10 @@ struct MoveCommand: AsyncParsableCommand {
                 otherwise: "it stays",
                 isSaid: yes
             )
-            try await OldLink(from ?? "", workspace).perform("unlink")
+            let link = try await OldLink(from ?? "", workspace)
+            // A database that still follows keeps the link. An agent that is too old for a safe one must not.
+            try? await link.restrictEarlierLinks()
+            try await link.perform("unlink")
             return Terminal.say("The link is gone. Remove `from:` from the stacks that have moved.")
         }
         let link = try await link(app, workspace)

@@ -122,11 +122,14 @@ struct OldLink: Sendable {
     }
 
     /// Comes before any contact with the old server, which could keep an unsafe link by refusing.
-    private func restrictEarlierLinks() async throws {
+    func restrictEarlierLinks() async throws {
         let restriction = OldServerLinks.restriction(in: estate)
         var command = workspace.connector.command(for: estate.hosts[0], script: "exec \(restriction)")
         command.timeout = restriction.timeout
         let result = try await Shell.run(command)
+        for server in result.lines {
+            Terminal.say("The link to \(server) was unsafe and is being restricted: \(OldServerLinks.consequences).")
+        }
         guard !result.succeeded else { return }
         throw Failure(
             result.status == 255 ? .unreachable : .refused,

@@ -48,10 +48,10 @@ forward() {
     systemctl enable -q --now "$1"
 }
 
-# remove_units SIDE UNIT…
+# remove_units SIDE UNIT…: without a reload of systemd, since this happens during the outage.
 remove_units() {
     # shellcheck disable=SC2016
-    "$1" run sh -c 'cd /etc/systemd/system; for unit; do [ ! -e "$unit" ] || { systemctl disable -q --no-reload "$unit"; systemctl stop -q "$unit" && rm "$unit"; }; done' sh "${@:2}"
+    "$1" run sh -c 'cd /etc/systemd/system; for unit; do [ ! -e "$unit" ] || { systemctl stop -q "$unit" && rm -f ./*.wants/"$unit" "$unit"; }; done' sh "${@:2}"
 }
 
 # link USER HOST PORT HOST-KEYS
@@ -66,11 +66,11 @@ link() {
 
 unlink() {
     [ -z "$(find /etc/mysql -name '99-trivet-follow-*' 2> /dev/null)" ] || fail 'a database still follows' 'finish its move, or `trivet db follow … --stop`'
-    # shellcheck disable=SC2029
-    ssh -F "$home/config" old "sed -i '/ trivet-moving$/d' .ssh/authorized_keys" || say "$OLD does not answer: remove the key trivet-moving there, if it returns"
+    remove_units here "$unit.service"
     close_changes there
     close_changes here
-    remove_units here "$unit.service"
+    # shellcheck disable=SC2029
+    ssh -F "$home/config" old "sed -i '/ trivet-moving$/d' .ssh/authorized_keys" || say "$OLD does not answer: remove the key trivet-moving there, if it returns"
     rm -rf "$home"
 }
 
@@ -112,15 +112,17 @@ as_owner() {
 # Lets TO reach the MariaDB of FROM, at changes_port. MariaDB takes a connection from root on its socket for its own root, and SSH connects as
 # root. The forward therefore ends at a relay whose user has no account in MariaDB.
 open_changes() {
-    local socket relay=trivet-relay-$OLD link=trivet-changes-$TO-$OLD
+    local socket shared='' relay=trivet-relay-$OLD link=trivet-changes-$TO-$OLD
     socket=$("$FROM" sql -e 'SELECT @@socket')
     [[ $socket =~ ^/[-/._a-zA-Z0-9]+$ ]] || fail "MariaDB's socket has an unusual path" 'give it an absolute path without spaces'
+    forward "$link" "$([ "$TO" = here ] && echo -L || echo -R) 127.0.0.1:$(changes_port):/run/trivet-relay-$port.sock"
+    # The relay's user has a /tmp of its own.
+    [[ $socket != ?(/var)/tmp/* ]] || shared=${socket%/*}
     printf '%s\n' '[Socket]' "ListenStream=/run/trivet-relay-$port.sock" 'RemoveOnStop=yes' '[Install]' 'WantedBy=sockets.target' |
         "$FROM" run tee "/etc/systemd/system/$relay.socket" > /dev/null
-    printf '%s\n' '[Service]' 'DynamicUser=yes' 'User=trivet-relay' "ExecStart=/lib/systemd/systemd-socket-proxyd $socket" |
+    printf '%s\n' '[Service]' 'DynamicUser=yes' 'User=trivet-relay' "BindReadOnlyPaths=$shared" "ExecStart=/lib/systemd/systemd-socket-proxyd $socket" |
         "$FROM" run tee "/etc/systemd/system/$relay.service" > /dev/null
     "$FROM" run systemctl enable -q --now "$relay.socket"
-    forward "$link" "$([ "$TO" = here ] && echo -L || echo -R) 127.0.0.1:$(changes_port):/run/trivet-relay-$port.sock"
     retry "$TO" run bash -c "read -n 1 -t 2 < /dev/tcp/127.0.0.1/$(changes_port)" && return
     close_changes "$TO"
     fail "the two databases do not reach each other through SSH" "allow forwarding in the sshd of $OLD; see journalctl -u $link -u $relay on both"
@@ -178,8 +180,8 @@ follow() {
     [ "$FROM" = here ] || there log_changes
     password=$(od -An -N15 -tx1 /dev/urandom | tr -d ' \n')
     "$FROM" sql <<< "CREATE OR REPLACE USER 'follow_$name'@localhost IDENTIFIED BY '$password'; GRANT REPLICATION SLAVE ON *.* TO 'follow_$name'@localhost"
-    place=$(load "$name")
     open_changes
+    place=$(load "$name") || { close_changes "$TO"; exit 1; }
     # A server that restarts follows on, and must not forget that it is this database alone.
     printf '[mysqld]\n%s.replicate_wild_do_table=%s.%%\n' "$name" "$name" | "$TO" run tee "/etc/mysql/mariadb.conf.d/99-trivet-follow-$name.cnf" > /dev/null
     "$TO" sql <<< "CHANGE MASTER '$name' TO MASTER_HOST='127.0.0.1', MASTER_PORT=$(changes_port), MASTER_USER='follow_$name',
@@ -369,9 +371,23 @@ begin() {
     admit_visitors
 }
 
+# load_image ID NAME: an image that is saved by its ID has no tags. Any that it brings would replace images of this host, and are put back.
+load_image() {
+    local known loaded tag id status=0
+    known=$(docker images --no-trunc --format '{{.Repository}}:{{.Tag}} {{.ID}}')
+    loaded=$(there run docker save "$1" | docker load -q) || status=$?
+    while read -r tag; do
+        id=$(awk -v tag="$tag" '$1 == tag { print $2; exit }' <<< "$known")
+        if [ -n "$id" ]; then docker tag "$id" "$tag"; else docker rmi -f "$tag" > /dev/null; fi || true
+    done < <(sed -n 's/^Loaded image: //p' <<< "$loaded")
+    [[ $loaded != *'Loaded image: '* ]] || fail "$OLD has sent other images than $1" 'find out whether that server is compromised'
+    [ $status = 0 ] || return $status
+    docker tag "${loaded##* }" "$2"
+}
+
 fetch_image() {
     docker manifest inspect "$2" > /dev/null 2>&1 && return
-    docker tag "$1" "$2" 2> /dev/null || docker tag "$(there run docker save "$1" | docker load -q | sed 's/^Loaded image[^:]*: //')" "$2"
+    docker tag "$1" "$2" 2> /dev/null || load_image "$1" "$2"
     docker push -q "$2" > /dev/null
 }
 

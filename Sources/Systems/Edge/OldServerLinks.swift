@@ -13,7 +13,7 @@ package struct OldServerLinks: ClusterStep {
             Change(
                 .change,
                 "restrict the link to \(servers.joined(separator: ", ")): no access to the databases, and only the moved names",
-                caution: "a database that follows pauses until the next `trivet move` or `trivet db follow`"
+                caution: OldServerLinks.consequences
             )
         }
     }
@@ -22,6 +22,10 @@ package struct OldServerLinks: ClusterStep {
     package static let directory = "/var/lib/trivet/moving"
     /// Where Caddy takes an old server's visitors. The port is reserved for the agent, which uses it only for UDP.
     package static let listener = "127.0.0.1:9741"
+
+    package static let consequences =
+        "a database that follows, and forwarding for a stack without `from`, pause until its next `trivet move` or `trivet db follow`; "
+        + "names under `edge.internal` or `cloudflare.protect` are no longer forwarded"
 
     private let estate: Estate
     private let linkedHosts: [String]

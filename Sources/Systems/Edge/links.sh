@@ -15,9 +15,10 @@ edit() {
     systemctl try-restart "trivet-moving-$1.service"
 }
 
-# restrict STACK…: closes the databases at once. The visitors of these stacks keep their way until the edge listens for them.
+# restrict STACK…: prints those servers, and closes the databases at once. The visitors of these stacks keep their way until the edge listens for them.
 restrict() {
     for server in $(unsafe_links); do
+        echo "$server"
         edit "$server" 's/ -R 127.0.0.1:9781:[^ ]+ -L [^ ]+//'
         mkdir -p "$MOVING/$server/stacks"
         for stack; do touch "$MOVING/$server/stacks/$stack"; done
