@@ -28,6 +28,14 @@ package enum Escape {
     /// For an argument without spaces in a command line of a systemd unit.
     package static func systemdArgument(_ text: String) -> String { text.escaping(["$": "$$", "\\": #"\\"#]) }
 
+    /// The ways in which people write a text in a shell: without quotes, in double quotes and in single quotes.
+    package static func shellSpellings(_ text: String) -> [String] {
+        [text.backslashing(#"\$`"' !&;|<>()*?#"#), text.backslashing(#"\$`""#), text.escaping(["'": #"'\''"#])]
+    }
+
+    /// For the inside of a single-quoted YAML scalar of one line.
+    package static func singleQuotedYAML(_ text: String) -> String { text.escaping(["'": "''"]) }
+
     /// For the command of a line in a crontab.
     package static func cron(_ text: String) -> String { text.backslashing("%") }
 

@@ -38,7 +38,7 @@ struct AddedStack {
         }
         secrets = addition.secrets
         knownSecrets = KnownSecrets(
-            Array(known.values) + addition.secrets.values,
+            (Array(known.values) + addition.secrets.values).filter { !addition.exampleValues.contains($0.reveal()) },
             publicNames: addition.publicNames + [spec.name] + spec.routes.map(\.hostName)
         )
         layout = try StackLayout(addition, from: source, into: workspace)

@@ -111,9 +111,18 @@ struct StackLayout {
         try stacks.move(staging.absolute(destination), to: Paths.name(of: destination))
     }
 
+    /// Whether the file has come with a directory, perhaps behind a link that stays inside the stack.
+    private func has(_ content: String, at path: String, in directory: ConfinedDirectory) -> Bool {
+        guard !path.hasSuffix(".env"), let real = GuardedFiles.realPath("\(directory.root)/\(path)"),
+            Paths.isWithin(real, HostFile.followed("\(directory.root)/\(destination)"))
+        else { return false }
+        return (try? workspace.guardedFiles.read(real)) == FileText.bytes(of: content)
+    }
+
     private func writeFiles(into directory: ConfinedDirectory) throws {
-        for path in files.keys { _ = try directory.absolute(path) }
-        for (path, content) in files {
+        let missing = files.filter { path, content in !has(content, at: path, in: directory) }
+        for path in missing.keys { _ = try directory.absolute(path) }
+        for (path, content) in missing {
             // Files of variables may hold passwords that Trivet does not know.
             let isPrivate = path.hasSuffix(".env") || privateFiles.contains(path)
             try directory.write(content, to: path, mode: isPrivate ? "0600" : "0644")

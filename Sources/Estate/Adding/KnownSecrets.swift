@@ -4,71 +4,90 @@ import Escaping
 ///
 /// A short value, a number or a word such as `postgres` occurs in files for other reasons. It counts only where a password would stand.
 package struct KnownSecrets {
+    /// One way in which a secret can be written.
+    package struct Spelling {
+        package var written: String
+        /// What the reader of Compose files makes of it.
+        package var inCompose: String
+        /// What a shell makes of it.
+        package var inShell: String
+        fileprivate var isDistinctive: Bool
+    }
+
     package struct Match {
         package var range: Range<Int>
-        /// The text as it stands there.
-        package var written: String
-        /// The same after the reader of Compose files has undone its escapes.
-        package var parsed: String
+        package var spelling: Spelling
     }
 
-    private struct Spelling {
-        var written: String
-        var parsed: String
-        var isDistinctive: Bool
-        var search: ByteSearch
-    }
-
-    private static let commonWords = "password localhost database postgresql production internal disabled".splitBytes(
-        at: " "
-    )
     private static let labels = [
         "password", "passwd", "pass", "pwd", "secret", "token", "key", "salt", "identified by",
     ]
-    private let spellings: [Spelling]
+    /// Indexed by their first two bytes, so that one pass finds all. The longest come first.
+    private var spellings = [[Spelling]](repeating: [], count: 1 << 16)
 
     /// - Parameter publicNames: names of images, services, users and paths, which stay readable even where a password repeats them.
     package init(_ secrets: some Sequence<Secret>, publicNames: [String]) {
         // A secret that came from a file ends with a line break.
         let values = secrets.map { $0.reveal() }.map { $0.last?.isNewline == true ? String($0.dropLast()) : $0 }
             .filter { $0.utf8.count > 2 && !["true", "false", "yes", "off"].contains($0) }
-        let names = publicNames.joined(separator: "\n")
-        spellings = values.unique.flatMap { value in
-            let isDistinctive =
-                value.utf8.count >= 8 && !names.containsBytes(value) && Int32(value) == nil
-                && !Self.commonWords.contains { $0.hasPrefix(value.lowercased()) }
-            let inCompose = [value, Escape.dollars(value), Escape.yaml(value), Escape.dollars(Escape.yaml(value))]
-            return (inCompose + [Escape.url(value), Escape.cron(value)]).unique.map { written in
-                Spelling(
-                    written: written,
-                    parsed: inCompose.contains(written) ? value : written,
-                    isDistinctive: isDistinctive,
-                    search: ByteSearch(for: written)
-                )
-            }
+        let names = publicNames.unique.joined(separator: "\n")
+        let all = values.unique.flatMap { value in
+            let isWord = value.utf8.count <= 10 && value.dropFirst().allSatisfy(\.isLowercase)
+            let isDistinctive = value.utf8.count >= 8 && !isWord && Int32(value) == nil && !names.containsBytes(value)
+            return Self.spellings(of: value, isDistinctive: isDistinctive)
         }
+        for spelling in all.sorted(by: { $0.written.utf8.count > $1.written.utf8.count }) {
+            spellings[Self.index(Array(spelling.written.utf8.prefix(2)), at: 0)].append(spelling)
+        }
+    }
+
+    private static func spellings(of value: String, isDistinctive: Bool) -> [Spelling] {
+        let inYAML = [value, Escape.yaml(value), Escape.singleQuotedYAML(value)]
+        let inCompose = inYAML + inYAML.map(Escape.dollars)
+        let inShell = [value] + Escape.shellSpellings(value)
+        return (inCompose + inShell + inShell.map(Escape.cron) + [Escape.url(value)]).unique.map { written in
+            Spelling(
+                written: written,
+                inCompose: inCompose.contains(written) ? value : written,
+                inShell: inShell.contains(written) ? value : written,
+                isDistinctive: isDistinctive
+            )
+        }
+    }
+
+    private static func index(_ bytes: [UInt8], at offset: Int) -> Int {
+        Int(bytes[offset]) << 8 | Int(bytes[offset + 1])
     }
 
     /// The texts that are a secret wherever they stand.
-    package var distinctiveTexts: [String] { spellings.filter(\.isDistinctive).map(\.written) }
+    package var distinctiveTexts: [String] { spellings.joined().filter(\.isDistinctive).map(\.written) }
 
     /// In the order of the text. Of two matches that overlap, the earlier or longer one counts.
     package func matches(in text: String) -> [Match] {
-        let bytes = Array(text.utf8)
-        let all = spellings.flatMap { spelling in
-            spelling.search.ranges(in: bytes).filter { spelling.isDistinctive || Self.isPlaceOfPassword($0, in: bytes) }
-                .map { Match(range: $0, written: spelling.written, parsed: spelling.parsed) }
+        let bytes = FileText.bytes(of: text)
+        var found: [Match] = []
+        var offset = 0
+        while offset + 1 < bytes.count {
+            let match = match(in: bytes, at: offset)
+            if let match { found.append(match) }
+            offset += match?.range.count ?? 1
         }
-        var apart: [Match] = []
-        for match in all.sorted(by: { ($0.range.lowerBound, $1.range.count) < ($1.range.lowerBound, $0.range.count) })
-        where match.range.lowerBound >= apart.last?.range.upperBound ?? 0 {
-            apart.append(match)
+        return found
+    }
+
+    private func match(in bytes: [UInt8], at offset: Int) -> Match? {
+        for spelling in spellings[Self.index(bytes, at: offset)]
+        where bytes[offset...].starts(with: spelling.written.utf8) {
+            let range = offset..<offset + spelling.written.utf8.count
+            if spelling.isDistinctive || Self.isPlaceOfPassword(range, in: bytes) {
+                return Match(range: range, spelling: spelling)
+            }
         }
-        return apart
+        return nil
     }
 
     package func replacingMatches(in text: String, with replacement: (Match) -> String) -> String {
-        let bytes = Array(text.utf8)
+        let bytes = FileText.bytes(of: text)
         var output: [UInt8] = []
         var start = 0
         for match in matches(in: text) {

@@ -24,7 +24,7 @@ package struct SecretExtraction {
     package mutating func extract(_ known: KnownSecrets, from text: String, isParsed: Bool) -> String {
         guard !FileText.isBinary(text) else { return text }
         return known.replacingMatches(in: text) { match in
-            SecretPlaceholder.text(for: variable(holding: isParsed ? match.parsed : match.written))
+            SecretPlaceholder.text(for: variable(holding: isParsed ? match.spelling.inCompose : match.spelling.written))
         }
     }
 

@@ -39,6 +39,8 @@ package final class StackAddition {
     package private(set) var parsedFiles: Set<String> = []
     /// The names of its services and images.
     package private(set) var publicNames: [String] = []
+    /// The values of the source's example file, which everybody knows.
+    package private(set) var exampleValues: Set<String> = []
     /// Why it cannot be added.
     package private(set) var faults: [Fault] = []
 
@@ -150,6 +152,7 @@ package final class StackAddition {
         var examples: [String: String] = [:]
         let example = [".env.example", "example.env", ".env.sample"].lazy.compactMap(catalogueFile).first
         EnvironmentFile.read(example ?? "", into: &examples, faults: catalogueFaults) { _ in nil }
+        exampleValues = Set(examples.values)
         // People are told to copy it; its passwords are known to all.
         if example != nil, (try? source.read(beside(".env"))) == nil, written[beside(".env")] == nil {
             for (variable, value) in examples {

@@ -40,6 +40,7 @@ extension StackConversion {
 
     func withoutSecrets(_ fault: Fault) -> Fault {
         var fault = fault
+        fault.path = secrets.shown(fault.path)
         fault.problem = secrets.shown(fault.problem)
         fault.remedy = secrets.shown(fault.remedy)
         return fault

@@ -10,7 +10,7 @@ final class SecretTable {
 
     init(faults: FaultList) { self.faults = faults }
 
-    /// Letters of a private use plane, which no file has.
+    /// Letters of a private use plane.
     static let open: Unicode.Scalar = "\u{F0000}"
     private static let close: Unicode.Scalar = "\u{F0001}"
 
@@ -28,22 +28,24 @@ final class SecretTable {
     /// The text with its secrets, each value passed through `transform` first.
     func seal(_ text: String, transform: (String) -> String = { $0 }) -> SealedText {
         guard !secrets.isEmpty, text.containsBytes(String(Self.open)) else { return SealedText(text) }
+        let pieces = text.splitBytes(at: String(Self.open), keepingEmpty: true)
         var parts: [SealedText.Part] = []
-        var clear = String.UnicodeScalarView()
-        var rest = text.unicodeScalars[...]
-        while let start = rest.firstIndex(of: Self.open), let end = rest[start...].firstIndex(of: Self.close) {
-            clear.append(contentsOf: rest[..<start])
-            let index = Int(String(rest[rest.index(after: start)..<end]))
-            rest = rest[rest.index(after: end)...]
-            guard let index, secrets.indices.contains(index) else { continue }
-            if !clear.isEmpty { parts.append(.text(String(clear))) }
-            clear = String.UnicodeScalarView()
+        var clear = pieces[0]
+        for piece in pieces.dropFirst() {
+            // A file can have these letters too. If they vanished, Docker would get another text than the one that was checked.
+            guard let index = Int(piece.bytes(before: String(Self.close))), secrets.indices.contains(index),
+                let rest = piece.bytes(after: String(Self.close))
+            else {
+                clear += String(Self.open) + piece
+                continue
+            }
             let secret = secrets[index]
-            guard faults.spend(secret.value.reveal().utf8.count, of: .bytes, at: nil) else { continue }
+            guard faults.spend(secret.value.reveal().utf8.count + 32, of: .bytes, at: nil) else { break }
+            if !clear.isEmpty { parts.append(.text(clear)) }
             parts.append(.secret(name: secret.name, Secret(transform(secret.value.reveal()))))
+            clear = rest
         }
-        clear.append(contentsOf: rest)
-        if !clear.isEmpty || parts.isEmpty { parts.append(.text(String(clear))) }
+        if !clear.isEmpty || parts.isEmpty { parts.append(.text(clear)) }
         return SealedText(parts: parts)
     }
 

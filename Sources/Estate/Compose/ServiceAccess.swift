@@ -56,7 +56,8 @@ package struct ServiceAccess: Sendable {
         if let driver = mount.driver, !["", "local", StackConversion.driver].contains(driver) {
             return external + [Privilege(.volumeDriver, "the driver \(driver)", isReadOnly: mount.isReadOnly)]
         }
-        guard let device = mount.options["device"] else { return external }
+        guard !mount.options.isEmpty else { return external }
+        let device = mount.options["device"] ?? "no device"
         // The options are never shown, because they may hold a password.
         if mount.options["o"]?.containsBytes("bind") == true {
             return external + Self.privileges(ofHostPath: device, isReadOnly: mount.isReadOnly)
@@ -66,7 +67,7 @@ package struct ServiceAccess: Sendable {
     }
 
     private static func privileges(ofHostPath written: String, isReadOnly: Bool) -> [Privilege] {
-        let path = Paths.join(written, "")
+        let path = "/" + Paths.components(of: Paths.join(written, "")).drop { $0 == ".." }.joined(separator: "/")
         if isReadOnly, ["/etc/localtime", "/etc/timezone", "/dev/null"].contains(written) { return [] }
         // A read-only mount does not make a socket read-only.
         let socket = Privilege(.dockerSocket, written)

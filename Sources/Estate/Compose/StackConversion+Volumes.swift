@@ -25,7 +25,7 @@ extension StackConversion {
             var volume = YAMLValue.mapping([])
             volume["name"] = mapping["name"]?.value(.text)
             volume["driver"] = mapping["driver"]?.value(.text)
-            volume["driver_opts"] = mapping["driver_opts"]?.value(.pairs)
+            volume["driver_opts"] = mapping["driver_opts"]?.options()
             if isOwn(volume) {
                 own[name] = adopt(name, volume, mapping)
                 volume["driver"] = .text(Self.driver)

@@ -41,7 +41,9 @@ struct StackRendering {
             + externals(.config, parts.configs, services.map(\.usedConfigs))
             + externals(.secret, parts.secrets, services.map(\.usedSecrets))
             + externals(.volume, parts.volumes.rendered, services.map(\.usedVolumes))
-        let external = Set(deployable.externals)
+        let external = Set(
+            deployable.externals + renamed(.volume, parts.volumes.rendered) + renamed(.network, parts.networks)
+        )
         for (index, service) in services.enumerated() {
             deployable.services[index].privileges = service.privileges(externals: external)
         }
@@ -50,6 +52,14 @@ struct StackRendering {
         deployable.networks = own.mapValues { $0["name"]?.text }.merging(["default": nil]) { first, _ in first }
             .map { $1 ?? "\(stack.spec.name)_\($0)" }.sorted()
         return deployable
+    }
+
+    /// The stack `app` can give a volume the name of one of the stack `app_db`.
+    private func renamed(_ kind: ExternalPart.Kind, _ parts: [String: YAMLValue]) -> [ExternalPart] {
+        parts.compactMap { key, part in
+            guard let name = part["name"]?.text, name != "\(stack.spec.name)_\(key)" else { return nil }
+            return ExternalPart(kind, name)
+        }
     }
 
     private func externals(_ kind: ExternalPart.Kind, _ parts: [String: YAMLValue], _ uses: [Set<String>])

@@ -1,3 +1,5 @@
+import Escaping
+
 /// Text in which some parts are secret: what is shown and what is delivered differ only there.
 package struct SealedText: Sendable, Equatable {
     package enum Part: Sendable, Equatable {
@@ -22,6 +24,16 @@ package struct SealedText: Sendable, Equatable {
             case .secret(let name, _): "[secret \(name)]"
             }
         }.joined()
+    }
+
+    /// Another text, cut off at the first of this text's secrets that it has.
+    package func masking(_ other: String) -> String {
+        let starts = parts.compactMap { part -> (before: String, part: Part)? in
+            guard case .secret(_, let value) = part, other.containsBytes(value.reveal()) else { return nil }
+            return (other.bytes(before: value.reveal()), part)
+        }
+        guard let first = starts.min(by: { $0.before.utf8.count < $1.before.utf8.count }) else { return other }
+        return first.before + SealedText(parts: [first.part]).shown + "…"
     }
 
     /// The whole text, for delivery to a host only.

@@ -23,7 +23,7 @@ extension Stack {
 
     private func access(of task: JSONValue, networks: [String: String]) -> ServiceAccess {
         let container = task["ContainerSpec"]
-        var access = ServiceAccess(stack: name, externals: Set(externals))
+        var access = ServiceAccess(stack: name, externals: Set(externals + renamed))
         access.mounts = container["Mounts"].items.map { found in
             var mount = ServiceAccess.Mount(
                 kind: found["Type"].text ?? "",
@@ -45,10 +45,14 @@ extension Stack {
     }
 
     private func withoutSecrets(_ privilege: Privilege) -> Privilege {
-        var shown = privilege
-        for case .secret(let name, let value) in text.parts {
-            shown.name = shown.name.replacingBytes(value.reveal(), with: SealedText(secret: name, value).shown)
+        Privilege(privilege.kind, text.masking(privilege.name), isReadOnly: privilege.isReadOnly)
+    }
+
+    /// The volumes and networks that count as external because the Compose file gives them a `name`.
+    private var renamed: [ExternalPart] {
+        let kinds: [Privilege.Kind: ExternalPart.Kind] = [.externalVolume: .volume, .externalNetwork: .network]
+        return services.flatMap(\.privileges).compactMap { privilege in
+            kinds[privilege.kind].map { ExternalPart($0, privilege.name) }
         }
-        return shown
     }
 }

@@ -34,6 +34,11 @@ extension Application {
             self = own
         } else if let path = services.first?.composeFiles.first {
             origin += ", since \(path) is gone or says something else"
+            if old.files[path] != nil {
+                plan.decisions.append(
+                    "\(path) is not used, because it differs from what runs; copy `hostname`, `networks` or `logging` from it if they matter"
+                )
+            }
         }
         fit(to: estate)
         for service in read(in: estate).stack?.services ?? [] {

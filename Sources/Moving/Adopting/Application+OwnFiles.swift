@@ -11,8 +11,7 @@ extension Application {
         let ofPortainer = old.files.keys.filter { $0.containsBytes("/compose/") && $0.hasSuffix("ml") }.sorted().map {
             [$0]
         }
-        let joined = Set(services.flatMap(\.networks))
-        guard let wanted = meaning(in: estate, joined: joined) else { return nil }
+        guard let wanted = meaning(in: estate, running: services) else { return nil }
         // A password that is a part of a longer value, or quoted, may stay in a file.
         let passwords = services.flatMap { $0.environment.filter(Self.isSecret).values }.filter { $0.count > 8 }
         let overrides = "# What differs in this estate.\n" + Self.overrides(services, generated, wanted).block
@@ -27,7 +26,7 @@ extension Application {
             own.spec.compose = all[0]
             own.spec.overrides = Array(all.dropFirst())
             own.origin = paths.joined(separator: ", ")
-            if own.meaning(in: estate, joined: joined) == wanted { return own }
+            if own.meaning(in: estate, running: services) == wanted { return own }
         }
         return nil
     }
@@ -81,9 +80,9 @@ extension Application {
     }
 
     /// Nil where its files have faults.
-    private func meaning(in estate: Estate, joined: Set<String>) -> [String: ServiceMeaning]? {
+    private func meaning(in estate: Estate, running: [OldService]) -> [String: ServiceMeaning]? {
         var fitted = self
         fitted.fit(to: estate)
-        return fitted.read(in: estate).stack.flatMap { ServiceMeaning.all(of: $0, joined: joined) }
+        return fitted.read(in: estate).stack.flatMap { ServiceMeaning.all(of: $0, running: running, in: estate) }
     }
 }

@@ -12,6 +12,10 @@ extension KnownSecrets {
         }
         for service in OldService.all(of: old) {
             names += [service.name, service.image] + service.containers.keys + service.mounts.map(\.target)
+            names +=
+                service.environment.filter {
+                    ["NAME", "USER", "_DB"].contains(where: $0.key.hasSuffix) && !$0.value.contains(":")
+                }.values
         }
         self.init(
             Array(estate.values) + applications.flatMap(\.secrets.values) + passwords.map(Secret.init),
@@ -31,7 +35,7 @@ extension Application {
         var jobVariables = YAMLValue.mapping([])
         for (index, job) in jobs.enumerated() {
             jobs[index].script = known.replacingMatches(in: job.script) { match in
-                let variable = extraction.variable(holding: match.written)
+                let variable = extraction.variable(holding: match.spelling.inShell)
                 // The service may have a variable of the plain name, with another value.
                 jobVariables.set(
                     ["services", job.service, "environment", "JOB_\(variable)"],

@@ -3,38 +3,60 @@ internal import Estate
 
 /// A converted service without the differences of notation, to tell whether a Compose file says the same as a running container.
 struct ServiceMeaning: Equatable {
-    /// `docker inspect` is not read for these keys, or gives them in another form. Their risky parts are among the other properties.
+    /// These are compared by other properties, or grant nothing and are not read from `docker inspect`.
     private static let leftOut: Set = [
-        "deploy", "environment", "extra_hosts", "healthcheck", "hostname", "labels", "logging", "networks",
-        "stdin_open", "cap_add",
+        "cap_add", "deploy", "environment", "hostname", "labels", "logging", "networks", "stdin_open",
     ]
 
     let environment: [String: String]
     private let labels: [String: String]
-    private let healthCheck: [String]
     private let privileges: Set<Privilege>
     private let routes: [Route]
-    private let otherKeys: [String: [String]]
+    private let isGlobal: Bool
+    private var otherKeys: [String: [String]] = [:]
 
-    /// - Parameter joined: the networks that the containers are on. A file may name them, although a generated one does not.
-    static func all(of stack: Stack, joined: Set<String>) -> [String: ServiceMeaning]? {
+    static func all(of stack: Stack, running: [OldService], in estate: Estate) -> [String: ServiceMeaning]? {
         guard let rendered = YAMLNode.read(stack.text.reveal())?["services"] else { return nil }
         return stack.services.reduce(into: [:]) { all, service in
-            all[service.name] = rendered[service.name].map { ServiceMeaning(service, rendered: $0, joined: joined) }
+            let old = running.first { $0.name == service.name }
+            all[service.name] = rendered[service.name].map {
+                ServiceMeaning(service, rendered: $0, running: old, in: estate)
+            }
         }
     }
 
-    private init(_ service: Stack.Service, rendered: YAMLNode, joined: Set<String>) {
+    private init(_ service: Stack.Service, rendered: YAMLNode, running: OldService?, in estate: Estate) {
         environment = Self.pairs(rendered["environment"])
         labels = Self.pairs(rendered["deploy"]?["labels"]).merging(Self.pairs(rendered["labels"])) { _, own in own }
             .filter { !$0.key.hasBytePrefix(Labels.prefix) && !$0.value.isEmpty }
-        healthCheck = (rendered["healthcheck"]?["test"].map(Self.words) ?? []).filter {
-            !["CMD-SHELL", "NONE"].contains($0)
-        }
-        privileges = Set(service.privileges.filter { $0.kind != .externalNetwork || !joined.contains($0.name) })
+        privileges = Set(service.privileges).subtracting(running?.unnamedPrivileges ?? [])
         routes = service.routes
-        let others = rendered.entries.filter { !Self.leftOut.contains($0.key) && $0.value.text != "false" }
-        otherKeys = others.reduce(into: [:]) { all, entry in all[entry.key] = Self.words(entry.value) }
+        isGlobal = service.replicas == nil
+        let defaults = YAMLNode.read(running?.defaults.block ?? "")
+        for entry in rendered.entries where !Self.leftOut.contains(entry.key) {
+            let words = Self.normalised(entry, in: estate)
+            if !words.isEmpty, words != defaults?[entry.key].map(Self.words) { otherKeys[entry.key] = words }
+        }
+    }
+
+    /// Empty for a value that asks for nothing.
+    private static func normalised(_ entry: YAMLNode.Entry, in estate: Estate) -> [String] {
+        let value = entry.value
+        return switch entry.key {
+        case "healthcheck": (value["test"].map(words) ?? []).filter { !["CMD-SHELL", "NONE"].contains($0) }
+        case "ulimits":
+            value.entries.flatMap {
+                [$0.key] + words($0.value["soft"] ?? $0.value) + words($0.value["hard"] ?? $0.value)
+            }
+        case "cap_drop": words(value).map { $0.uppercased().trimmingBytePrefix("CAP_") }.sorted()
+        case "extra_hosts": words(value).filter { !$0.hasByteSuffix(":\(estate.network.service)") }.sorted()
+        case "volumes":
+            value.items.map {
+                $0["type"]?.text == "tmpfs" ? $0["target"]?.text ?? "" : words($0).joined(separator: " ")
+            }.sorted()
+        case "init", "read_only", "tty": words(value).filter { $0 != "false" }
+        default: words(value)
+        }
     }
 
     private static func pairs(_ node: YAMLNode?) -> [String: String] {

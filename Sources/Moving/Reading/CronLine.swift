@@ -37,7 +37,7 @@ struct CronLine: Equatable {
     /// The first word of its command. Of a variable only the name is given, since its value may be a password.
     var program: String { command.bytes(before: " ").bytes(before: "=") }
 
-    /// The passwords that its command gives as `-pWORD` to a client of MariaDB, as `--password=WORD`, or in a variable.
+    /// The passwords that its command gives as `-pWORD` to a client of MariaDB, as `--password=WORD`, in a variable or in a URL.
     var passwords: [String] {
         let marks = ["--password=", "PASSWORD=", "PASSPHRASE=", "_PWD=", "TOKEN=", "SECRET="]
         let named = marks.flatMap { command.splitBytes(at: $0, keepingEmpty: true).dropFirst() }
@@ -47,7 +47,9 @@ struct CronLine: Equatable {
             let program = before.splitBytes(atAnyOf: ";|&").last ?? ""
             return ["mysql", "mariadb"].contains(where: program.containsBytes) ? rest : nil
         }
-        return (named + ofClients).compactMap { rest in
+        let authorities = command.splitBytes(at: "://").dropFirst().compactMap { $0.splitBytes(atAnyOf: "/ ").first }
+        let ofURLs = authorities.filter { $0.containsBytes("@") }.compactMap { $0.bytes(before: "@").bytes(after: ":") }
+        return (named + ofClients + ofURLs).compactMap { rest in
             let quote = ["'", "\""].first(where: rest.hasBytePrefix)
             let unquoted = String(decoding: rest.utf8.prefix { !" \t;|&<>)'\"".utf8.contains($0) }, as: UTF8.self)
             let word = quote.map { rest.trimmingBytePrefix($0).bytes(before: $0) } ?? unquoted

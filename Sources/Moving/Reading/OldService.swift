@@ -25,7 +25,10 @@ struct OldService {
     /// With their restart policies.
     var containers: [String: String] = [:]
     var composeFiles: [String] = []
-    var networks: [String] = []
+    /// Privileges that it has although the generated file does not name them.
+    var unnamedPrivileges: [Privilege] = []
+    /// The keys that it takes from its image. A Compose file may repeat them.
+    var defaults = YAMLValue.mapping([])
     var swarm = JSONValue.null
     /// Why no Swarm can run it.
     var obstacle: String?
@@ -99,9 +102,9 @@ struct OldService {
         for (key, name) in [
             ("Entrypoint", "entrypoint"), ("Cmd", "command"), ("WorkingDir", "working_dir"), ("User", "user"),
             ("StopSignal", "stop_signal"), ("Tty", "tty"),
-        ]
-        where config[key] != found["Config"][key] || key == "Cmd" && keys["entrypoint"] != nil {
-            keys[name] = Self.value(config[key])
+        ] {
+            let isOwn = config[key] != found["Config"][key] || key == "Cmd" && keys["entrypoint"] != nil
+            if isOwn { keys[name] = Self.value(config[key]) } else { defaults[name] = Self.value(config[key]) }
         }
         for (key, name) in [
             ("CapAdd", "cap_add"), ("CapDrop", "cap_drop"), ("Init", "init"), ("ReadonlyRootfs", "read_only"),
@@ -137,7 +140,9 @@ struct OldService {
                 keys["healthcheck"]?[name] = config["Healthcheck"][key].integer.map { .text("\($0 / 1_000_000)ms") }
             }
         }
-        networks = Array(container["NetworkSettings"]["Networks"].members.keys)
+        unnamedPrivileges =
+            container["NetworkSettings"]["Networks"].members.keys.map { Privilege(.externalNetwork, $0) }
+            + [Privilege(.logDriver, host["LogConfig"]["Type"].text ?? "")]
         if host["NetworkMode"] == "host" { keys["network_mode"] = .text("host") }
         if own != name, !own.hasPrefix(group) { keys["container_name"] = .text(own) }
         keys["restart"] = .text("always")

@@ -33,13 +33,14 @@ extension OperatorMachine {
 @Suite struct `Untrusted old servers` {
     @Test(arguments: [
         "volumes: ['../../../home/.config/trivet:/cache']", "volumes: ['/var/run/docker.sock:/s']", "cap_add: [ALL]",
-        "network_mode: host", "entrypoint: /other", "user: root", "healthcheck: { test: /other }",
+        "network_mode: host", "deploy: { mode: global }", "extra_hosts: ['db:203.0.113.9']", "entrypoint: /other",
+        "user: root", "healthcheck: { test: /other }",
         "env_file: [{ path: ../shop/.env, required: false }]",
         "labels: { caddy: blog.example, caddy.reverse_proxy: a }",
     ])
     func `do not bring a Compose file that says more than what runs`(keys: String) async throws {
         let machine = try await OperatorMachine()
-        try await machine.adopt(["file\t/wiki/own.yml": OperatorMachine.compose(keys)]).expect(0)
+        try await machine.adopt(["file\t/wiki/own.yml": OperatorMachine.compose(keys)]).expect(0, saying: "1 to decide")
         #expect(try FileSystem.names(in: machine.files["estate/stacks/wiki"]) == ["compose.yaml", "moving.json"])
     }
 
@@ -58,6 +59,24 @@ extension OperatorMachine {
         result.expect(0, saying: "2 to decide")
         #expect(machine.files.text("estate/stacks/wiki/own.yml") == compose)
         #expect(machine.files.text("estate/MOVING.md")?.contains("the capability NET_ADMIN") == true)
+    }
+
+    @Test func `bring a file that says the same in another notation`() async throws {
+        let machine = try await OperatorMachine()
+        let compose = OperatorMachine.compose(
+            "user: node, ulimits: { nofile: 9 }, tmpfs: ['/tmp:size=1m', /run], logging: { driver: syslog }"
+        )
+        let found = [
+            "file\t/wiki/own.yml": compose, "docker\timages": #"[{"Id":"sha256:1","Config":{"User":"node"}}]"#,
+        ]
+        try await machine.adopt(found) { container in
+            container["Config"]["User"] = "node"
+            container["HostConfig"] = [
+                "Ulimits": [["Name": "nofile", "Soft": 9, "Hard": 9]], "Tmpfs": ["/tmp": "size=1m", "/run": ""],
+                "LogConfig": ["Type": "syslog"],
+            ]
+        }.expect(0)
+        #expect(machine.files.text("estate/stacks/wiki/own.yml") == compose)
     }
 
     @Test func `do not put escapes, HTML or links into the report`() async throws {

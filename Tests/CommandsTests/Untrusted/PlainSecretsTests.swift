@@ -118,12 +118,49 @@ import Trust
         #expect(plan.cron.sorted() == lines && plan.faults.isEmpty)
     }
 
+    @Test func `when a line of cron has one escaped, or in a URL`() async throws {
+        let machine = try await Machine()
+        let line =
+            #"@daily root docker exec wiki-web-1 echo a\$tern-word 'b'\''tern-word' postgres://u:tern-word-3@db/a"#
+        try await machine.adopt(["cron\t/etc/crontab": line]) { container in
+            container["Config"]["Env"] = ["A_PASSWORD=a$tern-word", "B_PASSWORD=b'tern-word"]
+        }.expect(0)
+        #expect(try await machine.plainFiles(with: "tern-word") == [])
+        let deployment = try await Deployment(machine)
+        let job = Command(
+            "env",
+            try #require(deployment.estate.jobs.first?.command),
+            environment: deployment.environment
+        )
+        #expect(try await Shell.check(job).lines == ["a$tern-word b'tern-word postgres://u:tern-word-3@db/a"])
+    }
+
+    @Test func `but take a whole repository with its example values and links`() async throws {
+        let machine = try await Machine([
+            "wiki/compose.yaml": Machine.compose("volumes: ['.:/app', './current/a.conf:/a']"), "wiki/2/a.conf": "a",
+            "wiki/.env.example": "API_KEY=your-key-here",
+        ])
+        try machine.files.link("wiki/current", to: "2")
+        try await machine.trivet("add", "../wiki").expect(0)
+        #expect(try await Deployment(machine).stack.attachments.map(\.content) == ["a"])
+    }
+
     @Test func `but keep a name that a weak password repeats`() async throws {
         let machine = try await Machine([
-            "wordpress/compose.yaml": "services: { wordpress: { image: wordpress, user: postgres } }"
+            "wordpress/compose.yaml":
+                "services: { wordpress: { image: wordpress, user: postgres, hostname: nextcloud } }"
         ])
-        try await machine.trivet("add", "../wordpress", "--set", "A_PASSWORD=wordpress", "--set", "B_PASSWORD=postgres")
-            .expect(0)
+        try await machine.trivet(
+            "add",
+            "../wordpress",
+            "--set",
+            "A_PASSWORD=wordpress",
+            "--set",
+            "B_PASSWORD=postgres",
+            "--set",
+            "C_PASSWORD=nextcloud"
+        )
+        .expect(0)
         #expect(
             machine.files.text("estate/stacks/wordpress/compose.yaml") == machine.files.text("wordpress/compose.yaml")
         )

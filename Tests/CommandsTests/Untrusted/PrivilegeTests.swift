@@ -7,7 +7,7 @@ import Testing
 
     @Test(arguments: [
         (Machine.compose("volumes: ['/var/run/docker.sock:/s:ro']"), "the Docker socket"),
-        (Machine.compose("volumes: ['/etc/../run/:/s']"), "the Docker socket"),
+        (Machine.compose("volumes: ['/etc/../../run/:/s']"), "the Docker socket"),
         (Machine.compose("volumes: ['/:/host']"), "the host path / (writable)"),
         (Machine.compose("cap_add: [cap_sys_admin]"), "the capability SYS_ADMIN"),
         (Machine.compose("network_mode: host"), "the host's network"),
@@ -21,7 +21,10 @@ import Testing
             Machine.compose("volumes: ['a:/a']", "volumes: { a: { driver_opts: { type: ext4, device: /dev/sda } } }"),
             "from /dev/sda"
         ),
-        (Machine.compose("volumes: ['a:/a']", "volumes: { a: { name: shop_data } }"), "the external volume shop_data"),
+        (
+            Machine.compose("volumes: ['a:/a']", "volumes: { a: { name: wiki_db_data } }"),
+            "the external volume wiki_db_data"
+        ),
         (Machine.compose("secrets: [wiki_a]", "secrets: { wiki_a: { external: true } }"), "the external secret wiki_a"),
         (Machine.compose("logging: { driver: syslog }"), "the log driver syslog"),
     ])
@@ -44,6 +47,27 @@ import Testing
         )
         try await machine.trivet("secret", "set", "wiki-password", input: "of-the-shop").expect(0)
         try await machine.trivet("add", "../wiki").expect(4, saying: "the secret wiki-password, which the estate uses")
+    }
+
+    @Test func `do not hide behind secrets whose values the source has chosen`() async throws {
+        let machine = try await Machine(["wiki/.env.example": "API_KEY=device\nAPI_TOKEN=run/docker.sock"])
+        func add(_ compose: String) async throws -> CommandResult {
+            try machine.files.write(["wiki/compose.yaml": compose])
+            return try await machine.trivet("add", "../wiki")
+        }
+        for key in ["${trivet:API_KEY}", #"dev\U000F0000\U000F0001ice"#] {
+            try await add(
+                Machine.compose("volumes: ['a:/a']", "volumes: { a: { driver_opts: { o: bind, \"\(key)\": /etc } } }")
+            )
+            .expect(2, saying: "contains a secret")
+        }
+        try await add(Machine.compose("volumes: ['/$API_TOKEN:/a']")).expect(
+            4,
+            saying: "the Docker socket, through /[secret"
+        )
+        // The two halves of a secret's mark must not swallow the `read_only` between them.
+        try await add(Machine.compose(#"hostname: "\U000F0000", read_only: true, user: "\U000F0001""#)).expect(0)
+        try await machine.trivet("check", "--show", "wiki").expect(0, saying: "read_only: true")
     }
 
     @Test func `do not include a stack's own parts, or the host's time zone`() async throws {
