@@ -4,7 +4,7 @@ package struct ByteSearch: Sendable {
     /// For each prefix of the needle, the length of the longest shorter prefix that is also its suffix.
     private var fallbacks: [Int] = [0]
 
-    package init(for text: some StringProtocol) {
+    package init(for text: String) {
         needle = Array(text.utf8)
         var matched = 0
         for byte in needle.dropFirst() {
@@ -15,15 +15,19 @@ package struct ByteSearch: Sendable {
 
     /// The byte offsets of the first `limit` matches that do not overlap. An empty text matches nowhere.
     package func ranges(in bytes: some Sequence<UInt8>, limit: Int = .max) -> [Range<Int>] {
+        // A generic loop is not specialised for callers in other modules, and would be many times slower.
+        bytes.withContiguousStorageIfAvailable { unsafe scan($0.span, limit: limit) }
+            ?? ranges(in: Array(bytes), limit: limit)
+    }
+
+    private func scan(_ bytes: Span<UInt8>, limit: Int) -> [Range<Int>] {
         guard !needle.isEmpty, limit > 0 else { return [] }
         var found: [Range<Int>] = []
         var matched = 0
-        var offset = 0
-        for byte in bytes {
-            offset += 1
-            matched = advance(matched, by: byte)
+        for index in bytes.indices {
+            matched = advance(matched, by: bytes[index])
             guard matched == needle.count else { continue }
-            found.append(offset - matched..<offset)
+            found.append(index + 1 - matched..<index + 1)
             if found.count == limit { break }
             matched = 0
         }

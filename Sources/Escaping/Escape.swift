@@ -23,7 +23,7 @@ package enum Escape {
     }
 
     /// For Compose files and systemd, which both expand `$NAME`.
-    package static func dollars(_ text: String) -> String { text.escaping(["$": "$$"]) }
+    package static func dollars(_ text: String) -> String { text.replacingBytes("$", with: "$$") }
 
     /// For an argument without spaces in a command line of a systemd unit.
     package static func systemdArgument(_ text: String) -> String { text.escaping(["$": "$$", "\\": #"\\"#]) }

@@ -3,7 +3,7 @@
 /// Swift's own methods compare `Character`s. To them, a quote with a combining accent after it is not a quote, and a slash after
 /// U+0600 is not a slash. A shell, MariaDB and the kernel disagree. `scripts/escaping` checks that such text goes through here.
 extension StringProtocol {
-    package func hasBytePrefix(_ prefix: String) -> Bool { utf8.starts(with: prefix.utf8) }
+    package func hasBytePrefix(_ prefix: String) -> Bool { String(self).utf8.starts(with: prefix.utf8) }
 
     package func hasByteSuffix(_ suffix: String) -> Bool {
         String(self).utf8.suffix(suffix.utf8.count).elementsEqual(suffix.utf8)
@@ -12,25 +12,30 @@ extension StringProtocol {
     package func containsBytes(_ text: String) -> Bool { firstByteRange(of: text) != nil }
 
     /// Whether it has any of these ASCII characters.
-    package func containsByte(of characters: String) -> Bool { utf8.contains(where: characters.utf8.contains) }
+    package func containsByte(of characters: String) -> Bool {
+        String(self).utf8.contains(where: ASCIISet(characters).contains)
+    }
 
     package func trimmingBytePrefix(_ prefix: String) -> String {
-        hasBytePrefix(prefix) ? String(decoding: utf8.dropFirst(prefix.utf8.count), as: UTF8.self) : String(self)
+        hasBytePrefix(prefix)
+            ? String(decoding: String(self).utf8.dropFirst(prefix.utf8.count), as: UTF8.self) : String(self)
     }
 
     /// The text before the first separator, or the whole text if there is none.
     package func bytes(before separator: String) -> String {
         guard let range = firstByteRange(of: separator) else { return String(self) }
-        return String(decoding: utf8.prefix(range.lowerBound), as: UTF8.self)
+        return String(decoding: String(self).utf8.prefix(range.lowerBound), as: UTF8.self)
     }
 
     /// The text after the first separator, or nil if there is none.
     package func bytes(after separator: String) -> String? {
-        firstByteRange(of: separator).map { String(decoding: utf8.dropFirst($0.upperBound), as: UTF8.self) }
+        firstByteRange(of: separator).map {
+            String(decoding: String(self).utf8.dropFirst($0.upperBound), as: UTF8.self)
+        }
     }
 
     package func splitBytes(at separator: String, maxSplits: Int = .max, keepingEmpty: Bool = false) -> [String] {
-        let bytes = Array(utf8)
+        let bytes = Array(String(self).utf8)
         var parts: [String] = []
         var start = 0
         for range in ByteSearch(for: separator).ranges(in: bytes, limit: maxSplits) + [bytes.count..<bytes.count] {
@@ -44,7 +49,9 @@ extension StringProtocol {
 
     /// The parts between any of these ASCII characters, without empty ones.
     package func splitBytes(atAnyOf characters: String) -> [String] {
-        utf8.split(whereSeparator: characters.utf8.contains).map { String(decoding: $0, as: UTF8.self) }
+        Array(String(self).utf8).split(whereSeparator: ASCIISet(characters).contains).map {
+            String(decoding: $0, as: UTF8.self)
+        }
     }
 
     package func replacingBytes(_ old: String, with new: String) -> String {
@@ -54,4 +61,12 @@ extension StringProtocol {
     private func firstByteRange(of text: String) -> Range<Int>? {
         ByteSearch(for: text).ranges(in: utf8, limit: 1).first
     }
+}
+
+private struct ASCIISet {
+    private let bits: UInt128
+
+    init(_ characters: String) { bits = characters.utf8.reduce(0) { bits, byte in bits | 1 << byte } }
+
+    func contains(_ byte: UInt8) -> Bool { bits >> byte & 1 == 1 }
 }

@@ -111,6 +111,7 @@ struct EnvironmentFile {
     /// A comment begins with a space and `#`.
     private func withoutComment(_ line: Substring.UnicodeScalarView, at start: Position) -> Substring.UnicodeScalarView
     {
+        guard Substring(line).containsBytes("#") else { return line }
         var previous: Unicode.Scalar?
         for index in line.indices {
             if line[index] == "#", previous == " " { return line[..<line.index(before: index)] }
@@ -191,7 +192,11 @@ extension EnvironmentFile {
     }
 
     @discardableResult
-    private mutating func takeLine() -> Substring.UnicodeScalarView { take(rest.prefix { $0 != "\n" }.count) }
+    private mutating func takeLine() -> Substring.UnicodeScalarView {
+        let end = Substring(rest).utf8.firstIndex(of: UInt8(ascii: "\n")) ?? rest.endIndex
+        defer { rest = rest[end...] }
+        return rest[..<end]
+    }
 
     /// What stands between two quotes, over several lines if need be; nil when nothing closes them. Behind a backslash the quote
     /// itself belongs to the value.

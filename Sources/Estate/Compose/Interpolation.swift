@@ -1,3 +1,5 @@
+import Escaping
+
 /// Expands variables as Compose does; what is malformed is reported and stays as it stands.
 ///
 /// `$VAR`, `${VAR}`, `${VAR:-default}`, `${VAR:?message}`, `${VAR:+other}` and `$$`. A dollar before no name is a dollar.
@@ -20,7 +22,7 @@ struct Interpolation {
     var depth = 0
 
     func expand(_ text: String) -> String {
-        guard text.utf8.contains(UInt8(ascii: "$")) else { return text }
+        guard text.containsBytes("$") else { return text }
         var output = ""
         var rest = text.unicodeScalars[...]
         while let dollar = rest.firstIndex(of: "$") {

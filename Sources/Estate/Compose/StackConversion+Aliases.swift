@@ -58,6 +58,7 @@ enum HostNames {
     static func found(in text: String, of variable: String = "") -> [String] {
         let isHost = words.contains { variable.uppercased().contains($0) }
         return text.splitBytes(atAnyOf: " \t\r\n,;=\"'").compactMap { piece in
+            guard isHost || piece.containsBytes(":") else { return nil }
             let scheme = piece.firstRange(of: "://")
             var place = piece[(scheme?.upperBound ?? piece.startIndex)...].prefix { !"/?#".contains($0) }
             if let user = place.lastIndex(of: "@") { place = place[place.index(after: user)...] }

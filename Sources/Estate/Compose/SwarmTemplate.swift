@@ -9,7 +9,7 @@ enum SwarmTemplate {
 
     /// Returns the template that gives `text`. An action that asks for Swarm's values stays an action.
     static func literal(_ text: String) -> String {
-        guard text.utf8.contains(UInt8(ascii: "{")) else { return text }
+        guard text.containsBytes("{{") else { return text }
         let pieces = text.splitBytes(at: "{{", keepingEmpty: true)
         var output = pieces[0]
         var rest = pieces.dropFirst()

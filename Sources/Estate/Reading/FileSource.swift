@@ -87,13 +87,19 @@ package enum FileText {
 
     package static func text(of bytes: [UInt8]) -> String {
         if let text = String(validating: bytes, as: UTF8.self), !isBinary(text) { return text }
-        var letters = mark.unicodeScalars
-        letters.append(contentsOf: bytes.lazy.map { Unicode.Scalar($0) })
-        return String(letters)
+        // Each byte becomes the code point of its number, in UTF-8.
+        var encoded = Array(mark.utf8)
+        for byte in bytes {
+            if byte >= 0x80 { encoded.append(0xc0 | byte >> 6) }
+            encoded.append(byte < 0x80 ? byte : byte & 0xbf)
+        }
+        return String(decoding: encoded, as: UTF8.self)
     }
 
     package static func bytes(of text: String) -> [UInt8] {
         guard isBinary(text) else { return Array(text.utf8) }
-        return text.unicodeScalars.dropFirst(mark.unicodeScalars.count).map { UInt8(truncatingIfNeeded: $0.value) }
+        var bytes: [UInt8] = []
+        for scalar in text.unicodeScalars { bytes.append(UInt8(truncatingIfNeeded: scalar.value)) }
+        return Array(bytes.dropFirst(mark.utf8.count))
     }
 }
