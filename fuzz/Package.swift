@@ -1,23 +1,43 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-// The parsers of the router alone, so that the fuzzer builds in little time; `fuzz/run` links it.
+func instrumented(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
+    .target(
+        name: name,
+        dependencies: dependencies,
+        swiftSettings: [
+            .swiftLanguageMode(.v6),
+            .enableUpcomingFeature("ExistentialAny"),
+            .enableUpcomingFeature("InternalImportsByDefault"),
+            .enableUpcomingFeature("MemberImportVisibility"),
+            .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
+            .unsafeFlags(["-sanitize=fuzzer"]),
+        ]
+    )
+}
+
+let crypto = Target.Dependency.product(name: "Crypto", package: "swift-crypto")
+
+// Links to the sources that read foreign bytes, and no others, so that the fuzzers build in little time. `fuzz/run` links them.
 let package = Package(
     name: "fuzz",
-    products: [.library(name: "Parsers", type: .static, targets: ["Parsers"])],
-    dependencies: [.package(url: "https://github.com/apple/swift-nio", from: "2.101.0")],
+    products: [
+        .library(name: "Parsers", type: .static, targets: ["Parsers"]),
+        .library(name: "Readers", type: .static, targets: ["Readers"]),
+    ],
+    dependencies: [
+        .package(url: "https://github.com/apple/swift-crypto", from: "4.5.0"),
+        .package(url: "https://github.com/apple/swift-nio", from: "2.101.0"),
+    ],
     targets: [
+        instrumented("Parsers", ["CZlib", .product(name: "NIOCore", package: "swift-nio")]),
+        instrumented("Readers", ["Engines", "Planning", "Estate", "Escaping", crypto]),
+        instrumented("Engines"),
+        instrumented("Planning", ["Estate", "Escaping", "Timeouts", crypto]),
+        instrumented("Estate", ["CYAML", "Escaping", "Timeouts", crypto]),
+        instrumented("Escaping"),
+        instrumented("Timeouts"),
+        .systemLibrary(name: "CYAML"),
         .systemLibrary(name: "CZlib"),
-        .target(
-            name: "Parsers",
-            dependencies: ["CZlib", .product(name: "NIOCore", package: "swift-nio")],
-            swiftSettings: [
-                .swiftLanguageMode(.v6),
-                .enableUpcomingFeature("ExistentialAny"),
-                .enableUpcomingFeature("InternalImportsByDefault"),
-                .enableUpcomingFeature("MemberImportVisibility"),
-                .unsafeFlags(["-sanitize=fuzzer"]),
-            ]
-        )
     ]
 )

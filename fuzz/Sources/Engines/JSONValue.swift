@@ -1,0 +1,1 @@
+../../../Sources/Engines/JSONValue.swift

@@ -1,0 +1,71 @@
+internal import Escaping
+internal import Estate
+internal import FoundationEssentials
+
+/// Called by libFuzzer. The first letter chooses the reader, and each line `== NAME` starts a file.
+@_cdecl("LLVMFuzzerTestOneInput")
+public func fuzz(_ start: UnsafePointer<UInt8>, _ count: Int) -> CInt {
+    let text = String(decoding: UnsafeBufferPointer(start: start, count: count), as: UTF8.self)
+    var files: [String: String] = [:]
+    for part in text.splitBytes(at: "\n== ").dropFirst() { files[part.bytes(before: "\n")] = part.bytes(after: "\n") }
+    switch text.unicodeScalars.first {
+    case "e": readEstate(files)
+    case "v": readVariables(text)
+    case "a": add(files)
+    case "o": adopt(files, raw: text)
+    default: return -1
+    }
+    return 0
+}
+
+private let smallEstate = "estate: tern\nhosts: { box: local }\n"
+
+/// An estate file with its Compose and env files. The host must be able to read every stack that comes of them.
+private func readEstate(_ files: [String: String]) {
+    let text =
+        files["trivet.yaml"] ?? smallEstate + "stacks: { a: { compose: compose.yaml, env: { WORD: !secret a } } }"
+    _ = EstateReader.draft(of: text)
+    let result = EstateCheck.check(estateText: text, file: "trivet.yaml", files: FileSource(files), secretNames: nil)
+    for stack in result.stacks {
+        precondition((try? StackDocument(stack.text.reveal())) != nil)
+        precondition(stack.attachments.map(\.path).allSatisfy(Paths.staysInside))
+    }
+}
+
+/// An env file. Its values must survive being written and read again.
+private func readVariables(_ text: String) {
+    for value in FileText.variables(in: text).values where value.utf8.count < 10_000 {
+        precondition(FileText.variables(in: "A=\(Quote.environmentValue(value))")["A"] == value)
+    }
+}
+
+private func add(_ files: [String: String]) {
+    guard let estate = EstateReader.draft(of: smallEstate) else { preconditionFailure() }
+    let addition = StackAddition(
+        name: "app",
+        compose: "app/compose.yaml",
+        to: estate,
+        from: FileSource(files),
+        answers: .init(routes: ["app.example"])
+    )
+    precondition(addition.written.keys.allSatisfy { Paths.isWithin($0, "app") || Paths.isWithin($0, "files") })
+}
+
+/// An old server's inventory, in which a file's name is a kind and a name with a tab between them.
+private func adopt(_ files: [String: String], raw: String) {
+    let lines = files.map { "\($0.key)\t\(Data($0.value.utf8).base64EncodedString())\n" }
+    guard let estate = EstateReader.draft(of: smallEstate),
+        let old = OldServer(raw + "\n" + lines.joined() + "end\t\t\n")
+    else { return }
+    let adoption = Adoption(
+        old,
+        login: "root@old",
+        estate: estate,
+        text: smallEstate,
+        source: FileSource([:]),
+        secrets: [:]
+    )
+    precondition(adoption.files.keys.allSatisfy { Paths.isWithin($0, "stacks") && Paths.components(of: $0).count == 3 })
+    precondition(EstateReader.read(adoption.estateText, file: "").faults.isEmpty)
+    precondition(!adoption.report.containsByte(of: "\u{1b}"))
+}
