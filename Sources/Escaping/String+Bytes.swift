@@ -3,7 +3,11 @@
 /// Swift's own methods compare `Character`s. To them, a quote with a combining accent after it is not a quote, and a slash after
 /// U+0600 is not a slash. A shell, MariaDB and the kernel disagree. `scripts/escaping` checks that such text goes through here.
 extension StringProtocol {
-    package func hasBytePrefix(_ prefix: String) -> Bool { String(self).utf8.starts(with: prefix.utf8) }
+    package func hasBytePrefix(_ prefix: String) -> Bool {
+        let bytes = String(self).utf8
+        // Paths share their starts, so the last byte tells most of them apart at once.
+        return bytes.prefix(prefix.utf8.count).last == prefix.utf8.last && bytes.starts(with: prefix.utf8)
+    }
 
     package func hasByteSuffix(_ suffix: String) -> Bool {
         String(self).utf8.suffix(suffix.utf8.count).elementsEqual(suffix.utf8)

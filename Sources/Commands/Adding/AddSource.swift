@@ -83,8 +83,8 @@ final class AddSource: Sendable {
     private func keep(_ content: String?, of path: String) throws {
         try state.withLock { state in
             state.bytes += content?.utf8.count ?? 0
-            guard state.bytes <= Limit.bytes.maximum else {
-                throw FileRefusal(Limit.bytes.problem, Limit.fileBytes.remedy)
+            guard state.bytes <= Limit.attachedBytes.maximum else {
+                throw FileRefusal(Limit.attachedBytes.problem, Limit.attachedBytes.remedy)
             }
             state.files[path] = .some(content)
         }

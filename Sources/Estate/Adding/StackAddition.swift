@@ -49,8 +49,8 @@ package final class StackAddition {
     var answers: Answers
     /// Holds the budget of a catalogue's own files, such as `template.toml`.
     lazy var catalogueFaults = FaultList(file: spec.compose)
-    /// A conversion that has exceeded a limit. It is not repeated.
-    private var exhausted: StackConversion?
+    /// Once a limit is exceeded, this one is not repeated.
+    private var lastConversion: StackConversion?
     /// The files of a template that have placeholders for secrets, by their paths from the Compose file.
     var filesWithSecrets: [String] = []
     /// Merged over the Compose file.
@@ -123,7 +123,9 @@ package final class StackAddition {
 
     /// With all that is known so far.
     private func convert() -> (conversion: StackConversion, services: [ServiceConversion]) {
-        if let exhausted { return (exhausted, []) }
+        if let last = lastConversion, last.faults.budget.isExhausted || catalogueFaults.budget.isExhausted {
+            return (last, [])
+        }
         if !changes.isEmpty {
             let path = beside("\(spec.name).trivet.yaml")
             written[path] =
@@ -142,7 +144,7 @@ package final class StackAddition {
         conversion.inspect = { services = $0 }
         _ = conversion.run()
         conversion.inspect = { _ in }
-        if conversion.faults.budget.isExhausted { exhausted = conversion }
+        lastConversion = conversion
         parsedFiles = conversion.files.parsed
         publicNames = services.flatMap { [$0.name, $0.image] }
         return (conversion, services)

@@ -20,6 +20,8 @@ struct EnvironmentFile {
         variables: @escaping (String) -> String?
     ) {
         var file = EnvironmentFile(text, values, faults, variables)
+        // With a second reference, the first change would copy all values.
+        values = [:]
         file.read()
         values = file.values
     }
@@ -144,6 +146,7 @@ extension EnvironmentFile {
         faults: FaultList,
         variables: (String) -> String?
     ) {
+        guard faults.spend(text.utf8.count { $0 == UInt8(ascii: "\n") }, of: .values, at: nil) else { return }
         let lines = text.replacingBytes("\r\n", with: "\n").unicodeScalars.split(
             separator: "\n",
             omittingEmptySubsequences: false
@@ -153,7 +156,7 @@ extension EnvironmentFile {
             guard let first = line.first, first != "#" else { continue }
             let name = line.prefix { $0 != "=" }
             let position = Position(line: number + 1, column: 1)
-            guard faults.spend(2, of: .values, at: position) else { return }
+            guard faults.spend(1, of: .values, at: position) else { return }
             guard isName(name) else {
                 faults.add("this is no `NAME=value`", "write no blank before the `=`", at: position)
                 continue

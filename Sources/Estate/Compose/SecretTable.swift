@@ -40,7 +40,7 @@ final class SecretTable {
                 continue
             }
             let secret = secrets[index]
-            guard faults.spend(secret.value.reveal().utf8.count + 32, of: .bytes, at: nil) else { break }
+            guard faults.spend(secret.value.reveal().utf8.count + 32, of: .attachedBytes, at: nil) else { break }
             if !clear.isEmpty { parts.append(.text(clear)) }
             parts.append(.secret(name: secret.name, Secret(transform(secret.value.reveal()))))
             clear = rest

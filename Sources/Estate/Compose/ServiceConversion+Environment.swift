@@ -1,3 +1,5 @@
+import Escaping
+
 extension ServiceConversion {
     /// Files first, in their order; `environment` wins.
     func environment(_ mapping: MappingCursor) {
@@ -17,7 +19,12 @@ extension ServiceConversion {
             }
         }
         for (name, value) in given { values[name] = value }
-        values = values.mapValues { stack.secrets.changing($0, SwarmTemplate.literal) }
+        values = values.mapValues { value in
+            stack.secrets.changing(value) { text in
+                let actions = ByteSearch(for: "{{").ranges(in: text.utf8).count
+                return stack.faults.spend(actions, of: .values, at: cursor.position) ? SwarmTemplate.literal(text) : ""
+            }
+        }
         if !values.isEmpty { output["environment"] = .texts(values) }
     }
 

@@ -78,7 +78,7 @@ extension ServiceConversion {
         let content = content.isEmpty && Self.looksLikeFile(source) ? "\n" : content
         let sealed = stack.secrets.seal(content)
         let bytes = FileText.bytes(of: sealed.reveal())
-        guard stack.faults.spend(bytes.count, of: .bytes, at: cursor.position) else { return }
+        guard stack.faults.spend(bytes.count, of: .attachedBytes, at: cursor.position) else { return }
         guard (1..<StackConversion.AttachmentKind.config.limit).contains(bytes.count) else {
             return cursor.fault(
                 "`\(source)` is \(bytes.isEmpty ? "empty" : "too large"): a single file becomes a config, which has 1 byte to 1000 KiB and is read-only",

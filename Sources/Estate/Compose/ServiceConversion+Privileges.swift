@@ -5,7 +5,8 @@ extension ServiceConversion {
         var access = ServiceAccess(stack: stack.spec.name, externals: externals)
         // A stranger can choose the value of a secret, so mounts are judged as Docker gets them.
         var revealed: [SealedText.Part] = []
-        access.mounts = mounts.map { mount in
+        let sources = mounts.map { mount in YAMLValue.mapping(mount.entries.filter { $0.key != "target" }) }.unique
+        access.mounts = sources.map { mount in
             accessed(mount) { text in
                 let sealed = stack.secrets.seal(text)
                 if sealed.hasSecrets { revealed += sealed.parts }

@@ -60,7 +60,9 @@ extension StackConversion {
         return declarations(cursor, of: kind.rawValue, known: known) { name, mapping in
             if let external = external(name, mapping) { return external }
             guard let content = content(of: mapping, kind: kind) else { return .mapping([]) }
-            guard faults.spend(content.utf8.count, of: .bytes, at: mapping.position) else { return .mapping([]) }
+            guard faults.spend(FileText.bytes(of: content).count, of: .attachedBytes, at: mapping.position) else {
+                return .mapping([])
+            }
             checkSize(of: content, mapping, name, kind)
             let file = "\(kind.folder)/\(name)"
             attachments.append(Stack.Attachment(path: file, content: secrets.seal(content)))

@@ -63,7 +63,8 @@ final class StackFiles {
     }
 
     private func count(_ path: String) -> Bool {
-        faults.spend(named.insert(path).inserted ? 1 : 0, of: .paths, at: nil)
+        faults.check(path.utf8.count, against: .pathBytes, at: nil)
+            && faults.spend(named.insert(path).inserted ? 1 : 0, of: .paths, at: nil)
     }
 
     private func charge(_ content: String?, of path: String) -> String? {

@@ -44,7 +44,7 @@ struct StackRendering {
         let external = Set(
             deployable.externals + renamed(.volume, parts.volumes.rendered) + renamed(.network, parts.networks)
         )
-        for (index, service) in services.enumerated() {
+        for (index, service) in services.enumerated() where !stack.faults.budget.isExhausted {
             deployable.services[index].privileges = service.privileges(externals: external)
         }
         deployable.proxyNetworks = services.flatMap(\.proxyNetworks).unique.sorted()

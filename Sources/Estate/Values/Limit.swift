@@ -1,16 +1,18 @@
 /// How much Trivet reads for one stack, or for the estate file. A test compares these with the table in docs/estate.md.
 package enum Limit: Sendable, CaseIterable {
-    case fileBytes, yamlBytes, depth, keyBytes, keys, values, bytes, composeFiles, paths, services, jobs, ports, faults,
+    case fileBytes, yamlBytes, depth, keyBytes, keys, values, bytes, attachedBytes, composeFiles, paths, pathBytes,
+        services, jobs, ports, faults,
         additions
 
     package var maximum: Int {
         switch self {
         case .fileBytes: 2 << 20
         case .yamlBytes: 1 << 20
-        case .bytes: 16 << 20
+        case .bytes: 4 << 20
+        case .attachedBytes: 16 << 20
         case .depth, .jobs: 100
         case .composeFiles: 500
-        case .keyBytes, .paths, .services, .faults, .additions: 1000
+        case .keyBytes, .paths, .pathBytes, .services, .faults, .additions: 1000
         case .keys, .ports: 10_000
         case .values: 100_000
         }
@@ -26,7 +28,9 @@ package enum Limit: Sendable, CaseIterable {
         case .keyBytes: "this key and those above it are longer than \(amount) bytes together"
         case .keys: "the mapping has more than \(amount) keys"
         case .values: "there are more than \(amount) keys and values once aliases and env files are expanded"
-        case .bytes: "the text is larger than \(amount) once aliases, variables and files are expanded"
+        case .bytes: "the text is larger than \(amount) once aliases, variables and env files are expanded"
+        case .attachedBytes: "the configs, secrets and mounted files are larger than \(amount) together"
+        case .pathBytes: "a path is longer than \(amount) bytes"
         case .composeFiles: "the stack is made of more than \(amount) Compose files"
         case .paths: "the stack names more than \(amount) files and directories"
         case .services: "the stack has more than \(amount) services"
@@ -39,10 +43,10 @@ package enum Limit: Sendable, CaseIterable {
 
     package var remedy: String {
         switch self {
-        case .fileBytes, .paths: "mount a directory instead, which becomes a volume"
+        case .fileBytes, .attachedBytes, .paths: "mount a directory instead, which becomes a volume"
         case .yamlBytes, .faults, .additions: "check that this is the right file"
         case .depth: "write it with fewer levels"
-        case .keyBytes: "use shorter keys"
+        case .keyBytes, .pathBytes: "use shorter names"
         case .values, .bytes:
             "look for an alias (`*name`) or a variable that is repeated many times, or split the stack"
         case .composeFiles: "use fewer `include` and `extends`"

@@ -6,7 +6,7 @@ package enum Spelling {
         let word = word.prefix(64).lowercased()
         // A file with very many names and very many faults must not take their product in time.
         let candidates = known.lazy.filter { abs($0.utf8.count - word.utf8.count) <= 2 * limit }.prefix(100)
-        return candidates.map { name in (name: name, distance: distance(word, name.lowercased())) }
+        return candidates.map { name in (name: name, distance: distance(word, name.lowercased(), upTo: limit)) }
             .min { $0.distance < $1.distance }.flatMap { $0.distance <= limit ? $0.name : nil }
     }
 
@@ -22,9 +22,13 @@ package enum Spelling {
             + (known.count > 100 ? ", …" : "")
     }
 
-    /// Insertions, deletions, replacements and swaps of neighbours between two words.
-    static func distance(_ left: String, _ right: String) -> Int {
-        let (left, right) = (Array(left.unicodeScalars.prefix(64)), Array(right.unicodeScalars.prefix(64)))
+    /// Insertions, deletions, replacements and swaps of neighbours between two words. Any number above the limit means "too many".
+    static func distance(_ left: String, _ right: String, upTo limit: Int) -> Int {
+        let shared = zip(left.unicodeScalars, right.unicodeScalars).prefix(while: ==).count
+        let (left, right) = (
+            Array(left.unicodeScalars.dropFirst(shared).prefix(64)),
+            Array(right.unicodeScalars.dropFirst(shared).prefix(64))
+        )
         var rows = [Array(0...right.count)]
         for (i, a) in left.enumerated() {
             var row = [i + 1]
@@ -33,6 +37,7 @@ package enum Spelling {
                 if i > 0, j > 0, a == right[j - 1], left[i - 1] == b { cost = min(cost, rows[i - 1][j - 1] + 1) }
                 row.append(cost)
             }
+            guard row.contains(where: { $0 <= limit }) else { return limit + 1 }
             rows.append(row)
         }
         return rows[left.count][right.count]

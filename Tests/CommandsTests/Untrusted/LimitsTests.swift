@@ -58,6 +58,14 @@ import Testing
         ),
         Input("ranges of ports", .ports, web: "ports: [\(times(11) { "'\(20 + $0)000-\(20 + $0)999'," })]"),
         Input("many paths", .paths, web: "volumes: [\(times(1001) { "'./d\($0):/d\($0)'," })]"),
+        Input("a long path", .pathBytes, web: "volumes: ['./\(times(600) { _ in "a/" }):/a']"),
+        Input(
+            "one file mounted many times",
+            .attachedBytes,
+            web: "volumes: [\(times(20) { "'./e:/d\($0)'," })]",
+            files: ["wiki/e": String(repeating: "a", count: 900_000)]
+        ),
+        Input("braces that Swarm needs escaped", .values, web: "environment: { A: '\(times(100_000) { _ in "{{" })' }"),
         Input("many services", .services, times(1000) { "  s\($0): { image: a }\n" }),
         Input("many jobs", .jobs, times(101) { "  s\($0): { image: a, deploy: { mode: replicated-job } }\n" }),
         Input("many faults", .faults, web: "ports: [\(times(1001) { _ in "a," })]"),
