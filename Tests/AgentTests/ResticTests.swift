@@ -13,6 +13,19 @@ import Testing
 struct ResticTests {
     private static let item = BackupItem(.database, "forum")
 
+    @Test(arguments: [("/a&b", "/a&b"), ("~/trivet", "/root/trivet")])
+    func `the shell takes the path of the repository as one word, and still expands a tilde`(
+        path: String,
+        meant: String
+    ) async throws {
+        let access = ResticAccess(directory: "/x", target: try #require(BackupTarget("sftp:box:\(path)")))
+        let line = try #require(
+            access.script().reveal().split(separator: "\n").first { $0.contains("RESTIC_REPOSITORY") }
+        )
+        let command = Command("sh", ["-c", "\(line); printenv RESTIC_REPOSITORY"], environment: ["HOME": "/root"])
+        #expect(try await Shell.check(command).lines == ["sftp:box:\(meant)"])
+    }
+
     @Test func `a login of a REST server stands in the address, where every version reads it`() {
         let access = ResticAccess(directory: "/x", target: .rest("https://backup.example:8000/trivet"))
         let script = access.script(login: ("tern", "backup", Secret("a/b'c"))).reveal()

@@ -41,10 +41,13 @@ package struct ResticAccess: Sendable {
         return SealedText(parts: [.text(environment)] + repository(login) + [.text(call)])
     }
 
+    /// The host's shell expands a leading tilde, and existing backups lie at the path that results.
+    private static func word(for path: String) -> String { path.hasBytePrefix("~") ? path : Quote.shell(path) }
+
     private func repository(_ login: (user: String, name: String, password: Secret)?) -> [SealedText.Part] {
         switch (target, login) {
         case (.sftp(.remote(_, let host, _), let path), _):
-            [.text("export RESTIC_REPOSITORY=\(appendOnly ? "rclone" : "sftp:\(host)"):\(Quote.shell(path))")]
+            [.text("export RESTIC_REPOSITORY=\(appendOnly ? "rclone" : "sftp:\(host)"):\(Self.word(for: path))")]
         case (.s3, let login?):
             [
                 .text(
