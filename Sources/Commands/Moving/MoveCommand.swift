@@ -41,18 +41,7 @@ struct MoveCommand: AsyncParsableCommand {
 
     func run() async throws {
         let workspace = try estate.workspace()
-        guard let app else {
-            try Terminal.agree(
-                "Visitors who still come to the old server get errors from then on. End the link?",
-                otherwise: "it stays",
-                isSaid: yes
-            )
-            let link = try await OldLink(from ?? "", workspace)
-            // A database that still follows keeps the link. An agent that is too old for a safe one must not.
-            try? await link.restrictEarlierLinks()
-            try await link.perform("unlink")
-            return Terminal.say("The link is gone. Remove `from:` from the stacks that have moved.")
-        }
+        guard let app else { return try await endLink(workspace) }
         let link = try await link(app, workspace)
         let target = back ? "at \(link.login)" : "here"
         try await link.open(isSaid: yes)
@@ -90,6 +79,19 @@ struct MoveCommand: AsyncParsableCommand {
                     ? "Its names must lead there in the DNS."
                     : "Try it, then change its names in the DNS; `trivet move \(app) --back` is the way back.")
         )
+    }
+
+    private func endLink(_ workspace: Workspace) async throws {
+        try Terminal.agree(
+            "Visitors who still come to the old server get errors from then on. End the link?",
+            otherwise: "it stays",
+            isSaid: yes
+        )
+        let link = try await OldLink(from ?? "", workspace)
+        // The link stays while a database follows, so it is restricted first. A failure of that must not prevent its removal.
+        try? await link.restrictEarlierLinks()
+        try await link.perform("unlink")
+        Terminal.say("The link is gone. Remove `from:` from the stacks that have moved.")
     }
 
     private func link(_ app: String, _ workspace: Workspace) async throws -> OldLink {

@@ -117,24 +117,9 @@ package struct Adoption: Sendable {
         var application = application
         let password = application.logins.first.map { application.secret($0.password, for: "db") }
         application.extract(search, in: estate)
-        var text = EstateText.adding(application.spec, to: estateText)
-        if let login = application.logins.first, let password {
-            var database = YAMLValue.texts(["user": login.user, "routing": "writer"])
-            database["password"] = .number("!secret \(password)")
-            text = text.flatMap {
-                EstateText.adding(.number(database.flow), at: ["database", "databases", login.database], to: $0)
-            }
+        guard let text = estateText(with: application, password: password) else {
+            return ["the estate file has a database or job of its name already, or no place for it"]
         }
-        for (index, job) in application.jobs.enumerated() {
-            text = text.flatMap {
-                EstateText.adding(
-                    job.entry(in: application.name),
-                    at: ["jobs", "\(application.name)-\(index + 1)"],
-                    to: $0
-                )
-            }
-        }
-        guard let text else { return ["the estate file has a database or job of its name already, or no place for it"] }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .prettyPrinted, .withoutEscapingSlashes]
         application.files[MovePlan.file] = (try? encoder.encode(application.plan)).map {
@@ -160,6 +145,28 @@ package struct Adoption: Sendable {
         if faults.isEmpty, taken.isEmpty { (estateText, self.files, self.secrets) = (text, files, secrets) }
         return taken.sorted().map { "\($0) is there already, with other contents" }
             + faults.map { "\($0.path): \($0.problem); \($0.remedy)" }
+    }
+
+    /// - Parameter password: the name of the secret for its database.
+    private func estateText(with application: Application, password: String?) -> String? {
+        var text = EstateText.adding(application.spec, to: estateText)
+        if let login = application.logins.first, let password {
+            var database = YAMLValue.texts(["user": login.user, "routing": "writer"])
+            database["password"] = .number("!secret \(password)")
+            text = text.flatMap {
+                EstateText.adding(.number(database.flow), at: ["database", "databases", login.database], to: $0)
+            }
+        }
+        for (index, job) in application.jobs.enumerated() {
+            text = text.flatMap {
+                EstateText.adding(
+                    job.entry(in: application.name),
+                    at: ["jobs", "\(application.name)-\(index + 1)"],
+                    to: $0
+                )
+            }
+        }
+        return text
     }
 
     private func entry(_ application: Application, _ old: OldServer) -> Entry {
