@@ -100,11 +100,11 @@ import Testing
 
     @Test func `are read where the operator allows them, and the stack is held to that afterwards`() async throws {
         let machine = try await Machine([
-            "estate/wiki/compose.yaml": Machine.compose("env_file: '@ROOT@/shared.env'"), "shared.env": "A=b",
+            "estate/wiki/compose.yaml": Machine.compose("env_file: '@ROOT@/common.env'"), "common.env": "A=b",
             "other.env": "A=c",
         ])
-        try await machine.trivet("add", "wiki", "--allow-path", "../shared.env").expect(0)
-        try await machine.trivet("check").expect(0, saying: "reads \(machine.files["shared.env"]), outside")
+        try await machine.trivet("add", "wiki", "--allow-path", "../common.env").expect(0)
+        try await machine.trivet("check").expect(0, saying: "reads \(machine.files["common.env"]), outside")
         try machine.files.write(["estate/wiki/compose.yaml": Machine.compose("env_file: ../../other.env")])
         try await machine.trivet("check").expect(2, saying: "reads: [wiki, ", "other.env]")
     }
@@ -113,18 +113,18 @@ import Testing
         async throws
     {
         let machine = try await Machine(
-            ["wiki/compose.yaml": Machine.compose("env_file: ['@ROOT@/shared.env', /dev/null]"), "shared.env": "A=b"],
+            ["wiki/compose.yaml": Machine.compose("env_file: ['@ROOT@/common.env', /dev/null]"), "common.env": "A=b"],
             stacks: "wiki: { compose: stacks/wiki/compose.yaml }"
         )
         try machine.files.link("estate/stacks/wiki", to: "../../wiki")
         try await machine.trivet("check").expect(
             0,
-            saying: "reads \(machine.files["shared.env"])",
+            saying: "reads \(machine.files["common.env"])",
             machine.files["wiki/compose.yaml"]
         )
-        try machine.files.link("wiki/.env", to: "../shared.env")
+        try machine.files.link("wiki/.env", to: "../common.env")
         try await machine.trivet("check").expect(2, saying: "leads through a link")
-        try machine.setStacks("wiki: { compose: stacks/wiki/compose.yaml, reads: [stacks/wiki, ../shared.env] }")
+        try machine.setStacks("wiki: { compose: stacks/wiki/compose.yaml, reads: [stacks/wiki, ../common.env] }")
         try await machine.trivet("check").expect(0)
     }
 
