@@ -84,7 +84,7 @@ let package = Package(
         module(
             "Commands",
             [
-                "Lab", "Moving", "Agent", "Console", "Converge", "Router", "Platform", "Systems", "Trust", "Hosts",
+                "Lab", "Import", "Agent", "Console", "Operations", "Router", "Platform", "Systems", "Trust", "Hosts",
                 "Engines",
                 "Planning",
                 "Estate", "Escaping", "Timeouts",
@@ -97,9 +97,9 @@ let package = Package(
             files: ["Base/plain.sh", "Base/prepared.sh", "Base/virtual.sh", "Boot/entry.sh"]
         ),
         module(
-            "Moving",
+            "Import",
             ["Systems", "Engines", "Planning", "Estate", "Escaping", crypto],
-            files: ["Scripts/inventory.sh", "Scripts/move.sh", "Scripts/old.sh"]
+            files: ["Moving/inventory.sh", "Moving/move.sh", "Moving/old.sh"]
         ),
         module(
             "Agent",
@@ -122,7 +122,7 @@ let package = Package(
             ],
             files: ["Look/icon.svg", "Look/script.js", "Look/style.css"]
         ),
-        module("Converge", ["Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "Escaping"]),
+        module("Operations", ["Platform", "Systems", "Engines", "Planning", "Estate", "Escaping"]),
         module(
             "Router",
             [
@@ -136,25 +136,24 @@ let package = Package(
         .systemLibrary(name: "CYAML", providers: [.apt(["libyaml-dev"])]),
         .systemLibrary(name: "CZlib", providers: [.apt(["zlib1g-dev"])]),
         module("Systemd"),
-        module("Trust", ["Platform", "Systems", "Hosts", "Planning", "Estate", "Escaping", x509, crypto, asn1]),
+        module("Trust", ["Platform", "Systems", "Hosts", "Planning", "Estate", crypto, x509, asn1]),
         module(
             "Platform",
-            ["Systems", "RouterProtocol", "Engines", "Planning", "Estate", "Escaping"],
-            files: ["All/packages.sh", "Preflight/inventory.sh"]
+            ["Systems", "SystemsCommon", "RouterProtocol", "Engines", "Planning", "Estate", "Escaping"],
+            files: ["PackageUpdates/packages.sh", "Preflight/inventory.sh"]
         ),
         module(
             "Systems",
             ["SystemsCommon", "RouterProtocol", "Engines", "Planning", "Estate", "Escaping", "Timeouts"],
             files: [
-                "Backups/backups.sh", "Containers/lead.sh", "Database/load.sh", "Database/member.sh", "Edge/links.sh",
-                "Monitoring/Rules/alerts.yml",
-                "Monitoring/Rules/galera-alerts.yml", "Monitoring/Rules/mariadb-alerts.yml", "Registry/image.sh",
-                "Servers/install.sh", "Servers/servers.sh", "Stacks/seed.sh", "Updates/copies.sh", "Storage/ceph.sh",
-                "Storage/osd-disk.sh",
-                "Storage/speaker.py", "Volumes/fsync-guard.bt", "Volumes/transfer.sh",
+                "Backups/backups.sh", "Database/load.sh", "Database/member.sh", "Edge/links.sh", "Failover/lead.sh",
+                "ImageUpdates/copies.sh", "Monitoring/Rules/alerts.yml", "Monitoring/Rules/galera-alerts.yml",
+                "Monitoring/Rules/mariadb-alerts.yml", "Registry/image.sh", "Servers/install.sh", "Servers/servers.sh",
+                "Stacks/seed.sh", "Storage/ceph.sh", "Storage/osd-disk.sh", "Storage/speaker.py",
+                "Volumes/fsync-guard.bt", "Volumes/transfer.sh",
             ]
         ),
-        module("SystemsCommon", ["Engines", "Planning", "Estate"]),
+        module("SystemsCommon", ["Engines", "Planning", "Estate", "Escaping"]),
         module(
             "Hosts",
             ["CLinux", "Engines", "Planning", "Estate", "Escaping", "Timeouts", subprocess, system, crypto],
@@ -183,31 +182,37 @@ let package = Package(
         ),
         tests("Escaping", ["TestSupport", "Hosts", "Planning", "Estate"]),
         tests("Estate", exclude: ["Golden"]),
-        tests("Planning", ["Estate"]),
+        tests("Planning", ["Estate", "Escaping"]),
         tests("Hosts", ["Engines", "Planning", "Estate", "Timeouts"]),
         tests(
             "Systems",
-            ["TestSupport", "Platform", "RouterProtocol", "Engines", "Planning", "Estate", "Timeouts"],
+            ["TestSupport", "Platform", "Hosts", "RouterProtocol", "Engines", "Planning", "Estate", "Timeouts"],
             exclude: ["Golden"]
         ),
-        tests("Console", ["Platform", "Systems", "Hosts", "Planning", "Estate"]),
-        tests("Converge", ["TestSupport", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate"]),
-        tests("Trust", ["Platform", "Systems", "Hosts", "Planning", "Estate", crypto]),
-        tests("Engines", ["TestSupport", "Timeouts", httpClient, nioCore, nioHTTP, nioPosix]),
+        tests("Console", ["Platform", "Systems", "Engines", "Planning", "Estate"]),
+        tests(
+            "Operations",
+            ["TestSupport", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "Escaping"]
+        ),
+        tests("Trust", ["Systems", "Planning", "Estate", crypto]),
+        tests("Engines", ["TestSupport", "Timeouts", httpClient]),
         tests(
             "Agent",
             [
-                "TestSupport", "Systemd", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "Timeouts",
-                httpClient, nioCore, nioEmbedded, nioPosix, nioTLS,
+                "TestSupport", "Systemd", "Platform", "Systems", "Hosts", "RouterProtocol", "Engines", "Planning",
+                "Estate", "Timeouts", crypto, logging, lifecycle, httpClient, nioCore, nioEmbedded, nioPosix, nioTLS,
             ],
             exclude: ["Golden"]
         ),
-        tests("Router", ["RouterProtocol", nioCore, nioEmbedded, nioPosix, logging]),
-        tests("Moving", ["TestSupport", "Hosts", "Engines", "Planning", "Estate"]),
-        tests("Lab", ["Hosts", "Estate"], exclude: ["Golden"]),
+        tests("Router", ["RouterProtocol", logging, nioCore, nioEmbedded, nioHTTP, nioPosix]),
+        tests("Import", ["TestSupport", "Hosts", "Engines", "Planning", "Estate"]),
+        tests("Lab", ["Planning", "Estate"], exclude: ["Golden"]),
         tests(
             "Commands",
-            ["TestSupport", "Trust", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", argumentParser]
+            [
+                "TestSupport", "Import", "Trust", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate",
+                "Escaping", argumentParser,
+            ]
         ),
         .testTarget(
             name: "EndToEndTests",

@@ -1,5 +1,5 @@
 import ArgumentParser
-import Converge
+import Operations
 import Engines
 import Estate
 import FoundationEssentials

@@ -1,5 +1,5 @@
 import ArgumentParser
-import Converge
+import Operations
 import Escaping
 import Estate
 import Hosts

@@ -1,4 +1,4 @@
-import Converge
+import Operations
 import Engines
 import Estate
 import FoundationEssentials

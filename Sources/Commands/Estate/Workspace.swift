@@ -1,5 +1,5 @@
 import ArgumentParser
-import Converge
+import Operations
 import Engines
 import Escaping
 import Estate

@@ -1,4 +1,4 @@
-import Converge
+import Operations
 import Planning
 
 /// What `apply` draws on standard error: a line for each thing done, with its duration, and on a terminal below them

@@ -8,7 +8,7 @@ import Testing
 import Trust
 
 @testable import Commands
-@testable import Moving
+@testable import Import
 
 @Suite struct `Untrusted sources leave no secret in a plain file` {
     private typealias Machine = OperatorMachine

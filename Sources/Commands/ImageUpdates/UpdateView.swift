@@ -1,0 +1,129 @@
+internal import Operations
+internal import Estate
+internal import FoundationEssentials
+internal import Hosts
+internal import Planning
+internal import Platform
+internal import Systems
+
+/// Updates and balance, as the agent of the Swarm's leader has them.
+struct UpdateView: Sendable {
+    let hosts: any HostAccess
+
+    static func with<Value: Sendable>(_ workspace: Workspace, _ body: @Sendable (UpdateView) async throws -> Value)
+        async throws -> Value
+    {
+        try await Sessions.with(try workspace.draft().hosts, connector: workspace.connector) {
+            try await body(UpdateView(hosts: LastingSessions($0)))
+        }
+    }
+
+    func ask<Value: Decodable & Sendable>(
+        _ method: String,
+        _ path: String,
+        body: (any Encodable)? = nil,
+        within seconds: Double = 30
+    ) async throws -> Value {
+        let request = AgentRequest(
+            method,
+            path,
+            body: try body.map { String(decoding: try JSONEncoder().encode($0), as: UTF8.self) }
+        )
+        let (all, failures) = await hosts.each {
+            try await hosts.ask(AgentRequest("GET", "/v1/status"), of: [$0], as: HostStatus.self, within: 5)
+        }
+        guard let leader = all.first(where: { $0.value.swarm?.leader == true })?.key else {
+            throw (failures + hosts.failures).first
+                ?? Failure(.unreachable, "no host leads the Swarm now", next: "trivet status")
+        }
+        return try await hosts.ask(request, of: [leader], as: Value.self, within: seconds)
+    }
+
+    /// - Parameters:
+    ///   - name: of a stack or a service; nil for all.
+    ///   - checks: whether the registries are asked first.
+    func units(_ name: String?, checks: Bool = false) async throws -> [UpdateStatus] {
+        let all: [UpdateStatus] =
+            try await checks ? ask("POST", "/v1/updates/check", within: 300) : ask("GET", "/v1/updates")
+        guard let name else { return all }
+        let found = all.filter { $0.stack == name || $0.services.contains(name) }
+        guard found.isEmpty else { return found }
+        throw Failure.unknown(
+            "no updates are looked for of",
+            [name],
+            among: all.flatMap { [$0.stack] + $0.services },
+            listing: "write `update: auto` or `update: notify` for its stack, then `trivet apply`"
+        )
+    }
+
+    /// The one among those with the name of which something is so.
+    func unit(_ name: String, otherwise lack: String, where isMeant: (UpdateStatus) -> Bool) async throws
+        -> UpdateStatus
+    {
+        let found = try await units(name).filter(isMeant)
+        guard let unit = found.first else {
+            throw Failure(.refused, "\(name) has \(lack)", next: "trivet update \(name) --check")
+        }
+        guard found.count == 1 else {
+            throw Failure(
+                .invalid,
+                "\(name) has several images",
+                next: "name one of \(found.map(\.name).joined(separator: ", "))"
+            )
+        }
+        return unit
+    }
+
+    func order(_ verb: UpdateOrder.Verb, _ unit: String, image: String) async throws {
+        let _: [UpdateStatus] = try await ask(
+            "POST",
+            "/v1/updates/orders",
+            body: UpdateOrder(verb, unit: unit, image: image, who: Operator.name)
+        )
+    }
+
+    /// Until nothing is under way any more, through a change of the leader too.
+    func follow(_ name: String) async throws -> UpdateStatus {
+        try await Stopwatch().poll(within: .seconds(3600), every: .seconds(1), telling: { Terminal.say("  \($0)") }) {
+            do {
+                guard let unit = try await units(name).first else { return .waiting(nil) }
+                return unit.state == .updating || unit.state == .waiting && unit.new?.isAsked == true
+                    ? .waiting(unit.reason) : .done(unit)
+            } catch let failure as Failure where failure.kind != .invalid { return .waiting(failure.what) }
+        } late: {
+            throw Failure(.timeout, "the update of \(name) goes on: \($0)", next: "trivet update \(name)")
+        }
+    }
+
+    func goBack(_ unit: String, from last: UpdateStatus.Last) async throws {
+        try await order(.back, unit, image: last.to)
+        guard let now = try await follow(unit).last, now.isStranded else { return }
+        let next =
+            last.mark == nil
+            ? "trivet logs \(unit)"
+            : "read `trivet logs \(unit)`; `trivet update back \(unit) --with-data` puts its data back too"
+        throw Failure(.failed, "\(unit): \(now.outcome ?? "")", next: next)
+    }
+}
+
+extension UpdateStatus: Listable {
+    static let columns = ["SERVICE", "IMAGE", "NEW", "SINCE", "STATE"]
+    static let spare = ["IMAGE", "SINCE"]
+
+    var cells: [String] {
+        let words = reason.map { state == .refused ? $0 : "\(state): \($0)" } ?? "\(state)"
+        return [
+            services.joined(separator: ", "), ImageReference.short(image), new?.change ?? "-",
+            new.map { LocalTime.text($0.since) } ?? "-", words,
+        ]
+    }
+
+    /// What stands below the table.
+    var remarks: [String] {
+        [
+            new?.link.map { "what changed: \($0)" },
+            last.flatMap { last in last.outcome.map { "last update, \(LocalTime.text(last.began)): \($0)" } },
+        ]
+        .compactMap { $0.map { "\(name): \(Terminal.visible($0))" } }
+    }
+}

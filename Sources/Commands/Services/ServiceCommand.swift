@@ -1,0 +1,115 @@
+import ArgumentParser
+import Operations
+import Estate
+import FoundationEssentials
+import Hosts
+import Planning
+import Systems
+
+/// `trivet service`
+struct ServiceCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "service",
+        abstract: "Restart, pause, scale or move one service.",
+        discussion: """
+            EXAMPLES
+              trivet service restart site_web
+              trivet service pause site_feeder      nothing of it runs until it is resumed
+              trivet service resume site_feeder
+              trivet service scale site_web 4
+              trivet service move site_station merlin
+            """,
+        subcommands: [Restart.self, Pause.self, Resume.self, Scale.self, Move.self]
+    )
+
+    struct Restart: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Restart its tasks, one after the other as its updates do.",
+            discussion: "EXAMPLES\n  trivet service restart site_web"
+        )
+        @OptionGroup var choice: ServiceChoice
+        func run() async throws { try await choice.perform(.restart, "restart") }
+    }
+
+    struct Pause: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Stop its tasks, and keep it so through applies, deployments and reboots.",
+            discussion: """
+                Its volumes and settings stay. `trivet status` shows it as paused, and nobody is told that it is down.
+
+                EXAMPLES
+                  trivet service pause site_feeder
+                """
+        )
+        @OptionGroup var choice: ServiceChoice
+        func run() async throws { try await choice.perform(.pause, "pause") }
+    }
+
+    struct Resume: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Let a paused service run again.",
+            discussion: "EXAMPLES\n  trivet service resume site_feeder"
+        )
+        @OptionGroup var choice: ServiceChoice
+        func run() async throws { try await choice.perform(.resume, "resume") }
+    }
+
+    struct Scale: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Run another number of tasks, until the next apply.",
+            discussion: """
+                `deploy.replicas` in its Compose file keeps the number. To stop it, `trivet service pause`.
+
+                EXAMPLES
+                  trivet service scale site_web 4
+                """
+        )
+        @OptionGroup var choice: ServiceChoice
+        @Argument(help: "How many tasks, from 1 to 100.") var count: Int
+
+        func validate() throws {
+            guard (1...100).contains(count) else { throw ValidationError("a number from 1 to 100") }
+        }
+
+        func run() async throws { try await choice.perform(.scale(count), "scale") }
+    }
+
+    struct Move: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Have its tasks run on another host.",
+            discussion: """
+                It may leave again when that host fails. What is to stay there always says so in its Compose file:
+                `deploy.placement.constraints`.
+
+                EXAMPLES
+                  trivet service move site_station merlin
+                """
+        )
+        @OptionGroup var choice: ServiceChoice
+        @Argument(help: "The host's name in the estate file.", completion: .estate(.hosts)) var host: String
+
+        func run() async throws {
+            // A misspelt name is known before anything is asked.
+            _ = try HostChange(workspace: try choice.estate.workspace(), name: host)
+            try await choice.perform(.move(to: host), "move")
+        }
+    }
+}
+
+/// The one service that a command changes.
+struct ServiceChoice: ParsableArguments {
+    @OptionGroup var estate: EstateOption
+    @Argument(help: "The service, such as site_web.", completion: .estate(.services)) var name: String
+    @Option(help: ArgumentHelp("Timeout until its tasks run as asked.", valueName: "seconds")) var timeout = 300
+
+    func perform(_ change: ServiceChange, _ verb: String) async throws {
+        let workspace = try estate.workspace()
+        let (name, timeout) = (name, Duration.seconds(timeout))
+        let interrupts = Interrupts(isWatching: true)
+        let locked = LockedChange(workspace: workspace, estate: try workspace.estate(), subject: name)
+        try await locked.perform("trivet service \(verb)") { sessions in
+            let changer = try await ServiceChanger.find(among: LastingSessions(sessions)) { Terminal.say($0) }
+            return change.outcome(try await changer.perform(change, on: name, within: timeout) { interrupts.stopping })
+        }
+    }
+}

@@ -1,0 +1,125 @@
+import Engines
+import Estate
+import Foundation
+@testable import Import
+import Testing
+
+struct AdoptionTests {
+    static let text = "estate: tern\nhosts: { box: local }\n"
+    static let compose = """
+        # mine
+        services:
+          web:
+            image: wiki:2
+            environment: { DB_HOST: 172.17.0.1, DB_NAME: wiki, DB_PASSWORD: "${PASS}", API_TOKEN: inline-token }
+            volumes: [./data:/data]
+            ports: ["127.0.0.1:8001:80"]
+        """
+
+    static func adopted(text: String = text, _ edit: (inout JSONValue, inout OldServer) -> Void = { _, _ in }) throws
+        -> Adoption
+    {
+        var container: JSONValue = ["Name": "/wiki-web-1", "Image": "sha256:1", "State": ["Running": true]]
+        container["Config"] = [
+            "Image": "wiki:2", "Cmd": ["serve"],
+            "Env": ["PATH=/bin", "DB_HOST=172.17.0.1", "DB_NAME=wiki", "DB_PASSWORD=123456", "API_TOKEN=inline-token"],
+        ]
+        for (key, value) in ["project": "wiki", "service": "web", "project.config_files": "/opt/wiki/compose.yml"] {
+            container["Config"]["Labels"]["com.docker.compose.\(key)"] = .string(value)
+        }
+        container["HostConfig"]["PortBindings"]["80/tcp"] = [["HostIp": "127.0.0.1", "HostPort": "8001"]]
+        container["Mounts"] = [["Type": "bind", "Source": "/opt/wiki/data", "Destination": "/data"]]
+        var old = OldServer(found: [
+            "file": ["/opt/wiki/compose.yml": compose, "/opt/wiki/.env": "PASS=123456\r\n"],
+            "directory": ["/opt/wiki/data": "2048 10"], "host": ["addresses": "172.17.0.1"],
+            "web": ["nginx": "server { server_name wiki.example; location / { proxy_pass http://127.0.0.1:8001; } }"],
+            "sql": [
+                "all":
+                    "wiki\tsize\t\t100\nwiki\tuser\twiki@%\t*6BB4837EB74329105EE4568DDA7DC67ED2CA2AD9\nwiki\tkey\tlog\tNULL"
+            ],
+            "cron": ["/etc/crontab": "*/5 * * * * root docker exec wiki-web-1 tidy --all"],
+        ])
+        edit(&container, &old)
+        let image =
+            #"[{"Id":"sha256:1","RepoDigests":["wiki@sha256:\#(String(repeating: "a", count: 64))"],"Config":{"Cmd":["serve"],"Env":["PATH=/bin"]}}]"#
+        old.found["docker"] = [
+            "containers": String(decoding: try JSONEncoder().encode([container]), as: UTF8.self), "images": image,
+        ]
+        return Adoption(
+            old,
+            login: "root@old",
+            estate: try #require(EstateReader.read(text, file: "").value),
+            text: text,
+            source: FileSource([:]),
+            secrets: [:]
+        )
+    }
+
+    @Test func `a Compose project keeps its file, and gets its route, database and job, with no password in any file`()
+        throws
+    {
+        let adoption = try Self.adopted()
+        #expect(adoption.entries.flatMap(\.obstacles) == [])
+        let estate = try #require(EstateReader.read(adoption.estateText, file: "").value)
+        #expect(
+            estate.stacks.map(\.from) == ["root@old"]
+                && estate.stacks.flatMap(\.routes).map(\.hostName) == ["wiki.example"]
+        )
+        #expect(estate.jobs.map(\.command) == [["sh", "-c", "tidy --all"]])
+        #expect(adoption.secrets[estate.database?.databases.first?.owner.password.name ?? ""]?.reveal() == "123456")
+        #expect(adoption.files["stacks/wiki/compose.yml"]?.hasPrefix("# mine") == true)
+        let all = adoption.files.values.joined() + adoption.estateText + adoption.report
+        #expect(!all.contains("123456") && !all.contains("inline-token"))
+        #expect(
+            all.contains("10.77.255.1") && all.contains("wiki:2@sha256:a") && all.contains("Galera needs a primary key")
+        )
+        let again = try Self.adopted(text: adoption.estateText)
+        #expect(again.estateText == adoption.estateText && again.files.isEmpty)
+    }
+
+    @Test func `a file that was edited since gives way to what runs, without what its image says`() throws {
+        let adoption = try Self.adopted { container, _ in
+            container["Config"]["Env"] = ["PATH=/bin", "PRICE=$5"]
+            container["HostConfig"]["CapAdd"] = ["NET_ADMIN"]
+        }
+        let text = try #require(adoption.files["stacks/wiki/compose.yaml"])
+        #expect(
+            text.contains("$$5") && text.contains("NET_ADMIN") && !text.contains("PATH") && !text.contains("serve\n")
+        )
+        #expect(adoption.report.contains("says something else"))
+    }
+
+    @Test func `the file of a stack is found in the volume of Portainer`() throws {
+        let adoption = try Self.adopted { _, old in
+            old.found["file"] = [
+                "/portainer/compose/7/docker-compose.yml": Self.compose.replacing("${PASS}", with: "${DB_PASSWORD}")
+            ]
+        }
+        #expect(adoption.entries.map(\.origin) == ["/portainer/compose/7/docker-compose.yml"])
+    }
+
+    @Test func `a site behind a login gets no route`() throws {
+        let adoption = try Self.adopted { _, old in
+            old.found["web"]?["nginx"]?.replace("location", with: "auth_basic on; location")
+        }
+        #expect(adoption.entries.map(\.routes) == [[]] && adoption.report.contains("restricts who gets in"))
+    }
+
+    @Test func `what no Swarm runs, and what shares its files, is told and not added`() throws {
+        let privileged = try Self.adopted { container, _ in container["HostConfig"]["Privileged"] = true }
+        let shared = try Self.adopted { _, old in
+            old.found["web"]?["apache"] =
+                "<VirtualHost *:80>\nServerName a.example\nDocumentRoot /opt/wiki/data\n</VirtualHost>"
+        }
+        #expect(privileged.estateText == Self.text && privileged.report.contains("is privileged"))
+        #expect(shared.files.isEmpty && shared.report.contains("it shares /opt/wiki/data with wiki"))
+    }
+
+    @Test(arguments: [
+        ("* * * * *", "every 1m"), ("7 */6 * * *", "every 6h"), ("5 3 * * 7", "sunday 03:05"),
+        ("@daily", "daily 00:00"), ("0 0 1 * *", ""), ("0 9 * * 1-5", ""),
+    ])
+    func `cron's times become a job's, or none`(times: String, schedule: String) {
+        #expect(CronLine("\(times)\troot  true", user: nil).map { $0.schedule ?? "" } == schedule)
+    }
+}

@@ -1,0 +1,120 @@
+import Engines
+import FoundationEssentials
+import Planning
+import Systems
+import Testing
+
+@testable import Operations
+
+@Suite struct `Following backups` {
+    private static let restore = BackupRestore(
+        item: BackupItem(.database, "forum"),
+        snapshot: Restic.Snapshot(id: "1", time: Date(timeIntervalSince1970: 0), paths: [], tags: []),
+        into: "forum_copy"
+    )
+
+    private static func follower(
+        _ estate: FakeEstate,
+        stopping: @escaping @Sendable () -> Bool = { false }
+    ) -> BackupFollower {
+        BackupFollower(estate, time: ExecutionTests.stopwatch(), stopping: stopping) { estate.say($0) }
+    }
+
+    private static func restore(
+        _ estate: FakeEstate,
+        _ restores: [BackupRestore] = [restore],
+        isAll: Bool = false,
+        stopping: @escaping @Sendable () -> Bool = { false }
+    ) async -> Failure? {
+        let restorer = Restorer(follower(estate, stopping: stopping), isAll: isAll) { estate.say($0) }
+        let hosts = [HostBackups(host: "a", offers: [BackupItem(.users)])]
+        do { try await restorer.run(restores, on: hosts, first: "a") } catch {
+            return (error as? Failures)?.all.first ?? Failure.of(error)
+        }
+        return nil
+    }
+
+    private static let told = ["a is restoring db/forum as forum_copy", "db/forum is restored as forum_copy in 90 s"]
+
+    @Test func `a restore is followed to its end`() async {
+        let estate = FakeEstate()
+        #expect(await Self.restore(estate) == nil)
+        #expect(estate.said == Self.told)
+    }
+
+    @Test(arguments: [FakeEstate.Trouble.answerIsLost, .requestIsLost])
+    func `an order whose answer is lost restores once`(trouble: FakeEstate.Trouble) async {
+        let estate = FakeEstate { $0.troubles = [("POST /v1/backups/start", trouble)] }
+        #expect(await Self.restore(estate) == nil)
+        #expect(estate.now.heard.count { $0.contains("/v1/backups/start") } == 1)
+        #expect(estate.said.last == Self.told.last)
+    }
+
+    @Test func `a restore is followed on after a lost answer`() async {
+        let estate = FakeEstate()
+        let failure = await Self.restore(estate) {
+            let isFirst = !estate.now.jobs.isEmpty && estate.said.isEmpty
+            if isFirst { estate.change { $0.troubles = [("GET /v1/backups", .requestIsLost)] } }
+            return false
+        }
+        #expect(failure == nil)
+        #expect(estate.said == ["a: the connection to the host was lost"] + Self.told)
+    }
+
+    @Test func `a name that is taken is told, with both ways out`() async {
+        let estate = FakeEstate { $0.volumes = ["forum_copy"] }
+        let failure = Failure(
+            .refused,
+            "there is something called forum_copy already",
+            host: "a",
+            next: "--as NAME gives it another name; `trivet db replace forum forum_copy` puts it into place"
+        )
+        #expect(await Self.restore(estate) == failure)
+        #expect(await Self.restore(estate, isAll: true) == nil)
+        #expect(estate.said.last == "db/forum is there: left as it is")
+    }
+
+    @Test func `after Ctrl-C a restore goes on, and what was not begun is named`() async {
+        let estate = FakeEstate()
+        var other = Self.restore
+        (other.item, other.into) = (BackupItem(.database, "blog"), "blog_copy")
+        let failure = await Self.restore(estate, [Self.restore, other]) { !estate.now.jobs.isEmpty }
+        #expect(
+            failure
+                == Failure(
+                    .interrupted,
+                    "you stopped watching a, which is restoring db/forum as forum_copy; it goes on",
+                    next: "`trivet backup` tells how far it is"
+                )
+        )
+        #expect(estate.said == ["not begun: db/blog; the same command restores what is not there yet"])
+    }
+
+    @Test func `Ctrl-C while the host is busy begins nothing`() async {
+        let estate = FakeEstate { $0.jobs["a"] = .init(job: .tidy, began: 1, looks: 99) }
+        let failure = await Self.restore(estate) { !estate.said.isEmpty }
+        #expect(estate.said == ["a: it is tidying the repository"])
+        #expect(
+            failure == Failure(.interrupted, "stopped as you asked: restoring db/forum as forum_copy was not begun")
+        )
+    }
+
+    @Test func `after Ctrl-C the hosts go on with a backup`() async {
+        let wish = HostBackups.Wish(item: BackupItem(.database, "forum"), since: Date(timeIntervalSince1970: 0))
+        let left = Failure(
+            .interrupted,
+            "you stopped watching the backup; it goes on",
+            next: "`trivet backup` tells how far it is"
+        )
+        await #expect(throws: left) { _ = try await Self.follower(FakeEstate()) { true }.follow([wish]) }
+    }
+
+    @Test func `a backup that nobody begins is given up after three minutes`() async {
+        let item = BackupItem(.database, "forum")
+        let estate = FakeEstate { $0.offers = [item] }
+        let wish = HostBackups.Wish(item: item, since: Date(timeIntervalSince1970: 0))
+        let late = Failure(.timeout, "no host began within three minutes", next: "`trivet status` tells what is wrong")
+        await #expect(throws: late) { _ = try await Self.follower(estate).follow([wish]) }
+        #expect(Set(estate.said) == ["0 of 1 are saved"])
+    }
+}

@@ -1,0 +1,81 @@
+import Planning
+import Synchronization
+import Systems
+import Testing
+
+@testable import Operations
+
+@Suite struct `Replacing a database` {
+    private static let undo = "`trivet db replace forum forum_old` undoes it"
+    private static let again = "run the same command again; if there are no such tables now, it was done, and \(undo)"
+
+    private static func estate(_ troubles: [(String, FakeEstate.Trouble)] = []) -> FakeEstate {
+        FakeEstate { state in
+            state.databases = ["forum", "forum_copy"]
+            state.troubles = troubles
+        }
+    }
+
+    /// - Returns: the outcome, and how often the database was saved.
+    private static func replace(_ estate: FakeEstate) async -> (outcome: Result<String, Failure>, saved: Int) {
+        let replacement = DatabaseReplacement(database: "forum", other: "forum_copy", aside: "forum_old")
+        let replacer = DatabaseReplacer(
+            replacement,
+            on: ["a", "b"],
+            of: estate,
+            time: ExecutionTests.stopwatch(),
+            report: { estate.say($0) }
+        )
+        var saved = 0
+        do { return (.success(try await replacer.run { saved += 1 }), saved) } catch {
+            return (.failure(Failure.of(error)), saved)
+        }
+    }
+
+    @Test func `the operator is told what is waited for and how to undo it, and the new tables are saved`() async {
+        let estate = Self.estate()
+        let (outcome, saved) = await Self.replace(estate)
+        #expect(outcome == .success("forum is replaced; \(Self.undo)"))
+        #expect(estate.said == ["exchanging the tables, after the statements that use them now"])
+        #expect(saved == 1)
+    }
+
+    @Test func `where the answer is lost a look at the tables takes its place`() async {
+        let estate = Self.estate([("RENAME TABLE", .answerIsLost)])
+        #expect(await Self.replace(estate).outcome == .success("forum is replaced; \(Self.undo)"))
+        let look = "the connection to the host was lost: looking whether the tables were exchanged"
+        #expect(estate.said.last == look)
+    }
+
+    @Test func `where the server dies with its answer another member tells`() async {
+        let estate = Self.estate([("RENAME TABLE", .answerIsLost), ("SELECT EXISTS", .death("a"))])
+        #expect(await Self.replace(estate).outcome == .success("forum is replaced; \(Self.undo)"))
+    }
+
+    @Test func `where the request was lost the same command finishes the work`() async {
+        let estate = Self.estate([("RENAME TABLE", .requestIsLost)])
+        let lost = Failure(.unreachable, "the connection to the host was lost", host: "a", next: Self.again)
+        #expect(await Self.replace(estate).outcome == .failure(lost))
+        #expect(await Self.replace(estate).outcome == .success("forum is replaced; \(Self.undo)"))
+    }
+
+    @Test func `a name that is taken is told in MariaDB's words`() async {
+        let estate = Self.estate()
+        estate.change { $0.databases.insert("forum_old") }
+        let failure = Failure(
+            .refused,
+            "the tables of forum_copy cannot take the place of those of forum",
+            host: "a",
+            words: "ERROR 1007 (HY000) at line 2: Can't create database 'forum_old'; database exists",
+            next: Self.again
+        )
+        #expect(await Self.replace(estate).outcome == .failure(failure))
+        #expect(estate.now.databases == ["forum", "forum_copy", "forum_old"])
+    }
+
+    @Test func `what was refused before anything had changed is not saved`() async {
+        let estate = Self.estate()
+        estate.change { $0.databases = ["forum"] }
+        #expect(await Self.replace(estate).saved == 0)
+    }
+}

@@ -1,0 +1,36 @@
+import Estate
+import Planning
+import Systems
+import Testing
+
+@testable import Operations
+
+struct SurveyTests {
+    @Test func `hosts that cannot be reached are told of once, and nothing that only follows from it`() async throws {
+        let gone = Failure(.unreachable, "it does not answer", host: "kestrel", next: "see that it is on")
+        let intent = Design(
+            estate: Estate(name: "tern", hosts: []),
+            stacks: [],
+            certificates: Certificates(identity: "1", authority: "A", hosts: [:], uploads: "", watch: Secret("")),
+            logins: nil
+        )
+        let survey = try await Survey.make(intent, hosts: FakeHosts([], failures: [gone]))
+        #expect(survey.plan == Plan(estate: "tern", steps: [], unseen: [gone]))
+    }
+
+    @Test func `a busy manager is not called absent`() async throws {
+        let estate = FakeEstate(["a"]) { $0.troubles = [("docker node ls", .answerIsLost)] }
+        let design = Design(
+            estate: Estate(name: "tern", hosts: []),
+            stacks: [],
+            certificates: Certificates(identity: "1", authority: "A", hosts: [:], uploads: "", watch: Secret(""))
+        )
+        guard case .unknown(let failure) = try await DeployedStacks.read(Blueprint(stages: []), design: design, estate)
+        else {
+            Issue.record("the stacks were read without a manager")
+            return
+        }
+        #expect(failure.words == "a: Docker answered only the second time")
+        #expect(failure.next?.hasPrefix("every host answers") == true)
+    }
+}
