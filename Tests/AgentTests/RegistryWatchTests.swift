@@ -172,7 +172,7 @@ struct RegistryWatchTests {
             """
         try await Shell.check(Command("sh", ["-ec", script]))
         try await Shell.check(
-            UpdatesSystem.tidy(keeping: ["own.example/trivet-copy/02/app:1@sha256:ff"], root: fixture.directory)
+            ImageUpdatesSystem.tidy(keeping: ["own.example/trivet-copy/02/app:1@sha256:ff"], root: fixture.directory)
         )
         #expect(
             ["aa", "bb", "cc", "dd"].filter { HostFile.exists("\(root)/blobs/sha256/\($0)/\($0)") } == [

@@ -13,8 +13,8 @@ struct UpdateWatchTests {
         let looks = Mutex(0)
         let day = Mutex(0.0)
 
-        func watch(_ path: String) -> UpdateWatch {
-            UpdateWatch(
+        func watch(_ path: String) -> PackageUpdateWatch {
+            PackageUpdateWatch(
                 path: path,
                 look: {
                     self.looks.withLock { $0 += 1 }

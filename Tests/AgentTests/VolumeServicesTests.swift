@@ -157,8 +157,8 @@ struct VolumeServicesTests {
         #expect(VolumeChores.isKept(seen, registry, of: 1000) == isKept)
     }
 
-    static func api(_ fixture: VolumeFixture) -> VolumeAPI {
-        VolumeAPI(reader: fixture.reader, trash: fixture.trash, journal: fixture.journal)
+    static func api(_ fixture: VolumeFixture) -> VolumeHandlers {
+        VolumeHandlers(reader: fixture.reader, trash: fixture.trash, journal: fixture.journal)
     }
 
     @Test func `what a plain directory cannot do is said`() async throws {

@@ -76,7 +76,7 @@ import Testing
         var design = Fixtures.design(estate)
         design.facts["a"]?.release = release
         design.facts["b"]?.interfaces = [.init(name: "eth0", addresses: [estate.hosts[1].address], mtu: mtu)]
-        let files = ContainersSystem.resources(for: estate.hosts[0], in: design).compactMap { resource in
+        let files = SwarmSystem.resources(for: estate.hosts[0], in: design).compactMap { resource in
             if case .file(let file) = resource, file.path.hasSuffix("daemon.json") { file } else { nil }
         }
         let text = try #require(files.first).content.reveal()

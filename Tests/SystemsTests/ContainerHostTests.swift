@@ -12,7 +12,7 @@ import Testing
     ) {
         var design = Fixtures.design(estate)
         design.facts["a"]?.kernelHasAppArmor = hasAppArmor
-        for resource in ContainersSystem.resources(for: estate.hosts[0], in: design) {
+        for resource in SwarmSystem.resources(for: estate.hosts[0], in: design) {
             if case .packages(let set) = resource { #expect(set.packages.contains("apparmor") == hasAppArmor) }
             if case .unit(let unit) = resource {
                 #expect(unit.whole?.description.contains("docker-default") == hasAppArmor)

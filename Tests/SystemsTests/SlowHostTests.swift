@@ -58,7 +58,7 @@ import Timeouts
     }
 
     @Test func `the factor lengthens Swarm's heartbeat, so that a busy host keeps its tasks`() {
-        #expect(ContainersSystem.swarm(of: design(factor: 1).estate).heartbeat == 3)
-        #expect(ContainersSystem.swarm(of: design(factor: 4).estate).heartbeat == 12)
+        #expect(SwarmSystem.swarm(of: design(factor: 1).estate).heartbeat == 3)
+        #expect(SwarmSystem.swarm(of: design(factor: 4).estate).heartbeat == 12)
     }
 }

@@ -3,7 +3,7 @@ import Systems
 import Testing
 
 @Suite struct SwarmFormationTests {
-    static let goal = ContainersSystem.swarm(of: Fixtures.estate(hosts: 3))
+    static let goal = SwarmSystem.swarm(of: Fixtures.estate(hosts: 3))
     static let formation = SwarmFormation(goal: goal)
 
     static func nodes(_ names: [String], leader: String = "a", down: Set<String> = []) -> [SwarmNode] {
@@ -118,13 +118,13 @@ import Testing
 
     @Test(arguments: [(1, 1), (2, 1), (3, 3), (6, 3), (7, 5), (8, 5)])
     func `there are as many managers as a quorum needs`(hosts: Int, managers: Int) {
-        let goal = ContainersSystem.swarm(of: Fixtures.estate(hosts: hosts))
+        let goal = SwarmSystem.swarm(of: Fixtures.estate(hosts: hosts))
         #expect(goal.members.filter(\.manager).count == managers)
     }
 
     @Test(arguments: [(2, 2), (3, 3)])
     func `the Swarm is more patient with a host where the agents can judge it`(hosts: Int, seconds: Int) {
-        #expect(ContainersSystem.swarm(of: Fixtures.estate(hosts: hosts)).heartbeat == seconds)
+        #expect(SwarmSystem.swarm(of: Fixtures.estate(hosts: hosts)).heartbeat == seconds)
     }
 
     @Test func `what Docker says of its Swarm is read`() {

@@ -58,7 +58,7 @@ struct BalancePart: AgentPart, Service {
                     continue
                 }
                 // The leader before was lost in the middle of a move.
-                for id in await store.isMoving ? [] : reading.moving { try? await end(id) }
+                for id in await store.isMoving ? [] : reading.balancing { try? await end(id) }
                 let isDue = due.map { $0 <= .now } ?? false
                 guard isDue || next <= .now, let (balance, status) = try? await look() else { continue }
                 next = .now + .seconds(600)
@@ -169,7 +169,7 @@ struct BalancePart: AgentPart, Service {
 
     /// Swarm's rollback or a deployment may have done it already.
     private func end(_ service: String) async throws {
-        guard try await context.docker.service(service).spec.labels?[Labels.moving] != nil else { return }
+        guard try await context.docker.service(service).spec.labels?[Labels.balancing] != nil else { return }
         try await context.docker.change(service: service, Balance.Move.end)
         // Once more, so that no rollback leads to the move's constraint.
         try await context.docker.change(service: service) { _ in }

@@ -5,7 +5,7 @@ internal import Planning
 internal import Systems
 
 /// What the agent answers about the member and the router of its host, and about all routers.
-struct DatabaseAPI: Sendable {
+struct DatabaseHandlers: Sendable {
     let host: String
     let keeper: DatabaseKeeper
     let writer: WriterKeeper

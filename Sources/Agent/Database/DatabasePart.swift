@@ -12,7 +12,7 @@ internal import Systems
 struct DatabasePart: AgentPart {
     let system = DatabaseSystem.name
     let keeper: DatabaseKeeper
-    let api: DatabaseAPI
+    let api: DatabaseHandlers
     let writer: WriterKeeper
     private let link: RouterLink
     private let router: RouterClient
@@ -58,7 +58,7 @@ struct DatabasePart: AgentPart {
         link = RouterLink(client: router, keeper: writer, isWanted: isWanted)
         self.router = router
         self.writer = writer
-        api = DatabaseAPI(host: settings.host, keeper: keeper, writer: writer, router: router, peers: peers)
+        api = DatabaseHandlers(host: settings.host, keeper: keeper, writer: writer, router: router, peers: peers)
     }
 
     var services: [any Service] { [keeper, writer, link] }

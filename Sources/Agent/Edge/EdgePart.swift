@@ -37,7 +37,7 @@ struct EdgePart: AgentPart {
                 wayIn: wayIn,
                 certificates: board,
                 console: settings.console,
-                updateToken: settings.hasUpdates == true ? HostFile.text(UpdatesSystem.token) : nil,
+                updateToken: settings.hasUpdates == true ? HostFile.text(ImageUpdatesSystem.token) : nil,
                 health: state,
                 logger: context.logger
             ),

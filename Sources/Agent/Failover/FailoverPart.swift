@@ -10,7 +10,7 @@ internal import Systems
 /// What follows when all hosts agree that one is lost: an election if it led, the end of all connections to it, and a mark on its node by
 /// which services leave it. Each step is harmless when it is wrong, and Swarm does the same later. See docs/design/failover.md.
 struct FailoverPart: AgentPart, Service {
-    let system = ContainersSystem.name
+    let system = SwarmSystem.name
     private let context: AgentContext
     private let neighbours: Neighbours
     private let known: KnownFiles

@@ -5,7 +5,7 @@ internal import RouterProtocol
 internal import Systems
 
 /// What the agent answers about the fence, to its peers.
-struct FenceAPI: Sendable {
+struct FenceHandlers: Sendable {
     let neighbours: Neighbours
     let watch: MountWatch
     let keeper: VolumeKeeper

@@ -102,12 +102,12 @@ struct Fence: Sendable {
 struct FencePart: AgentPart {
     let system = StorageSystem.name
     let services: [any Service]
-    private let api: FenceAPI
+    private let api: FenceHandlers
 
     /// - Parameter routing: what heartbeats say of the way to the database.
     init(_ fence: Fence, volumes: VolumeKeeper, routing: NewsBoard<RoutingNews>) {
         services = fence.services(volumes: volumes)
-        api = FenceAPI(
+        api = FenceHandlers(
             neighbours: fence.neighbours,
             watch: fence.watch,
             keeper: volumes,

@@ -9,8 +9,8 @@ internal import ServiceLifecycle
 internal import Systems
 
 /// New images of the estate's services.
-struct ImagesPart: AgentPart {
-    let system = UpdatesSystem.name
+struct ImageUpdatesPart: AgentPart {
+    let system = ImageUpdatesSystem.name
     let peerOrders: Set<String> = [ImageFetcher.path, "/v1/updates/pushed", "/v1/updates/called"]
     let store: UpdateStore
     private let keeper: UpdateKeeper
@@ -77,7 +77,7 @@ struct ImagesPart: AgentPart {
 
     func addConsoleRoutes(to router: Router<BasicRequestContext>) {
         router.post("v1/hooks/update/:token") { request, _ in
-            let hooks = HostFile.text(UpdatesSystem.token).map(EdgeSystem.hooks)
+            let hooks = HostFile.text(ImageUpdatesSystem.token).map(EdgeSystem.hooks)
             let isAsked = { (path: String?) in Digest.sha256("/v1\(path ?? "")") == Digest.sha256(request.uri.path) }
             guard isAsked(hooks?.registry) || isAsked(hooks?.outside) else {
                 return Answers.text("there is no such hook\n", status: .notFound)

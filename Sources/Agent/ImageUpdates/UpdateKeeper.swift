@@ -140,6 +140,6 @@ struct UpdateKeeper: Service {
             }
         }
         guard try starter.volumes.config().engine == .ceph else { return }
-        _ = try await Shell.check(UpdatesSystem.tidy(keeping: try await starter.fetcher.shelf.localWanted()))
+        _ = try await Shell.check(ImageUpdatesSystem.tidy(keeping: try await starter.fetcher.shelf.localWanted()))
     }
 }

@@ -19,7 +19,7 @@ actor UpdateStore {
     /// A task moves for balance.
     private(set) var isMoving = false
 
-    init(docker: Docker.Client, registry: String?, directory: String = UpdatesSystem.directory) {
+    init(docker: Docker.Client, registry: String?, directory: String = ImageUpdatesSystem.directory) {
         self.docker = docker
         self.registry = registry
         self.directory = directory

@@ -7,7 +7,7 @@ internal import Systems
 
 /// Asks APT which updates wait: when the agent starts, and whenever Debian's package lists or the installed packages have
 /// changed, so once a day and after each upgrade.
-actor UpdateWatch: Service {
+actor PackageUpdateWatch: Service {
     nonisolated let news = NewsBoard<PackageUpdates?>(nil)
     private let path: String
     private let look: @Sendable () async -> CommandResult?
@@ -22,7 +22,7 @@ actor UpdateWatch: Service {
         path: String,
         look: @escaping @Sendable () async -> CommandResult? = { try? await Shell.run(PackageUpdates.look) },
         times: @escaping @Sendable () -> [Double] = {
-            [UpdateWatch.lists, "/var/lib/dpkg/status"].map(UpdateWatch.modified)
+            [PackageUpdateWatch.lists, "/var/lib/dpkg/status"].map(PackageUpdateWatch.modified)
         },
         now: @escaping @Sendable () -> Date = { Date() }
     ) {

@@ -6,7 +6,7 @@ internal import ServiceLifecycle
 internal import Systems
 
 /// Debian's updates: which wait, and their installation at the estate's time.
-struct UpdatesPart: AgentPart {
+struct PackageUpdatesPart: AgentPart {
     let system = BaseSystem.name
     let services: [any Service]
     let peerOrders: Set<String>
@@ -15,7 +15,7 @@ struct UpdatesPart: AgentPart {
 
     init(_ context: AgentContext, leaveDatabase: @escaping @Sendable () async -> Void) {
         nodes = NodeKeeper(docker: context.docker)
-        let watch = UpdateWatch(path: context.paths.updates)
+        let watch = PackageUpdateWatch(path: context.paths.updates)
         let agent = AgentClient(socket: context.paths.socket, http: context.http)
         news = watch.news
         // Hosts that do not upgrade themselves have nothing to ask of the Swarm's leader.

@@ -12,7 +12,7 @@ struct AgentAssembly {
     let logger: Logger
     let journal: Journal
     let services: [any Service]
-    let api: AgentAPI
+    let api: AgentServer
 
     init(
         settings: AgentSettings,
@@ -57,9 +57,9 @@ struct AgentAssembly {
         let space = SpacePart(context, storage: storage)
         let database = DatabasePart(context)
         let writer = database.writer
-        let updates = UpdatesPart(context, leaveDatabase: { _ = try? await writer.leave() })
+        let updates = PackageUpdatesPart(context, leaveDatabase: { _ = try? await writer.leave() })
         let monitoring = MonitoringPart(context, storage: storage)
-        let images = ImagesPart(context, volumes: volumes.files)
+        let images = ImageUpdatesPart(context, volumes: volumes.files)
         // A new system's part is one more line here.
         let parts: [any AgentPart] = [
             AgentStops(host: settings.host), EdgePart(context), volumes,
@@ -88,7 +88,7 @@ struct AgentAssembly {
         let metrics = Metrics(keeper: keeper, peers: peers, parts: parts, version: version) {
             (try? await status.containers()) ?? []
         }
-        let api = AgentAPI(
+        let api = AgentServer(
             status: status,
             keeper: keeper,
             journal: journal,

@@ -1,7 +1,7 @@
 internal import Hummingbird
 internal import NIOCore
 
-extension AgentAPI {
+extension AgentServer {
     /// A reader that goes away while nothing is logged would otherwise hold its connection to Docker for ever.
     @concurrent func send(
         _ found: LogSource.Found,

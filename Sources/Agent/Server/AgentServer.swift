@@ -6,7 +6,7 @@ internal import Platform
 internal import Systems
 
 /// What an agent answers, on its Unix socket and to its peers alike.
-struct AgentAPI: Sendable {
+struct AgentServer: Sendable {
     let status: StatusReader
     let keeper: TableKeeper
     let journal: Journal

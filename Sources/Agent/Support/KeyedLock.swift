@@ -1,33 +1,33 @@
-/// One at a time for each volume, in the order of asking.
-actor VolumeTurns {
+/// Runs one asynchronous operation at a time for each key, in the order in which they arrive.
+actor KeyedLock {
     private var busy: Set<String> = []
     private var waiting: [String: [CheckedContinuation<Void, Never>]] = [:]
 
-    nonisolated func take<Value: Sendable>(_ volume: String, _ body: () async throws -> Value) async throws -> Value {
-        await enter(volume)
+    nonisolated func take<Value: Sendable>(_ key: String, _ body: () async throws -> Value) async throws -> Value {
+        await enter(key)
         do {
             let value = try await body()
-            await leave(volume)
+            await leave(key)
             return value
         } catch {
-            await leave(volume)
+            await leave(key)
             throw error
         }
     }
 
-    private func enter(_ volume: String) async {
-        guard !busy.insert(volume).inserted else { return }
-        await withCheckedContinuation { waiting[volume, default: []].append($0) }
+    private func enter(_ key: String) async {
+        guard !busy.insert(key).inserted else { return }
+        await withCheckedContinuation { waiting[key, default: []].append($0) }
     }
 
     /// The turn goes from one to the next without being free in between.
-    private func leave(_ volume: String) {
-        guard var line = waiting[volume], !line.isEmpty else {
-            busy.remove(volume)
+    private func leave(_ key: String) {
+        guard var line = waiting[key], !line.isEmpty else {
+            busy.remove(key)
             return
         }
         let next = line.removeFirst()
-        waiting[volume] = line.isEmpty ? nil : line
+        waiting[key] = line.isEmpty ? nil : line
         next.resume()
     }
 }

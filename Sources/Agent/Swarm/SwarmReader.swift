@@ -20,7 +20,7 @@ struct SwarmReader: Sendable {
         /// Of services that are not restarted when they end well.
         var endings: [Ending] = []
         /// Services of which a task moves for balance.
-        var moving: [String] = []
+        var balancing: [String] = []
         /// Nodes that are marked as lost.
         var marked: [String] = []
         var isUpdating: Bool { services.contains(where: \.isUpdating) }
@@ -122,7 +122,7 @@ struct SwarmReader: Sendable {
             waiting: tasks.compactMap(\.waiting),
             held: tasks.compactMap { $0.held(delay: delays[$0.service ?? ""] ?? .zero) },
             endings: services.compactMap { Ending(of: $0, tasks: tasks, nodes: nodes) },
-            moving: services.filter { $0.spec.labels?[Labels.moving] != nil }.map(\.id),
+            balancing: services.filter { $0.spec.labels?[Labels.balancing] != nil }.map(\.id),
             marked: nodes.filter { $0.spec?.labels?[Labels.lost] != nil }.map(\.id)
         )
     }

@@ -6,7 +6,7 @@ internal import Planning
 internal import Systems
 
 /// What the agent answers about volumes.
-struct VolumeAPI: Sendable {
+struct VolumeHandlers: Sendable {
     let reader: VolumeReader
     let trash: VolumeTrash
     let journal: Journal
@@ -80,7 +80,7 @@ struct VolumeAPI: Sendable {
     }
 }
 
-extension VolumeAPI {
+extension VolumeHandlers {
     func setQuota(_ order: VolumeOrder) async throws -> VolumeReply {
         let config = try files.config()
         guard config.engine == .ceph else {

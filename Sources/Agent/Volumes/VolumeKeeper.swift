@@ -21,7 +21,7 @@ actor VolumeKeeper {
     private let now: @Sendable () -> Duration
     /// Ends what uses a volume on this host, and says what that was.
     private let end: @Sendable (_ volume: String) async -> [String]
-    private let turns = VolumeTurns()
+    private let turns = KeyedLock()
     private var held: HeldVolumes
     /// The gate has said yes since this agent started.
     private var confirmed: Set<String> = []

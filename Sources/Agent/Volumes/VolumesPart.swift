@@ -11,7 +11,7 @@ struct VolumesPart: AgentPart {
     let services: [any Service]
     let keeper: VolumeKeeper
     let files: VolumeFiles
-    private let api: VolumeAPI
+    private let api: VolumeHandlers
     private let meter: VolumeMeter
     private let full = NewsBoard<[FullVolume]>([])
 
@@ -42,7 +42,7 @@ struct VolumesPart: AgentPart {
         self.keeper = keeper
         self.files = files
         self.meter = meter
-        api = VolumeAPI(reader: reader, trash: trash, journal: journal)
+        api = VolumeHandlers(reader: reader, trash: trash, journal: journal)
         services = [
             runner,
             meter,

@@ -179,7 +179,7 @@ struct UpdateCommand: AsyncParsableCommand {
                     next: "it needs a route, and a stack with `update: auto` or `update: notify`"
                 )
             }
-            print("https://\(name)\(EdgeSystem.hooks(UpdatesSystem.token(in: design)).outside)")
+            print("https://\(name)\(EdgeSystem.hooks(ImageUpdatesSystem.token(in: design)).outside)")
         }
     }
 }

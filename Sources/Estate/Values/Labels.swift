@@ -31,7 +31,7 @@ package enum Labels {
     /// On the config in which the Swarm keeps what is known of updates.
     package static let updates = "trivet.updates"
     /// On a service of which a task moves for balance: the constraint that was added, or its own number of replicas.
-    package static let moving = "trivet.moving"
+    package static let balancing = "trivet.moving"
     /// On a service that is paused while its data is put back.
     package static let undoing = "trivet.undoing"
     /// `auto`, `notify` or `off`.

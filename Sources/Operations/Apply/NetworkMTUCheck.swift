@@ -13,7 +13,7 @@ enum NetworkMTUCheck {
     }()
 
     static func warnings(in design: Design, _ hosts: any HostAccess) async -> [String] {
-        guard design.estate.hosts.count > 1, let mtu = ContainersSystem.mtuOfStackNetworks(in: design) else {
+        guard design.estate.hosts.count > 1, let mtu = SwarmSystem.mtuOfStackNetworks(in: design) else {
             return []
         }
         let (answers, _) = await hosts.each { try await hosts.run(listing, on: $0).lines }

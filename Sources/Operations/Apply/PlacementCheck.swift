@@ -12,7 +12,7 @@ enum PlacementCheck {
     }
 
     static func refusals(in design: Design, nodes: [String: Docker.Node]) -> [String: Failure] {
-        let managers = ContainersSystem.swarm(of: design.estate).members.filter(\.manager).map(\.host)
+        let managers = SwarmSystem.swarm(of: design.estate).members.filter(\.manager).map(\.host)
         func hostname(_ host: Host) -> String {
             nodes[host.name]?.name ?? design.facts[host.name]?.hostname ?? host.name
         }

@@ -8,9 +8,9 @@ package enum AllSystems {
     private static let stages: [[any System.Type]] = [
         [BaseSystem.self, FirewallSystem.self, StorageSystem.self],
         // Routers have their certificates before the databases ask for them.
-        [VolumesSystem.self, ContainersSystem.self, LabelsSystem.self, DatabaseSystem.self, RouterSystem.self],
+        [VolumesSystem.self, SwarmSystem.self, LabelsSystem.self, DatabaseSystem.self, RouterSystem.self],
         [
-            RegistrySystem.self, EdgeSystem.self, ConsoleSystem.self, UpdatesSystem.self, AgentsSystem.self,
+            RegistrySystem.self, EdgeSystem.self, ConsoleSystem.self, ImageUpdatesSystem.self, AgentsSystem.self,
             TunnelSystem.self,
             MonitoringSystem.self, BackupsSystem.self, JobsSystem.self,
         ],

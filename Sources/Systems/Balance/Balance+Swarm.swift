@@ -67,12 +67,12 @@ extension Balance.Move {
     package func begin(_ spec: inout JSONValue, nodes: [Docker.Node]) {
         let replicas = spec["Mode"]["Replicated"]["Replicas"].integer ?? 1
         guard way == .constraint else {
-            spec["Labels"][Labels.moving] = .string("\(replicas)")
+            spec["Labels"][Labels.balancing] = .string("\(replicas)")
             return spec["Mode"]["Replicated"]["Replicas"] = .integer(replicas + 1)
         }
         let id = { (name: String) in nodes.first { $0.name == name && $0.isReady }?.id ?? name }
         let constraint = JSONValue.string(replicas == 1 ? "node.id==\(id(to))" : "node.id!=\(id(from))")
-        spec["Labels"][Labels.moving] = constraint
+        spec["Labels"][Labels.balancing] = constraint
         spec["TaskTemplate"]["Placement"]["Constraints"] = .array(
             spec["TaskTemplate"]["Placement"]["Constraints"].items + [constraint]
         )
@@ -80,8 +80,8 @@ extension Balance.Move {
 
     /// No task restarts for it.
     package static func end(_ spec: inout JSONValue) {
-        let note = spec["Labels"][Labels.moving]
-        spec["Labels"] = .object(spec["Labels"].members.filter { $0.key != Labels.moving })
+        let note = spec["Labels"][Labels.balancing]
+        spec["Labels"] = .object(spec["Labels"].members.filter { $0.key != Labels.balancing })
         if let replicas = note.text.flatMap({ Int32($0) }).map(Int64.init) {
             // Somebody may have scaled or paused it meanwhile.
             if spec["Mode"]["Replicated"]["Replicas"].integer == replicas + 1 {

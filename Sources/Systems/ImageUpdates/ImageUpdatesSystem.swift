@@ -4,7 +4,7 @@ package import Planning
 
 /// New images. Every agent knows the rules, and the one beside the Swarm's leader follows them.
 /// See docs/design/updates.md.
-package enum UpdatesSystem: System {
+package enum ImageUpdatesSystem: System {
     package static let name = SystemName("updates")
     /// Has a file for each stack, so that `trivet deploy` can bring one alone.
     package static let directory = "/etc/trivet/updates"

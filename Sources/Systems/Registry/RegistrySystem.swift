@@ -96,7 +96,7 @@ package enum RegistrySystem: System {
             notifications:
               endpoints:
                 - name: updates
-                  url: http://\(design.estate.network.service):\(design.estate.edge.port)\(EdgeSystem.hooks(UpdatesSystem.token(in: design)).registry)
+                  url: http://\(design.estate.network.service):\(design.estate.edge.port)\(EdgeSystem.hooks(ImageUpdatesSystem.token(in: design)).registry)
                   timeout: 3s
                   threshold: 3
                   backoff: 5s

@@ -14,7 +14,7 @@ package enum StacksSystem: System {
         design.stacks.map { stack in
             var stack = stack
             stack.logins = design.logins
-            stack.networkMTU = ContainersSystem.mtuOfStackNetworks(in: design)
+            stack.networkMTU = SwarmSystem.mtuOfStackNetworks(in: design)
             for (index, service) in stack.services.enumerated() {
                 stack.services[index].isFollowed = isFollowed(service.image, in: design)
             }

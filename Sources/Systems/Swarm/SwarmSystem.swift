@@ -2,7 +2,7 @@ package import Estate
 package import Planning
 
 /// Docker Engine, and the Swarm that the hosts form.
-package enum ContainersSystem: System {
+package enum SwarmSystem: System {
     package static let name = SystemName("containers")
     package static let held = ["docker.io"]
 
