@@ -98,7 +98,7 @@ let package = Package(
         ),
         module(
             "Import",
-            ["Systems", "Engines", "Planning", "Estate", "Escaping", crypto],
+            ["Systems", "Planning", "Estate", "EngineTypes", "Escaping", crypto],
             files: ["Moving/inventory.sh", "Moving/move.sh", "Moving/old.sh"]
         ),
         module(
@@ -139,12 +139,12 @@ let package = Package(
         module("Trust", ["Platform", "Systems", "Hosts", "Planning", "Estate", crypto, x509, asn1]),
         module(
             "Platform",
-            ["Systems", "SystemsCommon", "RouterProtocol", "Engines", "Planning", "Estate", "Escaping"],
+            ["Systems", "SystemsCommon", "RouterProtocol", "Planning", "Estate", "EngineTypes", "Escaping"],
             files: ["PackageUpdates/packages.sh", "Preflight/inventory.sh"]
         ),
         module(
             "Systems",
-            ["SystemsCommon", "RouterProtocol", "Engines", "Planning", "Estate", "Escaping", "Timeouts"],
+            ["SystemsCommon", "RouterProtocol", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts"],
             files: [
                 "Backups/backups.sh", "Database/load.sh", "Database/member.sh", "Edge/links.sh", "Failover/lead.sh",
                 "ImageUpdates/copies.sh", "Monitoring/Rules/alerts.yml", "Monitoring/Rules/galera-alerts.yml",
@@ -153,7 +153,7 @@ let package = Package(
                 "Volumes/fsync-guard.bt", "Volumes/transfer.sh",
             ]
         ),
-        module("SystemsCommon", ["Engines", "Planning", "Estate", "Escaping"]),
+        module("SystemsCommon", ["Planning", "Estate", "EngineTypes", "Escaping"]),
         module(
             "Hosts",
             ["CLinux", "Engines", "Planning", "Estate", "Escaping", "Timeouts", subprocess, system, crypto],
@@ -162,10 +162,14 @@ let package = Package(
         module("RouterProtocol"),
         module(
             "Engines",
-            ["Escaping", "Timeouts", httpClient, nioCompression, nioCore, nioHTTP, nioPosix, nioSSL, system]
+            [
+                "EngineTypes", "Escaping", "Timeouts", system, httpClient, nioCore, nioHTTP, nioCompression, nioPosix,
+                nioSSL,
+            ]
         ),
         module("Planning", ["Estate", "Escaping", "Timeouts", crypto]),
         module("Estate", ["CYAML", "Escaping", "Timeouts", crypto]),
+        module("EngineTypes", ["Escaping"]),
         module("Escaping"),
         module("Timeouts"),
         .executableTarget(
@@ -176,12 +180,12 @@ let package = Package(
         ),
         .target(
             name: "TestSupport",
-            dependencies: ["Hosts", "Planning"],
+            dependencies: ["Hosts", "Planning", "Estate"],
             path: "Tests/TestSupport",
             swiftSettings: settings
         ),
         tests("Escaping", ["TestSupport", "Hosts", "Planning", "Estate"]),
-        tests("Estate", exclude: ["Golden"]),
+        tests("Estate", ["TestSupport"], exclude: ["Golden"]),
         tests("Planning", ["Estate", "Escaping"]),
         tests("Hosts", ["Engines", "Planning", "Estate", "Timeouts"]),
         tests(

@@ -31,9 +31,9 @@ let package = Package(
     ],
     targets: [
         instrumented("Parsers", ["CZlib", .product(name: "NIOCore", package: "swift-nio")]),
-        instrumented("Readers", ["Engines", "Planning", "Estate", "Escaping", crypto]),
-        instrumented("Engines"),
-        instrumented("Planning", ["Estate", "Escaping", "Timeouts", crypto]),
+        instrumented("Readers", ["EngineTypes", "Planning", "Estate", "Escaping", crypto]),
+        instrumented("EngineTypes"),
+        instrumented("Planning", ["EngineTypes", "Estate", "Escaping", "Timeouts", crypto]),
         instrumented("Estate", ["CYAML", "Escaping", "Timeouts", crypto]),
         instrumented("Escaping"),
         instrumented("Timeouts"),

@@ -61,7 +61,7 @@ package struct Wire: Sendable {
         headers: [(String, String)] = [],
         body: [UInt8]? = nil
     ) async throws -> Answer {
-        let request = request(method, path + Self.query(query), headers, body)
+        let request = request(method, path + Escape.query(query), headers, body)
         return try await withThrowingTaskGroup(of: Answer.self) { group in
             group.addTask {
                 let response = try await self.execute(request)
@@ -86,7 +86,7 @@ package struct Wire: Sendable {
     package func open(_ path: String, query: [(String, String)] = []) async throws -> (
         status: Int, body: Body
     ) {
-        let response = try await execute(request(.get, path + Self.query(query), [], nil))
+        let response = try await execute(request(.get, path + Escape.query(query), [], nil))
         return (Int(response.status.code), response.body)
     }
 
@@ -122,12 +122,5 @@ package struct Wire: Sendable {
         } catch {
             throw Failure.unreachable(WireWords.of(error))
         }
-    }
-}
-
-extension Wire {
-    package static func query(_ items: [(String, String)]) -> String {
-        guard !items.isEmpty else { return "" }
-        return "?" + items.map { "\(Escape.url($0.0))=\(Escape.url($0.1))" }.joined(separator: "&")
     }
 }

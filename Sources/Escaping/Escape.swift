@@ -102,3 +102,11 @@ extension UInt8 {
     /// Whether it is an ASCII letter or digit.
     package var isAlphanumeric: Bool { (0x30...0x39).contains(self) || (0x61...0x7a).contains(self | 0x20) }
 }
+
+extension Escape {
+    /// The query of a URL with its question mark, or nothing when there are no items.
+    package static func query(_ items: [(String, String)]) -> String {
+        guard !items.isEmpty else { return "" }
+        return "?" + items.map { name, value in "\(url(name))=\(url(value))" }.joined(separator: "&")
+    }
+}

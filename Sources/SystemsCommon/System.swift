@@ -1,4 +1,4 @@
-package import Engines
+package import EngineTypes
 package import Estate
 package import Planning
 
@@ -73,7 +73,7 @@ package struct Design: Sendable {
     /// The operator's directory as backups keep it: texts by their paths there. Empty without backups.
     package var directory: [String: String]
     /// The estate's account there; nil without one.
-    package var cloudflare: Cloudflare.Client?
+    package var cloudflare: (any Cloudflare.AccountAPI)?
     /// Whether names that lead elsewhere today may lead here.
     package var takesOver: Bool
     package var selection: Selection
@@ -92,7 +92,7 @@ package struct Design: Sendable {
         passwords: [String: Secret] = [:],
         files: [String: String] = [:],
         directory: [String: String] = [:],
-        cloudflare: Cloudflare.Client? = nil,
+        cloudflare: (any Cloudflare.AccountAPI)? = nil,
         takesOver: Bool = false,
         selection: Selection = Selection()
     ) {

@@ -1,3 +1,4 @@
+import FoundationEssentials
 import Engines
 import Planning
 import Platform
@@ -10,7 +11,7 @@ import Testing
 
 @Suite struct NodeKeeperTests {
     /// Docker on the host of node `a`.
-    final class Swarm: Sendable {
+    final class Swarm: Docker.SwarmSource {
         let leader: String
         let labels: Mutex<[String: String]>
         let drained = Mutex<Set<String>>([])
@@ -42,7 +43,11 @@ import Testing
             return SwarmSample(nodes: nodes).answer(target).replacing("id-", with: "")
         }
 
-        var keeper: NodeKeeper { NodeKeeper(docker: Docker.Client(remote: { self.answer($0) })) { self.run($0) } }
+        func get<Value: Decodable>(_ path: String, query: [(String, String)]) throws -> Value {
+            try JSONDecoder().decode(Value.self, from: Data(answer(path).utf8))
+        }
+
+        var keeper: NodeKeeper { NodeKeeper(docker: self) { self.run($0) } }
     }
 
     @Test func `a node is drained with its note, and active again at the end`() async throws {

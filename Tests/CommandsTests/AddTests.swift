@@ -1,3 +1,4 @@
+import Import
 import Estate
 import FoundationEssentials
 import Hosts

@@ -1,3 +1,4 @@
+import TestSupport
 import Estate
 import Testing
 
@@ -5,15 +6,6 @@ import Testing
 func checked(_ files: [String: String], stack: String = "compose: compose.yaml", more: String = "") -> CheckResult {
     let text = threeHosts + "stacks: { site: { \(stack) } }\n\(more)\n"
     return EstateCheck.check(estateText: text, file: "trivet.yaml", files: FileSource(files), secretNames: nil)
-}
-
-let threeHosts =
-    "estate: tern\nnetwork: { private: 10.0.0.0/24 }\nhosts:\n"
-    + (2...4).map { "  h\($0): { ssh: h\($0), address: 10.0.0.\($0), disks: [/dev/sdb] }\n" }.joined()
-
-extension CheckResult {
-    /// A service as Docker gets it.
-    subscript(service: String) -> YAMLNode? { YAMLNode.read(stacks.first?.text.reveal() ?? "")?["services"]?[service] }
 }
 
 @Suite struct `A stack of several files` {

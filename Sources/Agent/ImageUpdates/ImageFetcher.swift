@@ -85,7 +85,7 @@ struct ImageFetcher: Sendable {
 
     func facts(of image: String) async -> ImageFacts? {
         if let config = try? await docker.config(image: image) { return ImageFacts(config) }
-        return await peers.first("/v1/images/facts" + Wire.query([("image", image)]))
+        return await peers.first("/v1/images/facts" + Escape.query([("image", image)]))
     }
 
     private func order(_ peer: Peers.Peer, _ order: Order) async -> String? {

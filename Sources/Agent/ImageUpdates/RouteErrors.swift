@@ -1,3 +1,4 @@
+internal import Escaping
 internal import Engines
 internal import FoundationEssentials
 internal import Hosts
@@ -23,7 +24,7 @@ struct RouteErrors: Sendable {
     func count(_ routes: [String], within seconds: Double) async -> Int {
         guard !routes.isEmpty else { return 0 }
         let path =
-            "/v1/edge/errors" + Wire.query([("routes", routes.joined(separator: ",")), ("seconds", "\(seconds)")])
+            "/v1/edge/errors" + Escape.query([("routes", routes.joined(separator: ",")), ("seconds", "\(seconds)")])
         async let others: [(peer: Peers.Peer, answer: Result<UInt32, Peers.Failure>)] = peers.ask(path)
         return await own(routes, within: seconds) + others.reduce(0) { $0 + Int((try? $1.answer.get()) ?? 0) }
     }

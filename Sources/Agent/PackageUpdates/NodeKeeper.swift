@@ -10,11 +10,11 @@ internal import Systems
 /// Drains nodes for hosts that upgrade themselves, and makes them active again. Only the Swarm's leader does it, one host at a
 /// time: so two never go at once.
 actor NodeKeeper {
-    private let docker: Docker.Client
+    private let docker: any Docker.SwarmSource
     private let run: @Sendable (Command) async -> CommandResult?
 
     init(
-        docker: Docker.Client,
+        docker: any Docker.SwarmSource,
         run: @escaping @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }
     ) {
         self.docker = docker

@@ -1,3 +1,4 @@
+import Import
 import Engines
 import Escaping
 import Estate

@@ -1,3 +1,4 @@
+import Import
 import Escaping
 import Estate
 import Hosts

@@ -1,3 +1,4 @@
+internal import Operations
 internal import Engines
 internal import Escaping
 internal import Estate

@@ -1,8 +1,7 @@
 internal import FoundationEssentials
 internal import Timeouts
 
-/// The Ceph of the estate, through its own command line tools `ceph` and `rados`.
-package enum Ceph {
+extension Ceph {
     /// How a program ended.
     package struct Output: Sendable, Equatable {
         package var status: Int32

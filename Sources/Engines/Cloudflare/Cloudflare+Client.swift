@@ -1,11 +1,10 @@
 package import AsyncHTTPClient
 internal import FoundationEssentials
 
-/// Cloudflare's API, version 4.
-package enum Cloudflare {
+extension Cloudflare {
     package static let address = "https://api.cloudflare.com"
 
-    package struct Client: Sendable {
+    package struct Client: AccountAPI {
         /// Numbers of accounts and zones are parts of paths.
         package let account: String
         private let wire: Wire

@@ -3,23 +3,12 @@ internal import Escaping
 internal import FoundationEssentials
 internal import NIOCore
 
-/// The Docker Engine on this host, through its socket.
-package enum Docker {
-    package struct Client: Sendable {
+extension Docker {
+    package struct Client: SwarmSource {
         let wire: Wire
         let socket: String
         let version = VersionPrefix()
         let last = LastAnswers()
-        private(set) var remote: Remote?
-
-        /// Gets a path with its query from ``relay(_:)`` on another host.
-        package typealias Remote = @Sendable (String) async throws -> String
-
-        /// Reads from another host's Docker, and can change nothing.
-        package init(remote: @escaping Remote) {
-            self.init(socket: "")
-            self.remote = remote
-        }
 
         package init(
             http: HTTPClient = .shared,
@@ -30,18 +19,13 @@ package enum Docker {
             self.socket = socket
         }
     }
-
-    /// `{"label":["trivet.estate=home"]}`
-    package typealias Filters = [String: [String]]
 }
 
 extension Docker.Client {
-    func get<Value: Decodable & Sendable>(_ path: String, query: [(String, String)] = []) async throws -> Value {
-        if let remote {
-            return try decode(Array(await remote(path + Wire.query(query)).utf8), operation: "GET \(path)")
-        }
+    package func get<Value: Decodable & Sendable>(_ path: String, query: [(String, String)] = []) async throws -> Value
+    {
         let body = try await call(.get, path, query: query)
-        return try last.value(of: body, to: path + Wire.query(query)) { try decode(body, operation: "GET \(path)") }
+        return try last.value(of: body, to: path + Escape.query(query)) { try decode(body, operation: "GET \(path)") }
     }
 
     package func relay(_ target: String) async throws -> String {
@@ -80,13 +64,6 @@ extension Docker.Client {
         } catch {
             throw Docker.Failure(code: .undecodable, operation: operation, message: "\(operation): \(error)")
         }
-    }
-
-    func filters(_ filters: Docker.Filters) throws -> [(String, String)] {
-        guard !filters.isEmpty else { return [] }
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return [("filters", String(decoding: try encoder.encode(filters), as: UTF8.self))]
     }
 
     func translating<Value>(_ operation: String, _ body: () async throws -> Value) async throws -> Value {

@@ -1,57 +1,8 @@
 package import AsyncHTTPClient
 internal import FoundationEssentials
 
-/// One of the estate's Prometheus servers; all hold the same numbers.
-package enum Prometheus {
+extension Prometheus {
     package struct Failure: Error, Sendable, CustomStringConvertible { package var description: String }
-
-    /// One series and its newest value.
-    package struct Sample: Decodable, Sendable, Equatable {
-        private enum CodingKeys: String, CodingKey { case metric, value }
-
-        package var labels: [String: String]
-        package var value: Double
-
-        package init(labels: [String: String], value: Double) {
-            self.labels = labels
-            self.value = value
-        }
-
-        /// The value comes as `[seconds, "text"]`.
-        package init(from decoder: any Decoder) throws {
-            let container = try decoder.container(keyedBy: CodingKeys.self)
-            labels = try container.decode([String: String].self, forKey: .metric)
-            var pair = try container.nestedUnkeyedContainer(forKey: .value)
-            _ = try pair.decode(Double.self)
-            value = Double(try pair.decode(String.self)) ?? .nan
-        }
-
-        package var name: String { labels["__name__"] ?? "" }
-    }
-
-    /// One series and its values over time.
-    package struct Series: Decodable, Sendable {
-        private enum CodingKeys: String, CodingKey { case metric, values }
-
-        package var labels: [String: String]
-        package var values: [(time: Double, value: Double)]
-
-        package init(labels: [String: String], values: [(time: Double, value: Double)]) {
-            self.labels = labels
-            self.values = values
-        }
-
-        package init(from decoder: any Decoder) throws {
-            let container = try decoder.container(keyedBy: CodingKeys.self)
-            labels = try container.decode([String: String].self, forKey: .metric)
-            var list = try container.nestedUnkeyedContainer(forKey: .values)
-            values = []
-            while !list.isAtEnd {
-                var pair = try list.nestedUnkeyedContainer()
-                values.append((try pair.decode(Double.self), Double(try pair.decode(String.self)) ?? .nan))
-            }
-        }
-    }
 
     package struct Client: Sendable {
         private struct Answer<Found: Decodable>: Decodable {

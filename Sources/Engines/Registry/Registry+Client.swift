@@ -5,17 +5,7 @@ internal import NIOCore
 internal import NIOSSL
 internal import Timeouts
 
-/// A registry of images, by the OCI distribution API. Its answers are a stranger's.
-package enum Registry {
-    package enum Failure: Error, Sendable, Equatable {
-        case unreachable(String)
-        case loginRefused
-        /// - Parameter seconds: until it answers again; nil where it does not say.
-        case limited(seconds: Int?)
-        /// It has no such image, or shows it to others only.
-        case missing
-    }
-
+extension Registry {
     /// Lives for one round of questions.
     package struct Client: Sendable {
         /// Indexes first: the digest depends on what is accepted.
@@ -148,7 +138,7 @@ package enum Registry {
                 guard let basic else { throw Failure.missing }
                 return basic
             }
-            let query = Wire.query([("service", value("service") ?? ""), ("scope", "repository:\(repository):pull")])
+            let query = Escape.query([("service", value("service") ?? ""), ("scope", "repository:\(repository):pull")])
             let answer = try await send(.get, realm + (realm.contains("?") ? "&" : "?") + query.dropFirst(), basic)
             if answer.status == 401, login != nil { throw Failure.loginRefused }
             if [401, 403].contains(answer.status) { throw Failure.missing }

@@ -1,7 +1,7 @@
 import Escaping
 
 /// Merges Compose files by the rules of the Compose specification.
-enum ComposeMerge {
+package enum ComposeMerge {
     /// - Parameter path: keys from the top of the document.
     static func merge(_ base: YAMLNode?, _ over: YAMLNode, at path: [String] = []) -> YAMLNode? {
         guard let base, !base.isNull, !isTagged(over) else { return untagged(over) }
@@ -75,7 +75,7 @@ enum ComposeMerge {
     }
 
     /// A list of `KEY=value` or `KEY` as a mapping.
-    static func keyed(_ node: YAMLNode) -> YAMLNode {
+    package static func keyed(_ node: YAMLNode) -> YAMLNode {
         guard case .list(let items) = node.content, items.allSatisfy({ $0.text != nil }) else { return node }
         let entries = items.map { item in
             let halves = (item.text ?? "").splitBytes(at: "=", maxSplits: 1, keepingEmpty: true)

@@ -25,7 +25,7 @@ package enum ComposeReader {
 
 extension StackConversion {
     /// Each once: what several services extend is read several times.
-    var allFaults: [Fault] {
+    package var allFaults: [Fault] {
         var seen: Set<String> = []
         return (faults.sorted + otherFaults).map(withoutSecrets).filter {
             seen.insert("\($0.file):\($0.line.map(String.init) ?? $0.path):\($0.column ?? 0) \($0.problem)").inserted
@@ -33,7 +33,7 @@ extension StackConversion {
     }
 
     /// Nil when the file cannot be read at all.
-    func run() -> Stack? {
+    package func run() -> Stack? {
         loadVariables()
         return document().flatMap { convert(Cursor(node: $0, path: "", faults: faults)) }
     }

@@ -4,7 +4,7 @@ import Escaping
 ///
 /// Compose's own reader is the measure but for two things: `NAME= # note` is empty and not `# note`, and a line break in
 /// quotes is the same however the file was saved.
-struct EnvironmentFile {
+package struct EnvironmentFile {
     private var values: [String: String]
     private let variables: (String) -> String?
     private let faults: FaultList
@@ -13,7 +13,7 @@ struct EnvironmentFile {
 
     /// Adds what the file sets to `values`, which hold what was set before it. Variables in its values are asked of
     /// `variables` first.
-    static func read(
+    package static func read(
         _ text: String,
         into values: inout [String: String],
         faults: FaultList,

@@ -3,8 +3,8 @@ import Escaping
 /// Expands variables as Compose does; what is malformed is reported and stays as it stands.
 ///
 /// `$VAR`, `${VAR}`, `${VAR:-default}`, `${VAR:?message}`, `${VAR:+other}` and `$$`. A dollar before no name is a dollar.
-struct Interpolation {
-    enum Problem: Equatable {
+package struct Interpolation {
+    package enum Problem: Equatable {
         case unset(String)
         case required(String, message: String)
         case malformed(String)
@@ -21,7 +21,19 @@ struct Interpolation {
     let report: (Problem) -> Void
     var depth = 0
 
-    func expand(_ text: String) -> String {
+    package init(
+        spend: @escaping (Int) -> Bool,
+        lookup: @escaping (String) -> String?,
+        report: @escaping (Problem) -> Void,
+        depth: Int = 0
+    ) {
+        self.spend = spend
+        self.lookup = lookup
+        self.report = report
+        self.depth = depth
+    }
+
+    package func expand(_ text: String) -> String {
         guard text.containsBytes("$") else { return text }
         var output = ""
         var rest = text.unicodeScalars[...]

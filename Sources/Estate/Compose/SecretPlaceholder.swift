@@ -2,10 +2,10 @@ import Escaping
 
 /// `${trivet:NAME}` in any file that a stack reads stands for the value of `NAME` in the stack's `env`. It keeps a password out of a
 /// configuration file, in which Compose expands no variables.
-enum SecretPlaceholder {
+package enum SecretPlaceholder {
     private static let start = "${trivet:"
 
-    static func text(for variable: String) -> String { start + variable + "}" }
+    package static func text(for variable: String) -> String { start + variable + "}" }
 
     static func fill(_ text: String, with value: (_ variable: String) throws -> String) rethrows -> String {
         guard !FileText.isBinary(text), text.containsBytes(start) else { return text }

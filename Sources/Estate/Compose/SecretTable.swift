@@ -2,7 +2,7 @@ internal import Crypto
 internal import Escaping
 
 /// Stands in for secret values while a Compose file is worked on: the text holds marks, the values stay here.
-final class SecretTable {
+package final class SecretTable {
     private var secrets: [(name: String, value: Secret)] = []
     private var indices: [[String]: Int] = [:]
     /// Charged for each value that takes the place of a mark.
@@ -26,7 +26,7 @@ final class SecretTable {
     }
 
     /// The text with its secrets, each value passed through `transform` first.
-    func seal(_ text: String, transform: (String) -> String = { $0 }) -> SealedText {
+    package func seal(_ text: String, transform: (String) -> String = { $0 }) -> SealedText {
         guard !secrets.isEmpty, text.containsBytes(String(Self.open)) else { return SealedText(text) }
         let pieces = text.splitBytes(at: String(Self.open), keepingEmpty: true)
         var parts: [SealedText.Part] = []

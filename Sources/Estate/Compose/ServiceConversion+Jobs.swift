@@ -1,8 +1,8 @@
 /// Services that end. See docs/design/swarm.md, "Jobs".
 extension ServiceConversion {
-    var isJob: Bool { deploy["mode"]?.text?.hasSuffix("-job") ?? false }
+    package var isJob: Bool { deploy["mode"]?.text?.hasSuffix("-job") ?? false }
 
-    var needs: [(service: String, mustEnd: Bool)] {
+    package var needs: [(service: String, mustEnd: Bool)] {
         (cursor.node["depends_on"].map(ComposeMerge.keyed)?.entries ?? []).map {
             ($0.key, $0.value["condition"]?.text == "service_completed_successfully")
         }

@@ -8,11 +8,18 @@ package struct ForeignRoute: Sendable, Hashable {
     package var hostName: String?
     /// What the other proxy does and a route does not, such as a login.
     package var caution: String?
+
+    package init(service: String, port: Int? = nil, hostName: String? = nil, caution: String? = nil) {
+        self.service = service
+        self.port = port
+        self.hostName = hostName
+        self.caution = caution
+    }
 }
 
 /// Reads the labels of Traefik and Caddy, and the variables of nginx-proxy.
 extension ServiceConversion {
-    var foreignRoutes: [ForeignRoute] {
+    package var foreignRoutes: [ForeignRoute] {
         let usualPort = likelyPort
         return (traefik + caddy + nginx).map { site in
             var site = site
@@ -22,7 +29,7 @@ extension ServiceConversion {
     }
 
     /// The first port that the file says it listens on.
-    var likelyPort: Int? {
+    package var likelyPort: Int? {
         let exposed = (cursor.node["expose"]?.items ?? []).compactMap {
             Names.port(String($0.text?.bytes(before: "/") ?? ""))
         }

@@ -1,24 +1,24 @@
 /// One service on its way from Compose's form to Swarm's.
-final class ServiceConversion {
-    let name: String
+package final class ServiceConversion {
+    package let name: String
     let cursor: Cursor
-    let parts: StackParts
-    let stack: StackConversion
+    package let parts: StackParts
+    package let stack: StackConversion
     /// Routes that lead here.
-    let routes: [Route]
+    package let routes: [Route]
     /// Where it gives its own numbers.
     let metrics: ServiceMetrics?
     private let entry: MappingCursor.Entry
 
-    var output = YAMLValue.mapping([])
+    package var output = YAMLValue.mapping([])
     var deploy = YAMLValue.mapping([])
-    var mounts: [YAMLValue] = []
+    package var mounts: [YAMLValue] = []
     /// The configs that stand for mounts of single files.
     var fileMounts: [YAMLValue] = []
-    var ports: [ServicePort] = []
-    var usedNetworks: Set<String> = []
+    package var ports: [ServicePort] = []
+    package var usedNetworks: Set<String> = []
     var usedVolumes: Set<String> = []
-    var undeclaredVolumes: [String] = []
+    package var undeclaredVolumes: [String] = []
     var volumeUses: [VolumeUse] = []
     var usedConfigs: Set<String> = []
     var usedSecrets: Set<String> = []
@@ -35,10 +35,10 @@ final class ServiceConversion {
         metrics = stack.spec.metrics.first { $0.service == entry.key }
     }
 
-    var image: String { output["image"]?.text ?? "" }
-    var published: [ServicePort] { ports.filter { $0.published != 0 } }
+    package var image: String { output["image"]?.text ?? "" }
+    package var published: [ServicePort] { ports.filter { $0.published != 0 } }
     /// Nil for a service that runs once on every host.
-    var replicas: Int? {
+    package var replicas: Int? {
         deploy["mode"]?.text?.hasPrefix("global") == true ? nil : deploy["replicas"]?.text.flatMap { Int($0) } ?? 1
     }
 

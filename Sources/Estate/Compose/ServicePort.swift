@@ -1,18 +1,18 @@
 import Escaping
 
 /// A port of a service, always on the hosts that run it: Swarm's mesh is not used.
-struct ServicePort {
-    var target: Int
+package struct ServicePort {
+    package var target: Int
     /// 0: Docker chooses one.
-    var published = 0
+    package var published = 0
     /// `tcp`, `udp` or `sctp`.
-    var transport = "tcp"
+    package var transport = "tcp"
     /// The file wants it on the host's loopback address.
     var isLocal = false
     var cursor: Cursor
 
     /// As the hosts have it; for a published one.
-    var onHost: OpenPorts { OpenPorts(published...published, transport) }
+    package var onHost: OpenPorts { OpenPorts(published...published, transport) }
 
     var rendered: YAMLValue {
         var port = YAMLValue.mapping([.init(key: "target", value: .number(String(target)))])

@@ -115,12 +115,12 @@ extension StackConversion {
 }
 
 /// The declarations that services refer to, by the names they use. Paths beside the Compose file add to them.
-final class StackParts {
+package final class StackParts {
     var networks: [String: YAMLValue] = [:]
-    var volumes = StackVolumes()
+    package var volumes = StackVolumes()
     var configs: [String: YAMLValue] = [:]
     var secrets: [String: YAMLValue] = [:]
     /// The paths that became volumes, by the names of these.
-    var directories: [String: String] = [:]
+    package var directories: [String: String] = [:]
     var remarks: Set<String> = []
 }

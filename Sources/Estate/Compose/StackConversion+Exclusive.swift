@@ -1,6 +1,6 @@
 /// A service's mount of a named volume.
-struct VolumeUse {
-    var volume: String
+package struct VolumeUse {
+    package var volume: String
     var isReadOnly: Bool
     var cursor: Cursor
 }
@@ -8,7 +8,7 @@ struct VolumeUse {
 extension ServiceConversion {
     /// Its mounts of exclusive volumes. Docker does not tell the driver who only reads, so where hosts share files a
     /// reader holds the volume like a writer; where each host has its own, only writers can meet.
-    var held: [VolumeUse] {
+    package var held: [VolumeUse] {
         volumeUses.filter { use in
             guard let volume = parts.volumes.own[use.volume], volume.exclusive else { return false }
             return !use.isReadOnly || stack.estate.storage.engine == .ceph

@@ -9,7 +9,7 @@ extension StackConversion {
     }
 
     /// The names that `docker compose up` looks for, the first first.
-    static let usualNames = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"]
+    package static let usualNames = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"]
 
     /// Nil when a file cannot be read.
     func document() -> YAMLNode? {
@@ -26,7 +26,7 @@ extension StackConversion {
         }
     }
 
-    static func override(of path: String, exists: (String) -> Bool) -> String? {
+    package static func override(of path: String, exists: (String) -> Bool) -> String? {
         guard usualNames.contains(Paths.name(of: path)) else { return nil }
         return [
             "compose.override.yml", "compose.override.yaml", "docker-compose.override.yml",

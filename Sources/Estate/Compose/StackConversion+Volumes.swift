@@ -1,14 +1,14 @@
 import Escaping
 
 /// The named volumes of a Compose file.
-struct StackVolumes {
-    var rendered: [String: YAMLValue] = [:]
+package struct StackVolumes {
+    package var rendered: [String: YAMLValue] = [:]
     /// Those that are Trivet's, by the names that services use.
     var own: [String: DeployableVolume] = [:]
 }
 
 extension StackConversion {
-    static let driver = "trivet"
+    package static let driver = "trivet"
     private static let options = ["quota"]
 
     /// A volume for which the file names no driver is Trivet's; its own driver, or options for Docker's, stay.

@@ -1,12 +1,12 @@
 import Escaping
 
 /// What all parts of one conversion share.
-final class StackConversion {
+package final class StackConversion {
     let spec: StackSpec
     let estate: Estate
-    let files: StackFiles
-    let secrets: SecretTable
-    let faults: FaultList
+    package let files: StackFiles
+    package let secrets: SecretTable
+    package let faults: FaultList
     /// Faults of other files: the estate file's, environment files'.
     var otherFaults: [Fault] = []
     var otherNotes: [Note] = []
@@ -19,11 +19,11 @@ final class StackConversion {
     /// The files that services extend, each read once.
     var extendedFiles: [String: YAMLNode] = [:]
     /// Variables without a value; of a required one what the file says to that.
-    private(set) var missing: [String: String?] = [:]
+    package private(set) var missing: [String: String?] = [:]
     /// Sees the services once they are converted, also where they have faults.
-    var inspect: ([ServiceConversion]) -> Void = { _ in }
+    package var inspect: ([ServiceConversion]) -> Void = { _ in }
 
-    init(spec: StackSpec, estate: Estate, files: FileSource, secrets values: [String: Secret], places: Places) {
+    package init(spec: StackSpec, estate: Estate, files: FileSource, secrets values: [String: Secret], places: Places) {
         self.spec = spec
         self.estate = estate
         self.values = values

@@ -1,11 +1,11 @@
 import Escaping
 
 /// The only way in which a stack reads files. It keeps the stack inside the places that the estate file grants, and within its limits.
-final class StackFiles {
+package final class StackFiles {
     /// The real paths of the files and directories that were read outside the estate's directory.
     private(set) var outside: Set<String> = []
     /// The Compose and env files among those that were read.
-    private(set) var parsed: Set<String> = []
+    package private(set) var parsed: Set<String> = []
     /// The values for placeholders: the stack's `env`, with marks for its secrets.
     var variables: [String: String] = [:]
     private let source: FileSource

@@ -36,7 +36,7 @@ package struct FileSource: Sendable {
     }
 
     /// Also true of a file that is refused, so that reading it reports why.
-    func hasFile(_ path: String) -> Bool {
+    package func hasFile(_ path: String) -> Bool {
         do { return try read(path) != nil } catch { return true }
     }
 

@@ -114,7 +114,7 @@ package enum Names {
             && text.utf8.allSatisfy { (33...126).contains($0) && !"\"<>\\`".utf8.contains($0) }
     }
 
-    static func port(_ text: String) -> Int? {
+    package static func port(_ text: String) -> Int? {
         guard text.utf8.allSatisfy(isDigit), let port = Int(text), (1...65535).contains(port) else { return nil }
         return port
     }

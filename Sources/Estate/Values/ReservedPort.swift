@@ -46,7 +46,7 @@ extension Estate {
     }
 
     /// Who has one of these ports on every host: an engine, the edge or the registry.
-    func owner(of ports: OpenPorts) -> String? {
+    package func owner(of ports: OpenPorts) -> String? {
         let own = [ReservedPort(edge.port, "the edge")]
         let images = registry.map { [ReservedPort($0.port, "the estate's registry")] } ?? []
         return (own + images + reservedPorts).first {

@@ -1,14 +1,14 @@
 /// Where the faults of one reading are gathered, so that all of them come at once.
-final class FaultList {
-    private(set) var faults: [Fault] = []
+package final class FaultList {
+    package private(set) var faults: [Fault] = []
     private(set) var notes: [Note] = []
     private(set) var secretUses: [SecretUse] = []
     private(set) var positions: [String: Position] = [:]
     let file: String
-    let budget: ReadingBudget
+    package let budget: ReadingBudget
 
     /// - Parameter budget: shared by all files of one stack.
-    init(file: String, budget: ReadingBudget = ReadingBudget()) {
+    package init(file: String, budget: ReadingBudget = ReadingBudget()) {
         self.file = file
         self.budget = budget
     }

@@ -1,15 +1,15 @@
 /// What the files of one stack have used of each ``Limit``. Aliases, variables and included files all draw on it.
-final class ReadingBudget {
+package final class ReadingBudget {
     fileprivate var spent: [Limit: Int] = [:]
     /// Once a limit is exceeded, readers return nothing, and no further fault is recorded: it would only follow from that one.
-    fileprivate(set) var isExhausted = false
+    fileprivate(set) package var isExhausted = false
 }
 
 extension FaultList {
     /// Adds to the total of a limit.
     ///
     /// - Returns: whether reading may go on.
-    func spend(_ amount: Int, of limit: Limit, at position: Position?) -> Bool {
+    package func spend(_ amount: Int, of limit: Limit, at position: Position?) -> Bool {
         let total = budget.spent[limit, default: 0] + amount
         budget.spent[limit] = total
         return check(total, against: limit, at: position)
@@ -21,7 +21,7 @@ extension FaultList {
     }
 
     /// - Returns: whether reading may go on.
-    func check(_ amount: Int, against limit: Limit, at position: Position?) -> Bool {
+    package func check(_ amount: Int, against limit: Limit, at position: Position?) -> Bool {
         if amount > limit.maximum, !budget.isExhausted {
             record(limit.problem, limit.remedy, at: position)
             budget.isExhausted = true

@@ -1,6 +1,6 @@
 /// Finds lines and columns in a text the way the YAML parser counts them: columns in Unicode scalars.
-enum TextPlaces {
-    static func index(of position: Position, in text: String) -> String.Index? {
+package enum TextPlaces {
+    package static func index(of position: Position, in text: String) -> String.Index? {
         let scalars = text.unicodeScalars
         var index = scalars.startIndex
         var line = 1

@@ -29,7 +29,7 @@ package struct YAMLNode: Sendable {
     var content: Content
     /// A tag of the file's author such as `!secret`; nil for YAML's own.
     var tag: String?
-    var position: Position
+    package var position: Position
 
     var isNull: Bool {
         guard tag == nil, case .scalar(let text, plain: true) = content else { return false }

@@ -3,6 +3,11 @@ package indirect enum YAMLValue: Sendable, Hashable {
     package struct Entry: Sendable, Hashable {
         package var key: String
         package var value: YAMLValue
+
+        package init(key: String, value: YAMLValue) {
+            self.key = key
+            self.value = value
+        }
     }
 
     case text(String)

@@ -1,12 +1,12 @@
 import Escaping
 
 /// Writes values as block YAML that any parser reads alike: whatever could be taken for something else is quoted.
-struct YAMLWriter {
+package struct YAMLWriter {
     private var output = ""
     /// Docker expands `$` in a stack file: a dollar that is meant is doubled.
     private let doublesDollars: Bool
 
-    static func write(_ value: YAMLValue, doublingDollars: Bool) -> String {
+    package static func write(_ value: YAMLValue, doublingDollars: Bool) -> String {
         var writer = YAMLWriter(doublesDollars: doublingDollars)
         writer.write(value, indent: 0)
         return writer.output

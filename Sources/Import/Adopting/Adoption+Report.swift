@@ -1,4 +1,4 @@
-internal import Engines
+internal import EngineTypes
 internal import Escaping
 internal import Estate
 internal import Planning

@@ -1,4 +1,4 @@
-package import Engines
+package import EngineTypes
 import FoundationEssentials
 package import Planning
 package import Systems

@@ -1,4 +1,4 @@
-import Engines
+import EngineTypes
 import Escaping
 package import Estate
 package import Planning

@@ -1,4 +1,4 @@
-package import Engines
+package import EngineTypes
 package import FoundationEssentials
 
 /// What a host does of backups, one at a time.

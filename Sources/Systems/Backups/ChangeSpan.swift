@@ -1,4 +1,4 @@
-package import Engines
+package import EngineTypes
 
 /// What lies between a backup and a moment in the logs of changes, which are added one after the other. Pure.
 package struct ChangeSpan: Sendable, Equatable {

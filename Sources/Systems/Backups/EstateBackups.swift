@@ -1,4 +1,4 @@
-package import Engines
+package import EngineTypes
 package import FoundationEssentials
 
 /// What one host says of backups.

@@ -1,4 +1,4 @@
-internal import Engines
+internal import EngineTypes
 internal import FoundationEssentials
 
 /// The whole configuration of a host's Caddy, made of the routing table and the certificates.

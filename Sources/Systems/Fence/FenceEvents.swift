@@ -1,3 +1,5 @@
+import SystemsCommon
+
 extension JournalEntry.What {
     package static let volumeTaken = "volume taken over"
     package static let cutOff = "cut off"

@@ -1,4 +1,4 @@
-package import Engines
+package import EngineTypes
 internal import Escaping
 internal import Estate
 

@@ -1,4 +1,4 @@
-package import Engines
+package import EngineTypes
 internal import Estate
 
 /// How long a registry that failed is left alone. Pure; times are since any fixed moment.

@@ -1,4 +1,4 @@
-internal import Engines
+internal import EngineTypes
 package import Estate
 package import FoundationEssentials
 

@@ -1,4 +1,4 @@
-package import Engines
+package import EngineTypes
 import Escaping
 package import Estate
 

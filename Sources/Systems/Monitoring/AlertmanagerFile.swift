@@ -1,4 +1,4 @@
-import Engines
+import EngineTypes
 import Escaping
 import Estate
 
@@ -122,7 +122,7 @@ enum AlertmanagerFile {
     /// With the words of the message, which ntfy fills in from what Alertmanager sends.
     private static func address(_ ntfy: NotifySpec.Ntfy, isQuiet: Bool) -> String {
         ntfy.topic
-            + Wire.query([
+            + Escape.query([
                 ("template", "yes"), ("priority", isQuiet ? "low" : "high"), ("title", ntfyTitle),
                 ("message", ntfyMessage),
             ])

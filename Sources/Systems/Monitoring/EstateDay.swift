@@ -1,4 +1,4 @@
-package import Engines
+package import EngineTypes
 package import FoundationEssentials
 
 /// The last day of all services and hosts, as Prometheus kept it. Nil is what nobody measured.

@@ -1,4 +1,4 @@
-package import Engines
+package import EngineTypes
 
 extension AlertsReport.Watch {
     /// What the prober saw last, by the watch's name.

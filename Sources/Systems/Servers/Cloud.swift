@@ -25,6 +25,12 @@ package struct CloudServer: Sendable, Equatable, Codable {
         package var id: String
         package var gigabytes: Int
         package var device: String
+
+        package init(id: String, gigabytes: Int, device: String) {
+            self.id = id
+            self.gigabytes = gigabytes
+            self.device = device
+        }
     }
 
     package var id: String
@@ -44,6 +50,34 @@ package struct CloudServer: Sendable, Equatable, Codable {
     package var nonce = ""
     /// How many volumes it had when it was last entered; nil before that.
     package var entered: Int?
+
+    package init(
+        id: String,
+        name: String,
+        host: String? = nil,
+        isOwn: Bool = true,
+        type: String,
+        location: String,
+        state: String,
+        address: String? = nil,
+        privateAddress: String? = nil,
+        volumes: [Volume] = [],
+        nonce: String = "",
+        entered: Int? = nil
+    ) {
+        self.id = id
+        self.name = name
+        self.host = host
+        self.isOwn = isOwn
+        self.type = type
+        self.location = location
+        self.state = state
+        self.address = address
+        self.privateAddress = privateAddress
+        self.volumes = volumes
+        self.nonce = nonce
+        self.entered = entered
+    }
 }
 
 /// A public address that is ordered apart from its server, and outlives it.
@@ -51,6 +85,12 @@ package struct CloudAddress: Sendable, Equatable {
     package var id: String
     package var name: String
     package var address: String
+
+    package init(id: String, name: String, address: String) {
+        self.id = id
+        self.name = name
+        self.address = address
+    }
 
     /// The name of a server's address. An address cannot leave its location.
     package static func name(ofServer server: String, at location: String) -> String { "\(server)-\(location)" }
@@ -87,22 +127,62 @@ package struct CloudCatalogue: Sendable {
         var memory: Int
         var disk: Int
         var price: Double
-        var isAvailable = true
+        package var isAvailable = true
         /// The day from which the provider no longer sells it here, such as `2027-03-01`.
         var retirement: String?
         var isRetired = false
+
+        package init(
+            type: String,
+            location: String,
+            cores: Int,
+            memory: Int,
+            disk: Int,
+            price: Double,
+            isAvailable: Bool = true,
+            retirement: String? = nil,
+            isRetired: Bool = false
+        ) {
+            self.type = type
+            self.location = location
+            self.cores = cores
+            self.memory = memory
+            self.disk = disk
+            self.price = price
+            self.isAvailable = isAvailable
+            self.retirement = retirement
+            self.isRetired = isRetired
+        }
     }
 
     /// Those that this program runs on.
-    var offers: [Offer]
+    package var offers: [Offer]
     var currency: String
-    var gigabytePrice = 0.0
-    var imageGigabytePrice = 0.0
+    var gigabytePrice: Double = 0
+    var imageGigabytePrice: Double = 0
     /// The network zone of each location. A private network reaches only the locations of one zone.
     var zones: [String: String] = [:]
     var addressPrices: [String: Double] = [:]
     /// The estate's newest prepared image, and the disk that it needs.
     var image: (id: String, disk: Int)?
+
+    package init(
+        offers: [Offer],
+        currency: String,
+        gigabytePrice: Double = 0,
+        imageGigabytePrice: Double = 0,
+        zones: [String: String] = [:],
+        addressPrices: [String: Double] = [:],
+        image: (id: String, disk: Int)? = nil
+    ) {
+        self.offers = offers
+        self.currency = currency
+        self.gigabytePrice = gigabytePrice
+        self.imageGigabytePrice = imageGigabytePrice
+        self.zones = zones
+        self.addressPrices = addressPrices
+        self.image = image
+    }
 
     package func offer(_ type: String, at location: String) -> Offer? {
         offers.first { $0.type == type && $0.location == location }

@@ -1,4 +1,4 @@
-package import Engines
+package import EngineTypes
 import Estate
 package import Planning
 

@@ -1,5 +1,5 @@
 import Estate
-import Engines
+import EngineTypes
 
 extension StorageStatus {
     /// What is wrong with the files, one sentence each.

@@ -1,4 +1,4 @@
-package import Engines
+package import EngineTypes
 package import Estate
 package import Planning
 
@@ -52,9 +52,7 @@ package struct NodeLabels: ClusterStep {
     /// Most estates have no labels: one question shows it.
     package func observe(_ access: any HostAccess) async -> State {
         if hosts.allSatisfy(\.labels.isEmpty), let first = access.reachable.first,
-            let nodes = try? await Docker.Client(remote: {
-                try await access.agent(AgentRequest("GET", $0, to: .docker), on: first, within: 2)
-            }).nodes(),
+            let nodes = try? await access.docker(on: first, within: 2).nodes(),
             nodes.allSatisfy({ $0.spec?.labels?[Labels.given] == nil })
         {
             return State()

@@ -1,6 +1,6 @@
-package import Engines
+package import EngineTypes
 import Estate
-package import Planning
+import Planning
 
 /// Services, tasks and nodes as a manager lists them, joined by their names.
 package struct SwarmListing: Sendable {
@@ -31,7 +31,9 @@ package struct SwarmListing: Sendable {
     package var taskIdentifiers: Set<String> { Set(tasks.map(\.id)) }
 
     /// - Parameter isWanted: chooses the services.
-    package init(of docker: Docker.Client, where isWanted: (Docker.Service) -> Bool = { _ in true }) async throws {
+    package init(of docker: some Docker.SwarmSource, where isWanted: (Docker.Service) -> Bool = { _ in true })
+        async throws
+    {
         let services = try await docker.services().filter(isWanted)
         let tasks = services.isEmpty ? [] : try await docker.tasks(filters: ["service": services.map(\.id)])
         self.init(services: services, tasks: tasks, nodes: try await docker.nodes())
@@ -65,11 +67,5 @@ extension Docker.Service {
     package func finished(among tasks: [Docker.Task]) -> [Docker.Task] {
         guard mayEnd, spec.labels?[Labels.routes] == nil else { return [] }
         return tasks.filter { $0.service == id && $0.desiredState != "remove" }.newest.filter(\.isComplete)
-    }
-}
-
-extension HostAccess {
-    package func docker(on host: String) -> Docker.Client {
-        Docker.Client(remote: { try await agent(AgentRequest("GET", $0, to: .docker), on: host, within: 30) })
     }
 }

@@ -1,4 +1,4 @@
-package import Engines
+package import EngineTypes
 import Estate
 import FoundationEssentials
 import Planning
@@ -14,11 +14,11 @@ package struct CloudflareAccess: Sendable {
         case team = "Account · Access: Organizations, Identity Providers, and Groups · Read"
     }
 
-    let client: Cloudflare.Client
+    let client: any Cloudflare.AccountAPI
     /// Between two looks at a connector that is not connected yet.
     let pause: Duration
 
-    package init(client: Cloudflare.Client, pause: Duration = .seconds(1)) {
+    package init(client: any Cloudflare.AccountAPI, pause: Duration = .seconds(1)) {
         self.client = client
         self.pause = pause
     }
@@ -193,7 +193,7 @@ extension CloudflareAccess {
             }
         case .delete(let tunnel):
             try await call(.tunnel, "deleting the tunnel") {
-                try await client.disconnect(tunnel.id)
+                try await client.disconnect(tunnel.id, connector: nil)
                 try await client.delete(tunnel: tunnel.id)
             }
         }

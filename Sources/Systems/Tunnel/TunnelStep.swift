@@ -1,4 +1,4 @@
-import Engines
+import EngineTypes
 import Estate
 package import Planning
 

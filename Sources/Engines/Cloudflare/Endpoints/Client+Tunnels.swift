@@ -1,3 +1,5 @@
+import Escaping
+
 extension Cloudflare.Client {
     private var tunnels: String { "/accounts/\(account)/cfd_tunnel" }
 
@@ -49,7 +51,7 @@ extension Cloudflare.Client {
 
     /// Sends one connector away, or all; those with a valid secret come back.
     package func disconnect(_ tunnel: String, connector: String? = nil) async throws {
-        let one = connector.map { Wire.query([("client_id", $0)]) } ?? ""
+        let one = connector.map { Escape.query([("client_id", $0)]) } ?? ""
         try await order(.delete, "\(tunnels)/\(tunnel)/connections\(one)", String?.none)
     }
 

@@ -1,9 +1,6 @@
 internal import FoundationEssentials
 
 extension Docker.Client {
-    /// `GET /nodes`
-    package func nodes() async throws -> [Docker.Node] { try await get("/nodes") }
-
     /// - Parameter value: nil removes the label.
     package func setLabel(_ label: String, to value: String?, node id: String) async throws {
         try await change("/nodes/\(id)") { spec in

@@ -1,17 +1,6 @@
 extension Docker.Client {
-    /// `GET /services`, with the numbers of running and desired tasks.
-    package func services(filters: Docker.Filters = [:]) async throws -> [Docker.Service] {
-        let all: [Docker.Service] = try await get("/services", query: [("status", "true")] + self.filters(filters))
-        return all.filter { $0.spec.name != Docker.Anchor.name }
-    }
-
     /// `GET /services/{id}`: an id or a name.
     package func service(_ id: String) async throws -> Docker.Service { try await get("/services/\(id)") }
-
-    /// `GET /tasks`
-    package func tasks(filters: Docker.Filters = [:]) async throws -> [Docker.Task] {
-        try await get("/tasks", query: self.filters(filters))
-    }
 
     /// `POST /services/{id}/update`. What the service was before is what Swarm rolls it back to from then on.
     package func change(service id: String, _ edit: (inout JSONValue) -> Void) async throws {

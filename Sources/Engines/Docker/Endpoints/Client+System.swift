@@ -2,9 +2,6 @@ extension Docker.Client {
     /// `GET /version`
     package func version() async throws -> Docker.Version { try await get("/version") }
 
-    /// `GET /info`
-    package func info() async throws -> Docker.Info { try await get("/info") }
-
     /// `GET /events`: lasts until the connection or the task ends.
     package func events(filters: Docker.Filters = [:], since: String? = nil) async throws -> Docker.Events {
         let query = try self.filters(filters) + (since.map { [("since", $0)] } ?? [])

@@ -1,4 +1,4 @@
-import Engines
+import EngineTypes
 import Escaping
 import Estate
 import FoundationEssentials

@@ -1,3 +1,4 @@
+import Estate
 import Escaping
 
 /// In Dokploy's catalogue, `template.toml` beside the Compose file has its variables, sites and files.

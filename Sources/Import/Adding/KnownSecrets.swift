@@ -1,3 +1,4 @@
+package import Estate
 import Escaping
 
 /// Finds the values of secrets in text that is about to be written to a plain file.

@@ -1,3 +1,5 @@
+package import Estate
+
 /// Moves secret values out of a new stack's files and settings, into secrets of its own.
 package struct SecretExtraction {
     package private(set) var spec: StackSpec

@@ -1,3 +1,4 @@
+import Estate
 import Escaping
 
 /// Reads as much of TOML as Dokploy's templates use: tables, lists of tables, texts, lists and bare values.

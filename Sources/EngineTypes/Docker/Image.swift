@@ -26,6 +26,11 @@ extension Docker {
 
         package var environment: [String]?
         package var labels: [String: String]?
+
+        package init(environment: [String]? = nil, labels: [String: String]? = nil) {
+            self.environment = environment
+            self.labels = labels
+        }
     }
 
     /// A login for a registry of images.
@@ -46,14 +51,14 @@ extension Docker {
         }
     }
 
-    struct Distribution: Decodable, Sendable {
+    package struct Distribution: Decodable, Sendable {
         enum CodingKeys: String, CodingKey { case descriptor = "Descriptor" }
-        struct Descriptor: Decodable, Sendable { var digest: String }
-        var descriptor: Descriptor
+        package struct Descriptor: Decodable, Sendable { package var digest: String }
+        package var descriptor: Descriptor
     }
 
-    struct Reclaimed: Decodable, Sendable, Equatable {
+    package struct Reclaimed: Decodable, Sendable, Equatable {
         enum CodingKeys: String, CodingKey { case bytes = "SpaceReclaimed" }
-        var bytes: Int?
+        package var bytes: Int?
     }
 }

@@ -1,5 +1,5 @@
 extension Ceph {
-    struct LockInfo: Decodable, Sendable { var lockers: [Locker] }
+    package struct LockInfo: Decodable, Sendable { package var lockers: [Locker] }
 
     /// Who has a lock: the program that took it, long ended, and what it said of itself.
     package struct Locker: Decodable, Sendable, Equatable, Hashable {

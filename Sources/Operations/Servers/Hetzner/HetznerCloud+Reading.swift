@@ -1,3 +1,4 @@
+package import Systems
 internal import Engines
 internal import Estate
 internal import FoundationEssentials

@@ -28,7 +28,7 @@ extension Docker {
         }
 
         /// Docker tells "out of sequence" by its text alone.
-        static func refused(status: Int, operation: String, message: String) -> Failure {
+        package static func refused(status: Int, operation: String, message: String) -> Failure {
             let code: Code =
                 switch status {
                 case _ where message.contains("out of sequence"): .outOfSequence

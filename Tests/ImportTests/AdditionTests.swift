@@ -1,3 +1,5 @@
+import TestSupport
+import Import
 import Estate
 import Testing
 

@@ -1,3 +1,5 @@
+package import Estate
+
 /// Writes into an estate file, and leaves all else as it stands.
 package enum EstateText {
     /// Nil for a file whose form has no place for it.

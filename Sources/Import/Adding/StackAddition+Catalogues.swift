@@ -1,3 +1,4 @@
+internal import Estate
 internal import Escaping
 
 /// What Umbrel, Coolify and Dokploy do for the files of their catalogues. Each reader says whether the file is one of its own.

@@ -1,3 +1,5 @@
+import Estate
+
 /// Routes, and what a file for one machine needs to run in an estate.
 extension StackAddition {
     func takeGivenRoutes() {

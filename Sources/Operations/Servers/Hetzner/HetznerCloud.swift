@@ -1,3 +1,4 @@
+package import Systems
 package import Engines
 internal import Escaping
 package import Estate

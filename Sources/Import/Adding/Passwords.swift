@@ -1,3 +1,4 @@
+internal import Estate
 internal import FoundationEssentials
 
 /// Knows secrets by the names of their variables, and makes them.

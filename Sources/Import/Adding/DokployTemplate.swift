@@ -1,3 +1,4 @@
+internal import Estate
 internal import Escaping
 internal import FoundationEssentials
 

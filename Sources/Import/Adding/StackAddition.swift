@@ -1,3 +1,4 @@
+package import Estate
 import Escaping
 
 /// Makes a stack of somebody's Compose file, which stays as it is: values and routes go into the estate file, and what must differ

@@ -1,0 +1,2 @@
+/// Cloudflare's API, version 4.
+package enum Cloudflare {}

@@ -1,0 +1,2 @@
+/// The Docker Engine on this host, through its socket.
+package enum Docker {}

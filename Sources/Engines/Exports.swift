@@ -1,0 +1,2 @@
+// Every client takes and returns these values.
+@_exported public import EngineTypes

@@ -1,0 +1,27 @@
+import Escaping
+import EngineTypes
+import Planning
+import FoundationEssentials
+
+/// Reads from the Docker of another host. It can change nothing there.
+package struct RemoteDocker: Docker.SwarmSource {
+    let hosts: any HostAccess
+    let host: String
+    let timeout: Double
+
+    package func get<Value: Decodable & Sendable>(_ path: String, query: [(String, String)]) async throws -> Value {
+        let request = AgentRequest("GET", path + Escape.query(query), to: .docker)
+        let response = try await hosts.agent(request, on: host, within: timeout)
+        do {
+            return try JSONDecoder().decode(Value.self, from: Data(response.utf8))
+        } catch {
+            throw Docker.Failure(code: .undecodable, operation: "GET \(path)", message: "GET \(path): \(error)")
+        }
+    }
+}
+
+extension HostAccess {
+    package func docker(on host: String, within seconds: Double = 30) -> RemoteDocker {
+        RemoteDocker(hosts: self, host: host, timeout: seconds)
+    }
+}

@@ -1,1 +1,0 @@
-../../../Sources/Engines/JSONValue.swift
