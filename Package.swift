@@ -84,11 +84,8 @@ let package = Package(
         module(
             "Commands",
             [
-                "Lab", "Import", "Agent", "Console", "Operations", "Router", "Platform", "Systems", "Trust", "Hosts",
-                "Engines",
-                "Planning",
-                "Estate", "Escaping", "Timeouts",
-                argumentParser,
+                "Lab", "Import", "Agent", "Console", "Operations", "Router", "Trust", "Platform", "Systems", "Hosts",
+                "Engines", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", argumentParser,
             ]
         ),
         module(
@@ -104,21 +101,17 @@ let package = Package(
         module(
             "Agent",
             [
-                "CSQLite", "Router", "RouterProtocol", "Platform", "Systems", "Hosts", "Engines", "Systemd", "Planning",
-                "Estate", "Escaping", "Timeouts",
-                hummingbird, hummingbirdCore,
-                hummingbirdTLS, httpClient, httpTypes, nioCore, nioPosix, nioSSL, nioTLS, lifecycle, logging, x509,
-                asn1, crypto, cryptoExtras,
+                "Router", "Systemd", "Platform", "Systems", "Hosts", "RouterProtocol", "Engines", "Planning", "Estate",
+                "EngineTypes", "Escaping", "Timeouts", "CSQLite", crypto, cryptoExtras, x509, asn1, logging, lifecycle,
+                httpClient, nioCore, nioPosix, nioTLS, nioSSL, hummingbird, hummingbirdCore, hummingbirdTLS, httpTypes,
             ],
             files: ["Backups/placing.sh", "Backups/saving.sh", "Volumes/volumes.sh"]
         ),
         module(
             "Console",
             [
-                "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "Escaping", hummingbird, httpClient,
-                httpTypes,
-                nioCore,
-                logging,
+                "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping", logging,
+                httpClient, nioCore, hummingbird, httpTypes,
             ],
             files: ["Look/icon.svg", "Look/script.js", "Look/style.css"]
         ),
@@ -156,7 +149,10 @@ let package = Package(
         module("SystemsCommon", ["Planning", "Estate", "EngineTypes", "Escaping"]),
         module(
             "Hosts",
-            ["CLinux", "Engines", "Planning", "Estate", "Escaping", "Timeouts", subprocess, system, crypto],
+            [
+                "Engines", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", "CLinux", subprocess, system,
+                crypto,
+            ],
             files: ["Session/bootstrap.sh"]
         ),
         module("RouterProtocol"),
@@ -167,7 +163,7 @@ let package = Package(
                 nioSSL,
             ]
         ),
-        module("Planning", ["Estate", "Escaping", "Timeouts", crypto]),
+        module("Planning", ["Estate", "EngineTypes", "Escaping", "Timeouts", crypto]),
         module("Estate", ["CYAML", "Escaping", "Timeouts", crypto]),
         module("EngineTypes", ["Escaping"]),
         module("Escaping"),
@@ -186,25 +182,29 @@ let package = Package(
         ),
         tests("Escaping", ["TestSupport", "Hosts", "Planning", "Estate"]),
         tests("Estate", ["TestSupport"], exclude: ["Golden"]),
-        tests("Planning", ["Estate", "Escaping"]),
+        tests("Planning", ["Estate", "EngineTypes", "Escaping"]),
         tests("Hosts", ["Engines", "Planning", "Estate", "Timeouts"]),
         tests(
             "Systems",
-            ["TestSupport", "Platform", "Hosts", "RouterProtocol", "Engines", "Planning", "Estate", "Timeouts"],
+            [
+                "TestSupport", "Platform", "Hosts", "RouterProtocol", "Engines", "Planning", "Estate", "EngineTypes",
+                "Timeouts",
+            ],
             exclude: ["Golden"]
         ),
-        tests("Console", ["Platform", "Systems", "Engines", "Planning", "Estate"]),
+        tests("Console", ["Platform", "Systems", "Engines", "Planning", "Estate", "EngineTypes"]),
         tests(
             "Operations",
-            ["TestSupport", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "Escaping"]
+            ["TestSupport", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping"]
         ),
         tests("Trust", ["Systems", "Planning", "Estate", crypto]),
-        tests("Engines", ["TestSupport", "Timeouts", httpClient]),
+        tests("Engines", ["TestSupport", "EngineTypes", "Timeouts", httpClient]),
         tests(
             "Agent",
             [
                 "TestSupport", "Systemd", "Platform", "Systems", "Hosts", "RouterProtocol", "Engines", "Planning",
-                "Estate", "Timeouts", crypto, logging, lifecycle, httpClient, nioCore, nioEmbedded, nioPosix, nioTLS,
+                "Estate", "EngineTypes", "Timeouts", crypto, logging, lifecycle, httpClient, nioCore, nioEmbedded,
+                nioPosix, nioTLS,
             ],
             exclude: ["Golden"]
         ),
@@ -215,7 +215,7 @@ let package = Package(
             "Commands",
             [
                 "TestSupport", "Import", "Trust", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate",
-                "Escaping", argumentParser,
+                "EngineTypes", "Escaping", argumentParser,
             ]
         ),
         .testTarget(

@@ -1,3 +1,4 @@
+package import EngineTypes
 package import FoundationEssentials
 
 /// One container on one host, whether Swarm started it or somebody by hand.
@@ -9,10 +10,9 @@ package struct ContainerStatus: Sendable, Equatable, Codable {
     package var id: String
     package var name: String
     package var image: String
-    /// `created`, `running`, `paused`, `restarting`, `removing`, `exited`, `dead`.
-    package var state: String
+    package var state: Docker.ContainerState
     /// `healthy`, `unhealthy`, `starting`; nil without a health check.
-    package var health: String?
+    package var health: Docker.Health?
     package var since: Date?
     /// `10.0.0.1:32768->80/tcp`, as Docker's own listing writes them.
     package var ports: [String]
@@ -28,8 +28,8 @@ package struct ContainerStatus: Sendable, Equatable, Codable {
         id: String,
         name: String,
         image: String,
-        state: String,
-        health: String? = nil,
+        state: Docker.ContainerState,
+        health: Docker.Health? = nil,
         since: Date? = nil,
         ports: [String] = []
     ) {

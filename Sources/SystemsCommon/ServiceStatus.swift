@@ -1,3 +1,4 @@
+package import EngineTypes
 package import FoundationEssentials
 
 /// One Swarm service: how many of its tasks run, and what the last update did.
@@ -25,7 +26,7 @@ package struct ServiceStatus: Sendable, Equatable, Codable {
     package var running: Int
     package var desired: Int
     /// Docker's words: `updating`, `paused`, `completed`, `rollback_started`, `rollback_paused`, `rollback_completed`.
-    package var update: String?
+    package var update: Docker.UpdateState?
     package var updateMessage: String?
     package var updateEnd: Date?
     /// What the last failed task said.
@@ -44,7 +45,7 @@ package struct ServiceStatus: Sendable, Equatable, Codable {
         image: String,
         running: Int,
         desired: Int,
-        update: String? = nil,
+        update: Docker.UpdateState? = nil,
         updateMessage: String? = nil,
         updateEnd: Date? = nil,
         problem: String? = nil,
@@ -66,11 +67,11 @@ package struct ServiceStatus: Sendable, Equatable, Codable {
     /// As Swarm names it: `stack_service`.
     package var name: String { stack.isEmpty ? service : "\(stack)_\(service)" }
 
-    package var isUpdating: Bool { update == "updating" || update == "rollback_started" }
+    package var isUpdating: Bool { update == .updating || update == .rollbackStarted }
 
     /// The last update did not get through.
     package var updateFailed: Bool {
-        ["paused", "rollback_started", "rollback_paused", "rollback_completed"].contains(update)
+        [.paused, .rollbackStarted, .rollbackPaused, .rollbackCompleted].contains(update)
     }
 }
 

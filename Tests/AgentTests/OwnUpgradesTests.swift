@@ -1,3 +1,4 @@
+import EngineTypes
 import FoundationEssentials
 import Planning
 import Platform
@@ -17,8 +18,8 @@ import Testing
             manager: true,
             leader: true,
             reachable: true,
-            state: "ready",
-            availability: "active"
+            state: .ready,
+            availability: .active
         )
         let swarm = HostStatus.Swarm(role: .manager, leader: true, nodes: [node])
         var host = HostStatus(name: "a", address: "10.0.0.2", answered: true, docker: "26", swarm: swarm)

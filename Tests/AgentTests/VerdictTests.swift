@@ -1,3 +1,4 @@
+import EngineTypes
 import Foundation
 import Planning
 import Platform
@@ -195,7 +196,7 @@ struct VerdictTests {
 
     @Test func `a drained host leaves fewer to move to`() {
         var hosts = Self.estate(3)
-        for index in hosts.indices { hosts[index].swarm?.nodes[2].availability = "drain" }
+        for index in hosts.indices { hosts[index].swarm?.nodes[2].availability = .drain }
         let verdict = Verdict.judge(hosts: hosts, services: [], routes: [])
         #expect(verdict.problems == ["h3 is drained, `trivet host resume h3` ends it"])
         #expect(verdict.mayLoseAHost)
@@ -230,8 +231,8 @@ struct VerdictTests {
                 manager: managers.contains(name),
                 leader: name == "h1",
                 reachable: !silent.contains(name) && stopped != name,
-                state: silent.contains(name) || stopped == name ? "down" : "ready",
-                availability: "active"
+                state: silent.contains(name) || stopped == name ? .down : .ready,
+                availability: .active
             )
         }
         return names.map { name in
@@ -257,7 +258,7 @@ struct VerdictTests {
             image: "web:1",
             running: running,
             desired: desired,
-            update: update
+            update: update.map(Docker.UpdateState.init(name:))
         )
     }
 }

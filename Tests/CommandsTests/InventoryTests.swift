@@ -1,3 +1,4 @@
+import EngineTypes
 import FoundationEssentials
 import Planning
 import Platform
@@ -23,7 +24,7 @@ import Testing
             image: "app:1",
             running: running,
             desired: desired,
-            update: update,
+            update: update.map(Docker.UpdateState.init(name:)),
             problem: problem,
             paused: paused
         )
@@ -41,8 +42,8 @@ import Testing
             id: id,
             name: name,
             image: "registry.internal:5000/weather/site:1@sha256:5ac3cf7ae5e1",
-            state: state,
-            health: "healthy",
+            state: .init(name: state),
+            health: .healthy,
             since: Date(timeIntervalSinceNow: -100),
             ports: ["0.0.0.0:36296->80/tcp", "[::]:36296->80/tcp"]
         )

@@ -102,7 +102,7 @@ struct DayTests {
                 id: "a",
                 name: "a",
                 image: "",
-                state: "running"
+                state: .running
             )
             container.processorTime = time
             return usage.next([container], at: Self.now + seconds)["a"]

@@ -1,3 +1,4 @@
+import EngineTypes
 import Estate
 import Foundation
 import Platform
@@ -42,7 +43,7 @@ struct PagesTests {
                 id: "a1",
                 name: hostile,
                 image: "x",
-                state: "running",
+                state: .running,
                 since: now
             ),
             ContainerStatus(
@@ -52,7 +53,7 @@ struct PagesTests {
                 id: "b2",
                 name: hostile,
                 image: hostile,
-                state: "exited"
+                state: .exited
             ),
         ]
         let routes = [RouteStatus(host: "weather.example", service: "site_web", upstreams: 0, problem: hostile)]

@@ -31,7 +31,7 @@ struct DockerTests {
         let services = try await docker.services(filters: ["label": ["trivet.estate=home"]])
         #expect(services.map(\.spec.name) == ["site_web"])
         #expect(services.first?.tasks?.running == 1 && services.first?.tasks?.desired == 2)
-        #expect(services.first?.updateStatus?.state == "completed")
+        #expect(services.first?.updateStatus?.state == .completed)
         #expect(services.first?.spec.taskTemplate?.containerSpec?.health?.timeout == 2_000_000_000)
         #expect(
             stub.requests.last?.target

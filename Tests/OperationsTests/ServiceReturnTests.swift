@@ -1,3 +1,4 @@
+import EngineTypes
 import FoundationEssentials
 import Planning
 import Platform
@@ -15,8 +16,8 @@ struct ServiceReturnTests {
             manager: true,
             leader: true,
             reachable: true,
-            state: "ready",
-            availability: isUpgrading ? "drain" : "active",
+            state: .ready,
+            availability: isUpgrading ? .drain : .active,
             isRebooting: isUpgrading,
             isUpgrading: isUpgrading
         )

@@ -41,7 +41,7 @@ private final class ConnectorHosts: HostAccess {
                     digest: digest
                 )
                 return try Observation(json: Self.json(seen))
-            default: return try Observation(json: Self.json(Unit.Observed(active: "active", enabled: "enabled")))
+            default: return try Observation(json: Self.json(Unit.Observed(active: .active, enabled: .enabled)))
             }
         }
     }

@@ -1,3 +1,4 @@
+import EngineTypes
 import Escaping
 import Estate
 import FoundationEssentials
@@ -74,7 +75,7 @@ import Testing
             try Self.observation(
                 File.Observed(exists: true, mode: "0644", owner: "root", group: "root", digest: "x", text: "old\n")
             ),
-            try Self.observation(Unit.Observed(active: "active", enabled: "enabled")),
+            try Self.observation(Unit.Observed(active: .active, enabled: .enabled)),
         ]
         let (steps, failures, _) = Planner.steps(for: items, observed: observed, host: "a", stage: 0)
         #expect(failures.isEmpty)
@@ -100,7 +101,7 @@ import Testing
                     text: "same\n"
                 )
             ),
-            try Self.observation(Unit.Observed(active: "active", enabled: "enabled")),
+            try Self.observation(Unit.Observed(active: .active, enabled: .enabled)),
         ]
         #expect(
             Planner.steps(for: items, observed: observed, host: "a", stage: 0).steps.map(\.resource.kind) == ["file"]
@@ -112,12 +113,15 @@ import Testing
     ])
     func `a unit that does not run is started`(active: String, enabled: String, summary: String) {
         #expect(
-            Self.change(Unit("d.service"), from: Unit.Observed(active: active, enabled: enabled))?.summary == summary
+            Self.change(
+                Unit("d.service"),
+                from: Unit.Observed(active: .init(name: active), enabled: .init(name: enabled))
+            )?.summary == summary
         )
     }
 
     @Test func `a unit whose file is younger than its start restarts, whoever was interrupted before`() {
-        let there = Unit.Observed(active: "active", enabled: "enabled", stale: ["/etc/d.json"])
+        let there = Unit.Observed(active: .active, enabled: .enabled, stale: ["/etc/d.json"])
         let change = Self.change(Unit("d.service", watches: ["/etc/d.json"]), from: there)
         #expect(change?.details == ["because /etc/d.json is newer than its last start"])
     }
@@ -135,14 +139,14 @@ import Testing
         summary: String?
     ) {
         let unit = Unit("d.service", watches: ["/usr/bin/d"], reloads: ["/etc/d.json"], rejoined: Command("true"))
-        let there = Unit.Observed(active: "active", enabled: "enabled", stale: stale, unread: unread)
+        let there = Unit.Observed(active: .active, enabled: .enabled, stale: stale, unread: unread)
         let change = Self.change(unit, from: there)
         #expect(change?.summary == summary)
         if summary == "reload" { #expect(change?.oneAtATime == false) }
     }
 
     @Test func `a unit whose work in the kernel somebody took away restarts`() {
-        let flushed = Unit.Observed(active: "active", enabled: "enabled", isWhole: false)
+        let flushed = Unit.Observed(active: .active, enabled: .enabled, isWhole: false)
         let unit = Unit("docker.service", rejoined: Command("true"), caution: "containers stop")
         let change = Self.change(unit, from: flushed)
         #expect(change?.action == .restart && change?.oneAtATime == true && change?.caution == "containers stop")

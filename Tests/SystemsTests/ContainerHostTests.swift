@@ -1,3 +1,4 @@
+import EngineTypes
 import Estate
 import Planning
 import Systems
@@ -18,7 +19,7 @@ import Testing
                 #expect(unit.whole?.description.contains("docker-default") == hasAppArmor)
             }
         }
-        let unconfined = Unit.Observed(active: "active", enabled: "enabled", isWhole: false, lack: "it lacks AppArmor")
+        let unconfined = Unit.Observed(active: .active, enabled: .enabled, isWhole: false, lack: "it lacks AppArmor")
         #expect(
             Unit("docker.service").change(from: unconfined, in: PlanContext())?.details == ["because it lacks AppArmor"]
         )

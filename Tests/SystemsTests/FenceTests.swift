@@ -1,9 +1,10 @@
+import EngineTypes
 import Systems
 import Testing
 
 @Suite struct AbsenceTests {
     static func view(_ silent: Set<String>, _ states: [String: String]? = nil) -> Neighbourhood {
-        Neighbourhood(silent: silent, states: states)
+        Neighbourhood(silent: silent, states: states?.mapValues(Docker.NodeState.init(name:)))
     }
 
     static let all = ["a": "ready", "b": "ready", "c": "ready"]

@@ -1,3 +1,4 @@
+import EngineTypes
 import FoundationEssentials
 import Planning
 import Platform
@@ -64,8 +65,8 @@ import Testing
                 manager: true,
                 leader: index == 0,
                 reachable: index < answering,
-                state: index < answering ? "ready" : "down",
-                availability: drained.contains(name) ? "drain" : "active",
+                state: index < answering ? .ready : .down,
+                availability: drained.contains(name) ? .drain : .active,
                 isRebooting: name == rebooting
             )
         }

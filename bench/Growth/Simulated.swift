@@ -1,3 +1,4 @@
+import EngineTypes
 import Estate
 import FoundationEssentials
 import Planning
@@ -78,7 +79,7 @@ enum Simulated {
                 )
             )
         case .sysctl(let sysctl): try json(Sysctl.Observed(live: sysctl.settings, saved: sysctl.text))
-        case .unit: try json(Unit.Observed(active: "active", enabled: "enabled"))
+        case .unit: try json(Unit.Observed(active: .active, enabled: .enabled))
         case .user(let user): try json(User.Observed(exists: true, id: user.id))
         }
     }
@@ -97,8 +98,8 @@ enum Simulated {
                 id: String(repeating: "0", count: 56) + String(10_000_000 + index),
                 name: "task.\(index)",
                 image: "registry.internal:5000/app:1",
-                state: "running",
-                health: "healthy",
+                state: .running,
+                health: .healthy,
                 since: Date(timeIntervalSince1970: 0),
                 ports: ["0.0.0.0:\(32768 + index % 20000)->80/tcp"]
             )
@@ -134,8 +135,8 @@ enum Simulated {
                 manager: number <= 5,
                 leader: number == 1,
                 reachable: true,
-                state: "ready",
-                availability: "active"
+                state: .ready,
+                availability: .active
             )
         }
         return (1...count).map { number in

@@ -1,3 +1,4 @@
+internal import EngineTypes
 internal import Escaping
 internal import FoundationEssentials
 internal import Hosts
@@ -34,7 +35,7 @@ struct SystemdBackupUnit: BackupUnit {
     }
 
     func isAlive() async -> Bool {
-        let state = (try? await Systemd.show(name, ["ActiveState"]))?["ActiveState"]
-        return ["active", "activating", "deactivating"].contains(state)
+        let state = (try? await Systemd.show(name, ["ActiveState"]))?["ActiveState"].map(UnitState.init(name:))
+        return [.active, .activating, .deactivating].contains(state)
     }
 }

@@ -49,7 +49,7 @@ struct BalancePart: AgentPart, Service {
             )
             while (try? await Beat.wait(.seconds(5))) != nil {
                 guard let reading = await context.table.lastReading() else { continue }
-                let now = Set(reading.nodes.filter { $0.state != "down" && $0.availability == "active" }.map(\.name))
+                let now = Set(reading.nodes.filter { $0.state != .down && $0.availability == .active }.map(\.name))
                 if !now.isSubset(of: usable ?? now) { due = context.settings.rebalance.map { .now + .seconds($0) } }
                 usable = now
                 if let time = due, .now - time > .seconds(6 * 3600) { due = nil }
@@ -79,10 +79,10 @@ struct BalancePart: AgentPart, Service {
     private func look() async throws -> (balance: Balance, status: EstateStatus) {
         let status = try await agent.get("/v1/estate?followed=true", as: EstateStatus.self)
         let running = try await agent.get("/v1/estate/containers", as: EstateContainers.self).containers.filter {
-            $0.state == "running" && !$0.service.isEmpty
+            $0.state == .running && !$0.service.isEmpty
         }
         let containers = Dictionary(grouping: running) { $0.stack.isEmpty ? $0.service : "\($0.stack)_\($0.service)" }
-        let nodes = try await context.docker.nodes().filter { $0.isReady && $0.spec?.availability == "active" }
+        let nodes = try await context.docker.nodes().filter { $0.isReady && $0.spec?.availability == .active }
         let (all, moved, peaks) = try await (context.docker.services(), store.read().moved, peaks())
         let memory = status.hosts.filter { nodes.map(\.name).contains($0.name) }.reduce(into: [String: Int]()) {
             memory,

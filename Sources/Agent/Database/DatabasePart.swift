@@ -1,3 +1,4 @@
+internal import EngineTypes
 internal import AsyncHTTPClient
 internal import FoundationEssentials
 internal import Hosts
@@ -76,7 +77,7 @@ struct DatabasePart: AgentPart {
         guard let nodes = await table.lastReading()?.nodes,
             nodes.contains(where: { $0.leader && $0.address == settings.address })
         else { return nil }
-        let addresses = Set(nodes.filter { $0.availability == "drain" }.map(\.address))
+        let addresses = Set(nodes.filter { $0.availability == .drain }.map(\.address))
         let hosts = settings.peers.map { ($0.name, $0.address) } + [(settings.host, settings.address)]
         return Set(hosts.filter { addresses.contains($0.1) }.map(\.0))
     }

@@ -45,7 +45,7 @@ struct FailoverPart: AgentPart, Service {
                 ]
             } ?? []
         )
-        for node in await marked() where node.state == "ready" && !context.suspects.gone.value.contains(node.address) {
+        for node in await marked() where node.state == .ready && !context.suspects.gone.value.contains(node.address) {
             health.problems.append(
                 "\(node.name) is still marked as lost, and takes few services until its agent and its files work"
             )
@@ -87,7 +87,7 @@ struct FailoverPart: AgentPart, Service {
             // A host that was only frozen takes some seconds to find that it is blocklisted.
             for node in .now - changed > .seconds(4) ? await marked() : []
             where !context.suspects.current.contains(node.address) {
-                guard node.state == "ready",
+                guard node.state == .ready,
                     known[node.name]?.state ?? .working == .working || node.address == settings.address
                 else { continue }
                 try? await context.docker.setLabel(Labels.lost, to: nil, node: node.id)
@@ -113,13 +113,13 @@ struct FailoverPart: AgentPart, Service {
         await context.table.stir()
         // A task that finds no ready host may be forgotten.
         let ready = await nodes(within: 2) {
-            $0.allSatisfy { $0.state != "unknown" || context.suspects.current.contains($0.address) }
+            $0.allSatisfy { $0.state != .unknown || context.suspects.current.contains($0.address) }
         }
         let nodes = if let ready { ready } else { await self.nodes(within: 1) ?? [] }
         guard nodes.contains(where: { $0.leader && $0.address == settings.address }),
             context.suspects.gone.value.contains(address)
         else { return }
-        for node in nodes where node.address == address && node.availability == "active" && node.state != "down" {
+        for node in nodes where node.address == address && node.availability == .active && node.state != .down {
             guard (try? await context.docker.setLabel(Labels.lost, to: "yes", node: node.id)) != nil else { continue }
             await context.journal.note(
                 what: "host lost",

@@ -68,11 +68,11 @@ struct Neighbours: Sendable {
     }
 
     /// Only a manager with a quorum says anything.
-    private func states() async -> [String: String]? {
+    private func states() async -> [String: Docker.NodeState]? {
         let nodes = await answer(within: patience) { try await docker.nodes() }
         guard let all = nodes?.map({ $0.status(settings) }), all.contains(where: \.leader) else { return nil }
         let names = Dictionary(peers.all.map { ($0.address, $0.name) }) { first, _ in first }
         // A host that joined again is there twice: the better word counts.
-        return Dictionary(all.map { (names[$0.address] ?? $0.name, $0.state) }) { $0 == "ready" ? $0 : $1 }
+        return Dictionary(all.map { (names[$0.address] ?? $0.name, $0.state) }) { $0 == .ready ? $0 : $1 }
     }
 }

@@ -83,7 +83,7 @@ struct SelfFence: Service {
     /// A leader that was cut off calls itself one for up to 20 s more; that it reaches no other manager it knows at once.
     static func isQuorum(_ nodes: [Docker.Node]) -> Bool {
         let managers = nodes.compactMap(\.manager)
-        let reached = managers.filter { $0.reachability == "reachable" }
+        let reached = managers.filter { $0.reachability == .reachable }
         return managers.contains { $0.leader == true } && reached.count * 2 > managers.count
     }
 

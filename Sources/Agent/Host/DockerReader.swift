@@ -27,7 +27,7 @@ struct DockerReader: Sendable {
         case .success(let info):
             status.docker = info.serverVersion
             // Docker's own count goes wrong after a power cut.
-            let running = try? await containers.get().filter { $0.state == "running" }.count
+            let running = try? await containers.get().filter { $0.state == .running }.count
             status.containersRunning = running ?? info.containersRunning
             status.swarm = swarm(info, await nodes)
         case .failure(let error):
@@ -36,7 +36,7 @@ struct DockerReader: Sendable {
                 return status.problem = "\(error)"
             }
             status.docker = version.version
-            status.containersRunning = (try? await containers.get())?.filter { $0.state == "running" }.count
+            status.containersRunning = (try? await containers.get())?.filter { $0.state == .running }.count
             status.swarm = HostStatus.Swarm(role: .manager, reachable: false, problem: "it is electing a leader")
         }
     }
@@ -52,7 +52,7 @@ struct DockerReader: Sendable {
     }
 
     private func swarm(_ info: Docker.Info, _ nodes: Result<[Docker.Node], any Error>) -> HostStatus.Swarm {
-        guard let swarm = info.swarm, swarm.state == "active" else {
+        guard let swarm = info.swarm, swarm.state == .active else {
             return HostStatus.Swarm(role: .outside, reachable: false, problem: info.swarm?.error)
         }
         guard swarm.isManager == true else { return HostStatus.Swarm(role: .worker) }

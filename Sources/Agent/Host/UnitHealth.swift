@@ -1,3 +1,4 @@
+internal import EngineTypes
 internal import Hosts
 internal import Planning
 internal import Systems
@@ -17,8 +18,8 @@ struct UnitHealth: Sendable {
     func problems() async -> [String] {
         let records = manifest().map(\.resource)
         let units = records.filter { $0.kind == Unit.kind && !Self.known.contains($0.name) }.map(\.name)
-        let stopped = (await states(units) ?? [:]).compactMapValues { $0[.active] }
-            .filter { !["active", "activating", "reloading"].contains($0.value) }
+        let stopped = (await states(units) ?? [:]).compactMapValues { $0[.active].map(UnitState.init(name:)) }
+            .filter { ![.active, .activating, .reloading].contains($0.value) }
         let tables = records.filter { $0.kind == Firewall.kind }.map(\.name).filter(isGone)
         return stopped.map { "\($0) is \($1)" }.sorted() + tables.map { "the firewall's table \($0) is gone" }
     }

@@ -89,7 +89,7 @@ struct JobRunner: Sendable {
         let age = now.timeIntervalSince(run.start)
         run.reason = task?.defeat
         if task?.isComplete == true || run.reason != nil {
-            let hasExited = ["complete", "failed"].contains(task?.status?.state)
+            let hasExited = [.complete, .failed].contains(task?.status?.state)
             run.end = hasExited ? task?.status?.timestamp.flatMap(DockerTime.parse) : nil
             run.exitCode = hasExited ? task?.status?.container?.exitCode : nil
         } else if let timeout, age > Double(timeout) {

@@ -62,10 +62,10 @@ struct AlertKeeper: Service {
     /// A silence ends by itself when no agent renews it.
     private func silenceDrainedHosts() async {
         guard let nodes = try? await docker.nodes() else { return }
-        let drained = Set(nodes.filter { $0.spec?.availability == "drain" }.map(\.name))
+        let drained = Set(nodes.filter { $0.spec?.availability == .drain }.map(\.name))
         try? await alertmanagers.any { alertmanager in
             let known = try await alertmanager.silences().filter {
-                $0.createdBy == Self.name && $0.status?.state == "active"
+                $0.createdBy == Self.name && $0.status?.state == .active
             }
             for order in Self.orders(drained: drained, known: known, now: Date()) {
                 switch order {

@@ -13,7 +13,7 @@ extension AlertsReport {
         routes: [RoutingTable.Route] = [],
         watches: [Watch] = []
     ) {
-        let active = silences.filter { $0.status?.state == "active" }
+        let active = silences.filter { $0.status?.state == .active }
         let words = active.reduce(into: [:]) { $0[$1.id ?? ""] = "silenced by \($1.createdBy): \($1.comment)" }
         let shown = alerts.filter { ["critical", "warning"].contains($0.labels["severity"]) }.map { alert in
             let silence = alert.status?.silencedBy.first.map { words[$0] ?? "silenced" }

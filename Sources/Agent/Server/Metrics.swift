@@ -46,7 +46,7 @@ struct Metrics: Sendable {
         for service in reading.services { page.sample(labels(service), failures[service.name]?.crashes ?? 0) }
         page.family("trivet_service_update_state", "gauge", "1 for the state of the service's last update.")
         for service in reading.services {
-            if let state = service.update { page.sample(labels(service) + [("state", state)], 1) }
+            if let state = service.update { page.sample(labels(service) + [("state", state.name)], 1) }
         }
         page.family("trivet_service_update_end_timestamp_seconds", "gauge", "When the service's last update ended.")
         for service in reading.services {

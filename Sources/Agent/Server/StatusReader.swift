@@ -87,7 +87,7 @@ struct StatusReader: Sendable {
     func containers() async throws -> [ContainerStatus] {
         try await keeper.containers().map { container in
             var status = container.status(host: settings.host)
-            let usage = status.state == "running" ? ContainerUsage(of: status.id) : nil
+            let usage = status.state == .running ? ContainerUsage(of: status.id) : nil
             status.memory = usage?.memory
             status.processorTime = usage?.processorTime
             return status

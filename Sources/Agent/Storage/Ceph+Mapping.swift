@@ -11,7 +11,7 @@ extension Ceph.Status {
             disks: .init(all: osds?.count ?? 0, working: osds?.up ?? 0),
             usedDisks: osds?.in ?? 0,
             server: server?.name,
-            serverIsReady: server?.status == "up:active",
+            serverIsReady: server?.status == .active,
             standbys: fileSystem?.standbys ?? 0,
             copies: groups?.copies ?? .init(),
             pace: groups?.pace,

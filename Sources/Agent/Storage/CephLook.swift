@@ -1,3 +1,4 @@
+internal import EngineTypes
 internal import FoundationEssentials
 internal import Hosts
 internal import Planning
@@ -81,8 +82,8 @@ struct CephLook: Sendable {
         return daemons.reduce(into: [:]) { all, daemon in
             let state = states["\(daemon.unit).service"]
             all[daemon.unit] = HostCeph.Service(
-                isActive: state?[.active] == "active",
-                isEnabled: state?[.file] == "enabled"
+                isActive: state?[.active].map(UnitState.init(name:)) == .active,
+                isEnabled: state?[.file].map(UnitFileState.init(name:)) == .enabled
             )
         }
     }

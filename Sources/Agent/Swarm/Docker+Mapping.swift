@@ -17,7 +17,7 @@ extension Docker.Node {
             name: name,
             address: address,
             // Right after an election every node is unknown for a moment, and its tasks serve all the same.
-            ready: status?.state == "ready" || status?.state == "unknown",
+            ready: status?.state == .ready || status?.state == .unknown,
             leader: manager?.leader == true
         )
     }
@@ -27,11 +27,11 @@ extension Docker.Node {
             id: id,
             name: name,
             address: address(settings) ?? "",
-            manager: manager != nil || spec?.role == "manager",
+            manager: manager != nil || spec?.role == .manager,
             leader: manager?.leader == true,
-            reachable: manager?.reachability == "reachable",
-            state: status?.state ?? "unknown",
-            availability: spec?.availability ?? "active",
+            reachable: manager?.reachability == .reachable,
+            state: status?.state ?? .unknown,
+            availability: spec?.availability ?? .active,
             isRebooting: spec?.labels?[HostReboot.label] != nil,
             isUpgrading: HostReboot.note(of: self)?.upgrades
         )
@@ -59,7 +59,7 @@ extension Docker.Service {
         let state = updateStatus?.state
         // What failed before an update began says nothing of it.
         let isNews = (last?.status?.timestamp ?? "") >= (updateStatus?.startedAt ?? "")
-        let isTroubled = running < desired || (state != nil && state != "completed" && isNews)
+        let isTroubled = running < desired || (state != nil && state != .completed && isNews)
         return ServiceStatus(
             id: id,
             stack: stack,
@@ -88,7 +88,7 @@ extension Docker.Service {
 extension Docker.Task {
     /// One that Swarm took from a lost host has not.
     var hasFailed: Bool {
-        status?.state == "failed" || status?.state == "rejected" && status?.error?.contains("no longer meets") != true
+        status?.state == .failed || status?.state == .rejected && status?.error?.contains("no longer meets") != true
     }
 
     var problem: String? {
@@ -97,7 +97,7 @@ extension Docker.Task {
     }
 
     var waiting: StuckTasks.Task? {
-        guard let service, desiredState == "running", status?.state == "pending", node ?? "" == "" else { return nil }
+        guard let service, desiredState == .running, status?.state == .pending, node ?? "" == "" else { return nil }
         return StuckTasks.Task(id: id, service: service, words: status?.error)
     }
 
@@ -113,8 +113,8 @@ extension Docker.Task {
             node: node,
             slot: slot,
             container: status?.container?.id,
-            isRunning: status?.state == "running",
-            isWanted: desiredState == "running",
+            isRunning: status?.state == .running,
+            isWanted: desiredState == .running,
             ports: ports,
             since: since
         )
@@ -128,7 +128,7 @@ extension Docker.Task {
 
     /// Ready, and held back until another task of its place has ended.
     func held(delay: Duration) -> HeldTasks.Task? {
-        guard let service, desiredState == "ready", status?.state == "ready" else { return nil }
+        guard let service, desiredState == .ready, status?.state == .ready else { return nil }
         return HeldTasks.Task(id: id, service: service, delay: delay)
     }
 
@@ -136,7 +136,7 @@ extension Docker.Task {
         HeldTasks.Sibling(
             id: id,
             place: slot.map { "\($0)" } ?? node ?? "",
-            isAlive: ["assigned", "accepted", "preparing", "ready", "starting", "running"].contains(status?.state)
+            isAlive: [.assigned, .accepted, .preparing, .ready, .starting, .running].contains(status?.state)
         )
     }
 }
@@ -154,7 +154,7 @@ extension Docker.Container {
             id: id,
             name: (names?.first ?? id).trimmingBytePrefix("/"),
             image: String(ImageReference.origin(of: image ?? "").prefix { $0 != "@" }),
-            state: state ?? "",
+            state: state ?? .other(""),
             health: health,
             since: created.map { .init(timeIntervalSince1970: Double($0)) },
             ports: (ports ?? []).compactMap(\.text).sorted()
@@ -162,11 +162,11 @@ extension Docker.Container {
     }
 
     /// Docker's listing tells it in the text alone: `Up 2 hours (healthy)`, `Up 1 second (health: starting)`.
-    private var health: String? {
+    private var health: Docker.Health? {
         guard let status else { return nil }
-        if status.hasSuffix("(healthy)") { return "healthy" }
-        if status.hasSuffix("(unhealthy)") { return "unhealthy" }
-        return status.hasSuffix("(health: starting)") ? "starting" : nil
+        if status.hasSuffix("(healthy)") { return .healthy }
+        if status.hasSuffix("(unhealthy)") { return .unhealthy }
+        return status.hasSuffix("(health: starting)") ? .starting : nil
     }
 }
 

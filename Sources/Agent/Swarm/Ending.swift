@@ -13,10 +13,10 @@ struct Ending: Sendable {
 
     /// Nil where there is none, or it is known to have finished.
     init?(of service: Docker.Service, tasks: [Docker.Task], nodes: [Docker.Node]) {
-        guard let known = service.spec.labels?[Labels.ended], service.updateStatus?.state != "updating" else {
+        guard let known = service.spec.labels?[Labels.ended], service.updateStatus?.state != .updating else {
             return nil
         }
-        let complete = tasks.filter { $0.service == service.id && $0.desiredState != "remove" }.newest.filter(
+        let complete = tasks.filter { $0.service == service.id && $0.desiredState != .remove }.newest.filter(
             \.isComplete
         )
         guard let task = complete.max(by: { $0.status?.timestamp ?? "" < $1.status?.timestamp ?? "" }), task.id != known

@@ -1,3 +1,4 @@
+internal import EngineTypes
 internal import Hosts
 internal import Planning
 internal import ServiceLifecycle
@@ -31,7 +32,7 @@ struct LeaderCare: Service {
     /// A node that registers in the moment in which it is given up stays down for as long as its session lasts. That may pass through any manager.
     func recall() async {
         let all = await nodes()
-        for node in all where all.allSatisfy({ $0.address != node.address || $0.state == "down" }) {
+        for node in all where all.allSatisfy({ $0.address != node.address || $0.state == .down }) {
             let end = Command("ss", ["--kill", "-Htn", "dst", node.address, "sport", ":2377"], timeout: 5)
             guard await run(end)?.lines.isEmpty == false else { continue }
             await journal.note(

@@ -1,3 +1,4 @@
+internal import EngineTypes
 internal import Platform
 internal import Systems
 
@@ -18,9 +19,9 @@ enum SwarmChanges {
         let before = Dictionary(old.map { ($0.id, $0.state) }) { first, _ in first }
         return new.compactMap { node in
             // A new leader calls every node unknown until it hears of it: that is no news of the host.
-            guard let state = before[node.id], state != node.state, node.state != "unknown" else { return nil }
-            if node.state == "ready" {
-                return state == "unknown" ? nil : Change(what: JournalEntry.What.nodeUp, subject: node.name)
+            guard let state = before[node.id], state != node.state, node.state != .unknown else { return nil }
+            if node.state == .ready {
+                return state == .unknown ? nil : Change(what: JournalEntry.What.nodeUp, subject: node.name)
             }
             return Change(what: JournalEntry.What.nodeDown, subject: node.name, detail: "Swarm says: \(node.state)")
         }
@@ -40,9 +41,9 @@ enum SwarmChanges {
             }
             let what: String
             switch update {
-            case "completed": what = JournalEntry.What.updated
-            case "rollback_completed": what = JournalEntry.What.rolledBack
-            case "paused", "rollback_paused": what = JournalEntry.What.paused
+            case .completed: what = JournalEntry.What.updated
+            case .rollbackCompleted: what = JournalEntry.What.rolledBack
+            case .paused, .rollbackPaused: what = JournalEntry.What.paused
             default: return nil
             }
             return Change(what: what, subject: service.name, detail: service.problem ?? service.updateMessage ?? "")

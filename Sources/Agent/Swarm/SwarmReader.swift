@@ -25,7 +25,7 @@ struct SwarmReader: Sendable {
         var marked: [String] = []
         var isUpdating: Bool { services.contains(where: \.isUpdating) }
         var isSettled: Bool {
-            waiting.isEmpty && held.isEmpty && endings.isEmpty && nodes.allSatisfy { $0.state == "ready" }
+            waiting.isEmpty && held.isEmpty && endings.isEmpty && nodes.allSatisfy { $0.state == .ready }
                 && services.allSatisfy { $0.running == $0.desired }
         }
     }
@@ -80,8 +80,8 @@ struct SwarmReader: Sendable {
         let listed = Set(services.map(\.id))
         let tasks = tasks.filter { listed.contains($0.service ?? "") }
         let failed = Dictionary(grouping: tasks.filter(\.hasFailed)) { $0.service ?? "" }
-        let up = Set(nodes.filter { $0.status?.state != "down" }.map(\.id))
-        let running = tasks.filter { $0.status?.state == "running" && $0.desiredState == "running" }
+        let up = Set(nodes.filter { $0.status?.state != .down }.map(\.id))
+        let running = tasks.filter { $0.status?.state == .running && $0.desiredState == .running }
             .filter { $0.node.map(up.contains) ?? false }
             .reduce(into: [String: Int]()) { $0[$1.service ?? "", default: 0] += 1 }
         // One that finds no host has not failed, and says why it waits.
@@ -118,7 +118,7 @@ struct SwarmReader: Sendable {
             failures: failed.reduce(into: [:]) { failures, entry in
                 if let name = names[entry.key] { failures[name] = Set(entry.value.map(\.id)) }
             },
-            crashes: Set(tasks.filter { $0.status?.state == "failed" }.map(\.id)),
+            crashes: Set(tasks.filter { $0.status?.state == .failed }.map(\.id)),
             waiting: tasks.compactMap(\.waiting),
             held: tasks.compactMap { $0.held(delay: delays[$0.service ?? ""] ?? .zero) },
             endings: services.compactMap { Ending(of: $0, tasks: tasks, nodes: nodes) },

@@ -76,12 +76,12 @@ struct TaskCare: Service {
     /// Not while an update is under way: what it would be rolled back to would be lost.
     private func release(_ task: HeldTasks.Task, _ reading: SwarmReader.Reading) async {
         guard let service = reading.view.services.first(where: { $0.id == task.service }),
-            let state = reading.services.first(where: { $0.id == task.service }), state.update != "updating",
+            let state = reading.services.first(where: { $0.id == task.service }), state.update != .updating,
             let all = try? await docker.tasks(filters: ["service": [task.service]]),
             HeldTasks.isForgotten(task.id, among: all.map(\.sibling))
         else { return }
         await start(service, "restarted", because: "Swarm held its task back for one that never ran") {
-            if state.update?.hasPrefix("rollback") == true {
+            if state.update?.isRollback == true {
                 try await docker.forceRollBack(service: task.service, changing: Labels.rolledBack)
             } else {
                 try await docker.forceUpdate(service: task.service)

@@ -97,7 +97,7 @@ struct VolumeReader: Sendable {
 
 extension Docker.Container {
     /// Running, or not ended for good: between two runs too.
-    var isAlive: Bool { ["running", "paused", "restarting"].contains(state) }
+    var isAlive: Bool { [.running, .paused, .restarting].contains(state) }
 
     var trivetVolumes: Set<String> {
         Set((mounts ?? []).filter { $0.type == "volume" && $0.driver == VolumeDriver.name }.compactMap(\.name))

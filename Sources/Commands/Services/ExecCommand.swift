@@ -1,3 +1,4 @@
+import EngineTypes
 import ArgumentParser
 import Estate
 import FoundationEssentials
@@ -69,7 +70,7 @@ extension Inventory {
         if hosts.contains(name), services(named: name).isEmpty {
             throw Failure(.invalid, "\(name) is a host, not a container", next: "trivet host shell \(name)")
         }
-        let running = containers.filter { $0.state == "running" && $0.matches(name) }
+        let running = containers.filter { $0.state == .running && $0.matches(name) }
         guard let container = running.min(by: { $0.name < $1.name }) else {
             throw Failure(
                 .invalid,

@@ -1,3 +1,4 @@
+import EngineTypes
 import Escaping
 import Estate
 import ArgumentParser
@@ -35,7 +36,7 @@ struct PsCommand: AsyncParsableCommand {
         let found = try await EstateView(workspace: try estate.workspace()).ask { inventory, _ in inventory }
         try found.check(names)
         let rows = found.containers.filter { row in
-            (all || row.state == "running") && (names.isEmpty || names.contains(where: row.matches))
+            (all || row.state == .running) && (names.isEmpty || names.contains(where: row.matches))
         }
         try Listing.print(rows, as: format)
         for (host, why) in found.missing.sorted(by: { $0.key < $1.key }) {
@@ -53,7 +54,7 @@ extension ContainerStatus: Listable {
     static let columns = ["HOST", "CONTAINER", "ID", "IMAGE", "STATE", "SINCE"]
     var cells: [String] {
         let age = since.map { Age.text(max(0, Int(Date.now.timeIntervalSince($0)))) } ?? ""
-        return [host, shortName, String(id.prefix(12)), shortImage, health ?? state, age]
+        return [host, shortName, String(id.prefix(12)), shortImage, health?.name ?? state.name, age]
     }
 
     var shortName: String { Self.short(name) }

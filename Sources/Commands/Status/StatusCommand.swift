@@ -1,3 +1,4 @@
+import EngineTypes
 import ArgumentParser
 import Estate
 import FoundationEssentials
@@ -63,7 +64,7 @@ enum StatusText {
         let silent = status.hosts.filter { !$0.answered }.map(\.name)
         let short = status.services.filter { service in
             service.running < service.desired && !service.isUpdating
-                || ["paused", "rollback_paused"].contains(service.update)
+                || [.paused, .rollbackPaused].contains(service.update)
         }
         let ailing = status.hosts.filter { host in
             let edge = host.health[EdgeSystem.name]
@@ -113,11 +114,11 @@ extension ServiceStatus {
     /// A failure of the past is no news once all runs again.
     private var note: String {
         if paused != nil { return "`trivet service resume \(name)` starts it" }
-        let isPaused = ["paused", "rollback_paused"].contains(update)
+        let isPaused = [.paused, .rollbackPaused].contains(update)
         if running < desired || isPaused, let problem { return problem }
         if !isUpdating, let words = images?.words { return words }
         // It says so for as long as the service lives.
-        return update == "completed" ? "" : update ?? ""
+        return update == .completed ? "" : update?.name ?? ""
     }
 }
 

@@ -1,3 +1,4 @@
+import EngineTypes
 import Escaping
 import Planning
 import Platform
@@ -114,7 +115,7 @@ enum ConsoleAction: String, CaseIterable, Sendable {
             return self == .back ? images.canGoBack : images.new != nil && images.refusal == nil
         case .drain, .reboot, .takeBack:
             let host = snapshot.status.hosts.first { $0.name == subject }
-            let isDrained = snapshot.nodes.contains { $0.name == subject && $0.availability == "drain" }
+            let isDrained = snapshot.nodes.contains { $0.name == subject && $0.availability == .drain }
             return host?.answered == true && isDrained == (self == .takeBack) && (self != .drain || hasOthers)
         case .save, .restore:
             // A day and a time, which mean the same when the plan is agreed to.

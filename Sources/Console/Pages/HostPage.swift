@@ -1,3 +1,4 @@
+import EngineTypes
 import Estate
 import FoundationEssentials
 import Platform
@@ -14,7 +15,7 @@ struct HostPage: Page {
         guard let host = snapshot.status.hosts.first(where: { $0.name == name }) else {
             return "<h1>Not here</h1><p>The estate has no host <b>\(name)</b>. <a href=\"/hosts\">All hosts</a></p>"
         }
-        let isDrained = snapshot.nodes.contains { $0.name == name && $0.availability == "drain" }
+        let isDrained = snapshot.nodes.contains { $0.name == name && $0.availability == .drain }
         let state =
             !host.answered
             ? Words.bad(host.problem ?? "does not answer")
@@ -34,13 +35,13 @@ struct HostPage: Page {
 
     private func containers(_ snapshot: Snapshot, _ now: Date) -> HTML {
         // Of services the tasks that ended are no news.
-        let shown = snapshot.containers.filter { $0.host == name && ($0.state == "running" || $0.service.isEmpty) }
+        let shown = snapshot.containers.filter { $0.host == name && ($0.state == .running || $0.service.isEmpty) }
         let rows = shown.map { container -> HTML in
             let service = container.stack.isEmpty ? container.service : "\(container.stack)_\(container.service)"
             let seconds = container.since.map { Int(now.timeIntervalSince($0)) }
             return """
                 <tr><td><a href="/services/\(service.isEmpty ? container.id : service)">\(container.title)</a></td>\
-                <td>\(container.health ?? container.state)</td><td class="num" data-n="\(seconds ?? 0)">\(seconds.map(Words.age) ?? "")</td></tr>
+                <td>\(container.health?.name ?? container.state.name)</td><td class="num" data-n="\(seconds ?? 0)">\(seconds.map(Words.age) ?? "")</td></tr>
                 """
         }
         return """

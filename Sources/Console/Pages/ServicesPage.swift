@@ -18,7 +18,7 @@ struct ServicesPage: Page {
         let rows = single.map { container -> HTML in
             """
             <tr><td><a href="/services/\(container.id)">\(container.name)</a></td><td>\(container.host)</td>\
-            <td>\(container.state)</td><td class="wide soft">\(container.image)</td></tr>
+            <td>\(container.state.name)</td><td class="wide soft">\(container.image)</td></tr>
             """
         }
         let others: HTML = """
@@ -43,7 +43,7 @@ struct ServicesPage: Page {
         if services.count > limit {
             services = Array((services.filter(\.lacksTasks) + services.filter { !$0.lacksTasks }).prefix(limit))
         }
-        let running = Dictionary(grouping: snapshot.containers.filter { $0.state == "running" }) {
+        let running = Dictionary(grouping: snapshot.containers.filter { $0.state == .running }) {
             [$0.stack, $0.service]
         }
         let stacks = Dictionary(grouping: services, by: \.stack).sorted { $0.key < $1.key }
@@ -118,16 +118,16 @@ struct ServicePage: Page {
         let routes = snapshot.status.routes.filter { $0.service == name }.map { RoutesPage.row($0, snapshot) }
         let rows = containers.sorted { ($0.host, $0.name) < ($1.host, $1.name) }.map { container -> HTML in
             let since = container.since.map { ", \(Words.age(Int(now.timeIntervalSince($0))))" } ?? ""
-            let state = "\(container.health ?? container.state)\(since)"
+            let state = "\(container.health?.name ?? container.state.name)\(since)"
             return """
                 <tr><td>\(container.title)</td><td>\(container.host)</td>\
-                <td>\(container.health == "unhealthy" ? Words.bad(state) : Words.good(state))</td>\
+                <td>\(container.health == .unhealthy ? Words.bad(state) : Words.good(state))</td>\
                 <td class="num wide" data-n="\(Int((snapshot.shares[container.id] ?? 0) * 1000))">\(snapshot.shares[container.id].map(Plot.percent) ?? "")</td>\
                 <td class="num" data-n="\(container.memory ?? 0)">\(container.memory.map(ByteCount.text) ?? "")</td></tr>
                 """
         }
         return """
-            <div class="title"><div><h1>\(title)</h1><p>\(service.map { sentence($0, containers) })</p>\(news(service?.images))</div>\(buttons(snapshot, isRunning: containers.contains { $0.state == "running" }))</div>
+            <div class="title"><div><h1>\(title)</h1><p>\(service.map { sentence($0, containers) })</p>\(news(service?.images))</div>\(buttons(snapshot, isRunning: containers.contains { $0.state == .running }))</div>
             <div class="two"><section>
             <h2>Containers</h2>
             <table><thead><tr><th scope="col">Container</th><th scope="col">Host</th><th scope="col">State</th><th scope="col" class="num wide">Processor</th><th scope="col" class="num">Memory</th></tr></thead><tbody>\(rows)</tbody></table>

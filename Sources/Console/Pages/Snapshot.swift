@@ -1,3 +1,4 @@
+import EngineTypes
 package import FoundationEssentials
 import Planning
 package import Platform
@@ -148,7 +149,7 @@ package struct Snapshot: Sendable, Equatable {
 
     /// Those that run, of a service as Swarm names it.
     func containers(of service: ServiceStatus) -> [ContainerStatus] {
-        containers.filter { $0.stack == service.stack && $0.service == service.service && $0.state == "running" }
+        containers.filter { $0.stack == service.stack && $0.service == service.service && $0.state == .running }
     }
 }
 

@@ -1,3 +1,4 @@
+import EngineTypes
 import FoundationEssentials
 import Platform
 import Systems
@@ -43,7 +44,7 @@ struct StatusPage: Page {
             snapshot.status.hosts.count == 1
             ? "everything runs on one host"
             : verdict.mayLoseAHost ? "any one host can fail" : "no host can fail right now"
-        let running = snapshot.containers.count { $0.state == "running" }
+        let running = snapshot.containers.count { $0.state == .running }
         guard snapshot.isLive(now) else {
             let before = Words.age(Int(now.timeIntervalSince(snapshot.at)))
             return """
@@ -68,7 +69,7 @@ struct StatusPage: Page {
         }
         var roles = host.swarm?.leader == true ? ["Swarm leader"] : []
         if snapshot.status.database?.writer == host.name { roles.append("database writer") }
-        let count = snapshot.containers.count { $0.host == host.name && $0.state == "running" && !$0.stack.isEmpty }
+        let count = snapshot.containers.count { $0.host == host.name && $0.state == .running && !$0.stack.isEmpty }
         let consequence =
             snapshot.status.hosts.count == 1
             ? "While \(host.name) is off, so is everything that runs there."

@@ -20,7 +20,7 @@ extension Ceph {
             package struct Rank: Decodable, Sendable, Equatable {
                 package var name: String
                 /// `up:active`, `up:replay` and so on.
-                package var status: String
+                package var status: MetadataServerState
             }
             enum CodingKeys: String, CodingKey {
                 case ranks = "by_rank"

@@ -8,7 +8,7 @@ extension Cloudflare {
         package var id: String
         package var name: String
         /// `active`, `pending` and others.
-        package var status: String
+        package var status: ZoneState
         package var account: Account
         package var servers: [String]?
     }

@@ -20,7 +20,6 @@ extension Docker {
                 case name = "Name"
                 case driver = "Driver"
             }
-            /// `bind`, `volume`, `tmpfs`.
             package var type: String?
             /// The volume's.
             package var name: String?
@@ -47,7 +46,7 @@ extension Docker {
         package var imageID: String?
         /// Seconds since 1970.
         package var created: Int?
-        package var state: String?
+        package var state: ContainerState?
         /// `Up 2 hours (healthy)`
         package var status: String?
         package var labels: [String: String]?

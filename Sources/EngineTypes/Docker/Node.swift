@@ -6,8 +6,8 @@ extension Docker {
                 case availability = "Availability"
                 case labels = "Labels"
             }
-            package var role: String?
-            package var availability: String?
+            package var role: NodeRole?
+            package var availability: Availability?
             package var labels: [String: String]?
         }
 
@@ -22,8 +22,7 @@ extension Docker {
                 case address = "Addr"
                 case message = "Message"
             }
-            /// `unknown`, `down`, `ready`, `disconnected`.
-            package var state: String?
+            package var state: NodeState?
             package var address: String?
             package var message: String?
         }
@@ -35,8 +34,7 @@ extension Docker {
                 case address = "Addr"
             }
             package var leader: Bool?
-            /// `unknown`, `unreachable`, `reachable`.
-            package var reachability: String?
+            package var reachability: Reachability?
             /// With its port.
             package var address: String?
         }
@@ -56,7 +54,7 @@ extension Docker {
         package var manager: Manager?
 
         package var name: String { description?.hostname ?? id }
-        package var isReady: Bool { status?.state == "ready" }
-        package var isDrained: Bool { spec?.availability == "drain" }
+        package var isReady: Bool { status?.state == .ready }
+        package var isDrained: Bool { spec?.availability == .drain }
     }
 }

@@ -42,7 +42,6 @@ extension Docker {
                 case isReadOnly = "ReadOnly"
                 case volume = "VolumeOptions"
             }
-            /// `bind`, `volume`, `tmpfs`, `npipe`, `cluster`.
             package var kind: String?
             package var source: String?
             package var isReadOnly: Bool?
@@ -128,7 +127,7 @@ extension Docker {
                 case startedAt = "StartedAt"
                 case completedAt = "CompletedAt"
             }
-            package var state: String?
+            package var state: UpdateState?
             package var message: String?
             package var startedAt: String?
             package var completedAt: String?

@@ -21,8 +21,7 @@ extension Docker {
             }
             package var nodeID: String?
             package var nodeAddress: String?
-            /// `inactive`, `pending`, `active`, `error`, `locked`.
-            package var state: String?
+            package var state: MembershipState?
             package var isManager: Bool?
             package var error: String?
         }

@@ -48,7 +48,7 @@ extension Docker {
                 case portStatus = "PortStatus"
             }
             package var timestamp: String?
-            package var state: String?
+            package var state: TaskState?
             package var message: String?
             package var error: String?
             package var container: ContainerStatus?
@@ -71,24 +71,24 @@ extension Docker {
         package var created: String?
         package var slot: Int?
         var spec: Spec?
-        package var desiredState: String?
+        package var desiredState: TaskState?
         package var status: Status?
 
         package var image: String? { spec?.container?.image }
 
-        package var isServing: Bool { status?.state == "running" && desiredState == "running" }
+        package var isServing: Bool { status?.state == .running && desiredState == .running }
 
-        package var isComplete: Bool { status?.state == "complete" }
+        package var isComplete: Bool { status?.state == .complete }
 
         /// Why it will not end well; nil while it may.
         package var defeat: String? {
             guard !isComplete else { return nil }
-            if let code = status?.container?.exitCode, code > 0, status?.state == "failed" {
+            if let code = status?.container?.exitCode, code > 0, status?.state == .failed {
                 return "exit code \(code)"
             }
             if status?.error?.hasPrefix("No such container") == true { return "its host or Docker was restarted" }
-            if status?.state == "failed" || status?.state == "rejected" { return status?.error ?? "it failed" }
-            return ["shutdown", "remove"].contains(desiredState) ? "it was stopped, or its host was lost" : nil
+            if status?.state == .failed || status?.state == .rejected { return status?.error ?? "it failed" }
+            return [.shutdown, .remove].contains(desiredState) ? "it was stopped, or its host was lost" : nil
         }
     }
 }

@@ -53,7 +53,7 @@ package enum Alertmanager {
                 isEqual = true
             }
         }
-        package struct Status: Codable, Sendable, Equatable { package var state: String }
+        package struct Status: Codable, Sendable, Equatable { package var state: SilenceState }
         package var id: String?
         package var matchers: [Matcher]
         package var startsAt: Date

@@ -50,7 +50,7 @@ package enum Hetzner {
             for var action in actions {
                 let (id, name) = (action["id"].integer ?? 0, action["command"].text ?? "an action")
                 var waited = 0
-                while action["status"] == "running" {
+                while Hetzner.Status(of: action) == .running {
                     guard waited < patience else {
                         throw Failure(code: "hangs", message: "\(name) (action \(id)) still runs after \(waited) s")
                     }
@@ -60,7 +60,7 @@ package enum Hetzner {
                     waited += seconds
                     action = try await call(.get, "/actions/\(id)")["action"]
                 }
-                if action["status"] == "error" { throw Self.failure(action, "\(name): ") }
+                if Hetzner.Status(of: action) == .error { throw Self.failure(action, "\(name): ") }
             }
         }
 

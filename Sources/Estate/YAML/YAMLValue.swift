@@ -17,6 +17,22 @@ package indirect enum YAMLValue: Sendable, Hashable {
     case list([YAMLValue])
     /// Written in this order.
     case mapping([Entry])
+    case null
+    /// A value behind a tag such as `!override`. It is written in one line.
+    case tagged(Tag, YAMLValue)
+    /// A list or a mapping that is written in one line.
+    case inline(YAMLValue)
+
+    package enum Tag: String, Sendable {
+        /// Compose removes what earlier files have set.
+        case reset
+        /// Compose replaces what earlier files have set, instead of merging it.
+        case override
+        /// The estate file refers to a secret by its name.
+        case secret
+    }
+
+    package static func secret(named name: String) -> YAMLValue { .tagged(.secret, .text(name)) }
 
     package static func texts(_ texts: [String]) -> YAMLValue { .list(texts.map(YAMLValue.text)) }
 

@@ -45,6 +45,11 @@ package struct YAMLWriter {
         case .number(let number): number
         case .flag(let flag): flag ? "true" : "false"
         case .text(let text): Self.scalar(doublesDollars ? Escape.dollars(text) : text)
+        case .null: "null"
+        // A tag already says that the name is text, so it needs no quotes.
+        case .tagged(.secret, .text(let name)) where Names.isSecret(name): "!secret \(name)"
+        case .tagged(let tag, let value): "!\(tag.rawValue) \(value.flow)"
+        case .inline(let value): value.flow
         case .list, .mapping: ""
         }
     }

@@ -1,3 +1,4 @@
+import EngineTypes
 import FoundationEssentials
 package import Planning
 
@@ -8,7 +9,7 @@ extension Mount: OverviewedResource {
 
     func observe(in overview: Overview) async throws -> Observed {
         let saved = HostFile.text(Self.unitPath)
-        let enabled = overview.units[Self.unit]?["UnitFileState"] == "enabled"
+        let enabled = overview.units[Self.unit]?["UnitFileState"].map(UnitFileState.init(name:)) == .enabled
         guard let type = Self.mounted(at: path) else {
             let files = FileManager.default
             // An empty directory hides nothing.

@@ -97,10 +97,10 @@ extension Stack {
             else { return "Swarm to answer" }
             let late = all.filter { service in
                 let up = tasks.count {
-                    $0.service == service.id && ($0.status?.state == "running" || $0.isComplete && service.mayEnd)
+                    $0.service == service.id && ($0.status?.state == .running || $0.isComplete && service.mayEnd)
                 }
                 return up < service.tasks?.desired ?? 1
-                    || ["updating", "rollback_started"].contains(service.updateStatus?.state)
+                    || [.updating, .rollbackStarted].contains(service.updateStatus?.state)
             }
             return late.isEmpty
                 ? nil : "\(late.map(\.spec.name).sorted().joined(separator: ", ")), which \(job.name) needs"

@@ -1,3 +1,4 @@
+import EngineTypes
 import Glibc
 package import Planning
 import Synchronization
@@ -13,14 +14,14 @@ extension Unit: OverviewedResource {
 
     func observe(in overview: Overview) async throws -> Observed {
         let shown = overview.units[name] ?? [:]
-        let active = shown["ActiveState"] ?? "inactive"
-        let isActive = active == "active"
+        let active = shown["ActiveState"].map(UnitState.init(name:)) ?? .inactive
+        let isActive = active == .active
         let stale = isActive ? Self.files(watches, since: shown["ExecMainStartTimestampMonotonic"]) : []
         let unread = isActive ? Self.files(reloads, since: shown["StateChangeTimestampMonotonic"]) : []
         let check = if let whole, isActive { try await Shell.run(whole) } else { CommandResult(status: 0) }
         return Observed(
             active: active,
-            enabled: shown["UnitFileState"] ?? "",
+            enabled: UnitFileState(name: shown["UnitFileState"] ?? ""),
             stale: stale,
             unread: unread,
             isWhole: check.succeeded,
@@ -35,11 +36,11 @@ extension Unit: OverviewedResource {
         let now = try await observe()
         let isCurrent = now.stale.isEmpty && now.isWhole
         switch (now.active, isCurrent && now.unread?.isEmpty ?? true, change.action) {
-        case ("active", true, .create), ("active", true, .change): break
-        case ("active", _, _) where isCurrent && change.action != .restart:
+        case (.active, true, .create), (.active, true, .change): break
+        case (.active, _, _) where isCurrent && change.action != .restart:
             await report("reloading \(name)")
             try await Systemd.act("reload-or-restart", name)
-        case ("active", _, _):
+        case (.active, _, _):
             await report("restarting \(name)")
             try await Systemd.act("restart", name)
         default:
@@ -132,9 +133,11 @@ package enum Systemd {
 
     private static func enable(_ unit: String) async throws {
         // A masked unit was masked on purpose by somebody; Trivet was asked to run it and says so in the plan.
-        let state = try await show(unit, ["UnitFileState"])["UnitFileState"] ?? ""
-        if state.hasPrefix("masked") { try await Shell.check(Command("systemctl", ["unmask", "--no-reload", unit])) }
-        guard state != "enabled", state != "static", state != "alias" else { return }
+        let state = UnitFileState(name: try await show(unit, ["UnitFileState"])["UnitFileState"] ?? "")
+        if [.masked, .maskedRuntime].contains(state) {
+            try await Shell.check(Command("systemctl", ["unmask", "--no-reload", unit]))
+        }
+        guard state.needsEnabling else { return }
         try await Shell.check(
             Command("systemctl", ["enable", "-q", "--no-reload", unit]),
             what: "enabling \(unit) failed"

@@ -56,7 +56,7 @@ package enum EstateText {
         for variable in spec.environment.sorted(by: { $0.name < $1.name }) {
             switch variable.value {
             case .text(let text): stack.set(["env", variable.name], to: .text(text))
-            case .secret(let secret): stack.set(["env", variable.name], to: .number("!secret \(secret.name)"))
+            case .secret(let secret): stack.set(["env", variable.name], to: .secret(named: secret.name))
             }
         }
         for volume in spec.volumes { stack.set(["volumes", volume.name, "exclusive"], to: .flag(volume.exclusive)) }

@@ -30,7 +30,7 @@ extension StackAddition {
             if let address, address.hasBytePrefix("$") { exports[address.filter { !"${}".contains($0) }] = service.key }
         }
         if let settings = proxy?["environment"].map(ComposeMerge.keyed) {
-            changes.set(["services", "app_proxy"], to: .number("!reset null"))
+            changes.set(["services", "app_proxy"], to: .tagged(.reset, .null))
             let value = {
                 Interpolation(
                     spend: { self.catalogueFaults.spend($0, of: .bytes, at: nil) },

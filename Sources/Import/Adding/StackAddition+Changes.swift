@@ -108,7 +108,7 @@ extension StackAddition {
     /// A route takes the place of a fixed port, and the engines keep theirs.
     func dropPorts(of service: ServiceConversion) {
         guard !service.usedNetworks.contains("host") || service.ports.isEmpty else {
-            return changes.set(["services", service.name, "ports"], to: .number("!reset []"))
+            return changes.set(["services", service.name, "ports"], to: .tagged(.reset, .list([])))
         }
         let dropped = service.published.filter { port in
             estate.owner(of: port.onHost) != nil
@@ -119,9 +119,7 @@ extension StackAddition {
         let kept = service.published.filter { !gone.contains($0.onHost.description) }
         changes.set(
             ["services", service.name, "ports"],
-            to: .number(
-                "!override " + YAMLValue.texts(kept.map { "\($0.published):\($0.target)/\($0.transport)" }).flow
-            )
+            to: .tagged(.override, .texts(kept.map { "\($0.published):\($0.target)/\($0.transport)" }))
         )
         for port in dropped where !service.routes.contains(where: { $0.port == port.target }) {
             remarks.append(

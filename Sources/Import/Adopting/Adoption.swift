@@ -152,9 +152,9 @@ package struct Adoption: Sendable {
         var text = EstateText.adding(application.spec, to: estateText)
         if let login = application.logins.first, let password {
             var database = YAMLValue.texts(["user": login.user, "routing": "writer"])
-            database["password"] = .number("!secret \(password)")
+            database["password"] = .secret(named: password)
             text = text.flatMap {
-                EstateText.adding(.number(database.flow), at: ["database", "databases", login.database], to: $0)
+                EstateText.adding(.inline(database), at: ["database", "databases", login.database], to: $0)
             }
         }
         for (index, job) in application.jobs.enumerated() {

@@ -59,17 +59,17 @@ extension Application {
     {
         var changes = generated
         for key in ["volumes", "configs", "secrets"] {
-            changes[key] = generated[key].map { .number("!override \($0.flow)") }
+            changes[key] = generated[key].map { .tagged(.override, $0) }
         }
         for service in services {
             let keys = generated["services"]?[service.name] ?? .mapping([])
             var change = YAMLValue.mapping(keys.entries.filter { ["image", "stop_grace_period"].contains($0.key) })
-            if service.localImage != nil { change["build"] = .number("!reset null") }
+            if service.localImage != nil { change["build"] = .tagged(.reset, .null) }
             for key in ["volumes", "ports", "configs", "secrets"] {
-                change[key] = keys[key].map { .number("!override \($0.flow)") }
+                change[key] = keys[key].map { .tagged(.override, $0) }
             }
-            if !service.ports.isEmpty { change.setDefault("ports", .number("!reset []")) }
-            if !service.mounts.isEmpty { change.setDefault("volumes", .number("!reset []")) }
+            if !service.ports.isEmpty { change.setDefault("ports", .tagged(.reset, .list([]))) }
+            if !service.mounts.isEmpty { change.setDefault("volumes", .tagged(.reset, .list([]))) }
             for entry in keys["environment"]?.entries ?? []
             where wanted[service.name]?.environment[entry.key] != service.environment[entry.key].map(Escape.dollars) {
                 change.set(["environment", entry.key], to: entry.value)

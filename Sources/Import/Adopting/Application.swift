@@ -12,7 +12,7 @@ struct Application {
 
         func entry(in stack: String) -> YAMLValue {
             var job = YAMLValue.texts(["run": "\(stack)/\(service)", "at": schedule])
-            job["command"] = .number(YAMLValue.texts(launcher + ["sh", "-c", script]).flow)
+            job["command"] = .inline(.texts(launcher + ["sh", "-c", script]))
             return job
         }
     }

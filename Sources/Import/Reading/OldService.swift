@@ -129,7 +129,13 @@ struct OldService {
         for limit in host["Ulimits"].items {
             keys.set(
                 ["ulimits", limit["Name"].text ?? ""],
-                to: .number("{ soft: \(limit["Soft"].integer ?? 0), hard: \(limit["Hard"].integer ?? 0) }")
+                to: .inline(
+                    .mapping(
+                        ["Soft", "Hard"].map {
+                            .init(key: $0.lowercased(), value: .number("\(limit[$0].integer ?? 0)"))
+                        }
+                    )
+                )
             )
         }
         if config["Healthcheck"] != found["Config"]["Healthcheck"] {

@@ -1,3 +1,4 @@
+package import EngineTypes
 package import Estate
 
 /// A stack is applied on one manager.
@@ -15,7 +16,7 @@ extension Stack: ResourceValue {
             /// The label Trivet put there; empty for a service that is not ours.
             package var configuration: String
             /// Swarm's UpdateStatus.State, such as `completed` or `rollback_completed`.
-            package var update: String?
+            package var update: Docker.UpdateState?
             /// Nothing of it runs; the replicas are those that it has again when it is resumed.
             package var isPaused: Bool
             /// The hosts' ports that its tasks get, by port and protocol such as `80/tcp`; 0 where Docker chooses one.
@@ -38,7 +39,7 @@ extension Stack: ResourceValue {
                 image: String,
                 replicas: Int?,
                 configuration: String,
-                update: String? = nil,
+                update: Docker.UpdateState? = nil,
                 isPaused: Bool = false,
                 ports: [String: Int]? = nil,
                 healthTimeout: Int? = nil
@@ -179,7 +180,7 @@ extension Stack: ResourceValue {
             details.append("\(service.name): stays at \(old.version), which `update.tags` allows")
         }
         if !details.isEmpty, there.isPaused { details.append("\(service.name): stays paused") }
-        if !details.isEmpty, there.update?.hasPrefix("rollback") ?? false {
+        if !details.isEmpty, there.update?.isRollback ?? false {
             details.append(
                 "\(service.name): Swarm rolled its last update back; see `trivet logs \(name)_\(service.name)`"
             )

@@ -1,13 +1,13 @@
+package import EngineTypes
+
 /// A systemd unit, running and enabled, started again, or told to read again, when what it reads has changed.
 /// See docs/design/apply.md, "When a unit restarts".
 package struct Unit: ResourceValue {
     package static let kind = "unit"
 
     package struct Observed: Codable, Sendable, Equatable {
-        /// systemd's ActiveState: `active`, `inactive`, `failed`, `activating` …
-        package var active: String
-        /// systemd's UnitFileState: `enabled`, `disabled`, `masked`, or empty when the unit is not known.
-        package var enabled: String
+        package var active: UnitState
+        package var enabled: UnitFileState
         /// Watched files that are younger than the unit's last start.
         package var stale: [String]
         /// Files it can read again that are younger than its last start and its last reload; nil from an earlier version.
@@ -18,8 +18,8 @@ package struct Unit: ResourceValue {
         package var lack: String?
 
         package init(
-            active: String,
-            enabled: String,
+            active: UnitState,
+            enabled: UnitFileState,
             stale: [String] = [],
             unread: [String] = [],
             isWhole: Bool = true,
@@ -70,9 +70,9 @@ package struct Unit: ResourceValue {
     package var isRetirable: Bool { true }
 
     package func change(from observed: Observed, in context: PlanContext) -> Change? {
-        guard observed.active == "active" || observed.active == "reloading" else {
-            let details = observed.active == "failed" ? ["it has failed"] : []
-            return Change(.create, observed.enabled == "enabled" ? "start" : "enable and start", details: details)
+        guard observed.active == .active || observed.active == .reloading else {
+            let details = observed.active == .failed ? ["it has failed"] : []
+            return Change(.create, observed.enabled == .enabled ? "start" : "enable and start", details: details)
         }
         let lack = observed.lack ?? "somebody took away what it had made in the kernel, such as its rules"
         let reasons =
@@ -82,7 +82,7 @@ package struct Unit: ResourceValue {
         }
         let news = self.reasons(reloads, observed.unread ?? [], "reload", in: context)
         if !news.isEmpty { return Change(.reload, "reload", details: news) }
-        guard observed.enabled != "enabled", observed.enabled != "static", observed.enabled != "alias" else {
+        guard observed.enabled.needsEnabling else {
             return nil
         }
         return Change(.change, "enable", details: ["it is \(observed.enabled)"])

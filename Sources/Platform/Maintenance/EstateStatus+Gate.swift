@@ -1,3 +1,4 @@
+internal import EngineTypes
 internal import Systems
 
 /// When the estate may change itself, by an update or for balance.
@@ -6,7 +7,7 @@ extension EstateStatus {
     package var gate: String? {
         if let host = hosts.first(where: { !$0.answered }) { return "\(host.name) does not answer" }
         let nodes = hosts.compactMap(\.swarm).flatMap(\.nodes)
-        if let node = nodes.first(where: { $0.availability != "active" || $0.isRebooting == true }) {
+        if let node = nodes.first(where: { $0.availability != .active || $0.isRebooting == true }) {
             return "\(node.name) is drained"
         }
         if hosts.count > 2, !verdict.mayLoseAHost, database?.members.count != 1 || !verdict.well {

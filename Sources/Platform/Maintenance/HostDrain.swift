@@ -30,7 +30,7 @@ package struct HostDrain: Sendable {
 
     /// Why tasks of services cannot be placed or do not come up.
     package static func complaints(in swarm: SwarmListing) -> [String] {
-        swarm.tasks.filter { $0.desired == "running" && !$0.error.isEmpty }.map { "\($0.name): \($0.error)" }.sorted()
+        swarm.tasks.filter { $0.desired == .running && !$0.error.isEmpty }.map { "\($0.name): \($0.error)" }.sorted()
     }
 
     package static func setting(_ availability: String, of node: String) -> Command {

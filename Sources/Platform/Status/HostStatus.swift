@@ -1,3 +1,4 @@
+package import EngineTypes
 package import FoundationEssentials
 package import Planning
 package import RouterProtocol
@@ -44,10 +45,8 @@ package struct HostStatus: Sendable, Equatable, Codable {
         package var manager: Bool
         package var leader: Bool
         package var reachable: Bool
-        /// `ready`, `down`, `unknown`, `disconnected`.
-        package var state: String
-        /// `active`, `pause`, `drain`.
-        package var availability: String
+        package var state: Docker.NodeState
+        package var availability: Docker.Availability
         /// Whether a reboot of it has begun and not ended; nil from an agent that does not look.
         package var isRebooting: Bool?
         /// Whether that reboot is part of an upgrade.
@@ -60,8 +59,8 @@ package struct HostStatus: Sendable, Equatable, Codable {
             manager: Bool,
             leader: Bool,
             reachable: Bool,
-            state: String,
-            availability: String,
+            state: Docker.NodeState,
+            availability: Docker.Availability,
             isRebooting: Bool? = nil,
             isUpgrading: Bool? = nil
         ) {

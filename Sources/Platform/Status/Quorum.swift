@@ -1,3 +1,5 @@
+import EngineTypes
+
 /// The arithmetic of Swarm's managers: a majority of all of them, reachable or not, must see each other.
 package struct Quorum: Sendable, Equatable {
     package var managers: Int
@@ -21,8 +23,8 @@ package struct Quorum: Sendable, Equatable {
         managers = nodes.filter(\.manager).count
         reachable = nodes.filter { $0.manager && $0.reachable && !silent.contains($0.name) }.count
         hasLeader = nodes.contains(where: \.leader)
-        down = nodes.filter { $0.state != "ready" && !silent.contains($0.name) }.map(\.name).sorted()
-        drained = nodes.filter { $0.availability == "drain" }.map(\.name).sorted()
+        down = nodes.filter { $0.state != .ready && !silent.contains($0.name) }.map(\.name).sorted()
+        drained = nodes.filter { $0.availability == .drain }.map(\.name).sorted()
         rebooting = nodes.filter { $0.isRebooting ?? false }.map(\.name).sorted()
         upgrading = nodes.filter { $0.isUpgrading ?? false }.map(\.name)
         let swarms = hosts.compactMap(\.swarm)

@@ -1,3 +1,4 @@
+import EngineTypes
 import Planning
 package import Systems
 
@@ -80,10 +81,10 @@ package struct Verdict: Sendable, Equatable, Codable {
             return "\(service.name) runs \(service.running) of \(service.desired)"
         }
         switch service.update {
-        case "paused": return "the update of \(service.name) is stuck"
+        case .paused: return "the update of \(service.name) is stuck"
         // Once it is back, the version before serves in full: the listing tells of it, and nothing is amiss.
-        case "rollback_started": return "the last update of \(service.name) is being rolled back"
-        case "rollback_paused": return "the rollback of \(service.name) is stuck"
+        case .rollbackStarted: return "the last update of \(service.name) is being rolled back"
+        case .rollbackPaused: return "the rollback of \(service.name) is stuck"
         default: return nil
         }
     }

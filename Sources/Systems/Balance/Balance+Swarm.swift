@@ -18,7 +18,12 @@ extension Balance.Service {
         let constraints = (task?.placement?.constraints ?? []).compactMap(Constraint.init)
         let fitting = nodes.filter { node in
             constraints.allSatisfy {
-                $0.isMet(hostname: node.name, role: node.spec?.role, id: node.id, labels: node.spec?.labels ?? [:])
+                $0.isMet(
+                    hostname: node.name,
+                    role: node.spec?.role?.name,
+                    id: node.id,
+                    labels: node.spec?.labels ?? [:]
+                )
             }
         }
         self.init(name: service.spec.name, hosts: containers.map(\.host).sorted(), allowed: Set(fitting.map(\.name)))
@@ -38,7 +43,7 @@ extension Balance.Service {
         if service.isJob || service.spec.labels?[Labels.configuration] == nil {
             hindrance = "it is a job, or not of the estate's stacks"
         } else if hosts.count != service.tasks?.desired
-            || containers.contains(where: { $0.health ?? "healthy" != "healthy" })
+            || containers.contains(where: { $0.health ?? .healthy != .healthy })
         {
             hindrance = "a task of it is not healthy"
         } else if task?.placement?.preferences?.isEmpty == false {

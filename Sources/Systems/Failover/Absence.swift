@@ -1,3 +1,5 @@
+package import EngineTypes
+
 /// Whether a host whose agent does not answer is gone, as far as its neighbours can tell.
 ///
 /// This decides when to act, never whether that is safe: a host that is wrongly taken for gone is blocklisted all the same
@@ -15,11 +17,11 @@ package struct Neighbourhood: Sendable, Equatable, Codable {
     /// Hosts whose agents have stopped answering.
     package var silent: Set<String>
     /// Host → what the Swarm says of it, from a manager with a quorum; nil from others.
-    package var states: [String: String]?
+    package var states: [String: Docker.NodeState]?
     /// Those of the silent ones whose kernels are silent too; nil from older agents.
     package var gone: Set<String>?
 
-    package init(silent: Set<String>, states: [String: String]? = nil, gone: Set<String>? = nil) {
+    package init(silent: Set<String>, states: [String: Docker.NodeState]? = nil, gone: Set<String>? = nil) {
         self.gone = gone
         self.silent = silent
         self.states = states
@@ -52,8 +54,8 @@ extension Absence {
         let all = [own] + others
         let states = all.compactMap(\.states)
         let said = Set(states.compactMap { $0[host] })
-        if said.contains("ready") { return .present }
-        if said.contains("down") { return .gone }
+        if said.contains(.ready) { return .present }
+        if said.contains(.down) { return .gone }
         // A host that the Swarm does not know runs nothing of the estate's any more.
         if !states.isEmpty, said.isEmpty { return .gone }
         let missing = all.filter { $0.silent.contains(host) }.count

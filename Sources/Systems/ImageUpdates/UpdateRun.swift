@@ -94,10 +94,10 @@ package struct UpdateRun: Sendable, Equatable, Codable {
             let name = service.spec.name
             let new = tasks.filter { $0.service == service.id && $0.image == image && !known.contains($0.id) }
             if let task = (service.isJob ? new.newest : new).first(where: {
-                ["failed", "rejected"].contains($0.status?.state)
+                [.failed, .rejected].contains($0.status?.state)
             }) {
                 let words = task.status?.error?.contains("unhealthy") == true ? "its health check failed" : task.defeat
-                return .failed("\(name): \(words ?? "it failed")", isSure: task.status?.state == "failed")
+                return .failed("\(name): \(words ?? "it failed")", isSure: task.status?.state == .failed)
             }
             if !service.mayEnd, new.count(where: \.isComplete) >= 3 {
                 return .failed("\(name) ends again and again", isSure: true)
@@ -118,7 +118,7 @@ package struct UpdateRun: Sendable, Equatable, Codable {
         if let service = services.last(where: { $0.origin == ImageReference(offer.image) || $0.isRolledBack }) {
             return .write(service: service.spec.name)
         }
-        let failed = tasks.filter { $0.status?.state == "failed" && $0.image != image && !known.contains($0.id) }
+        let failed = tasks.filter { $0.status?.state == .failed && $0.image != image && !known.contains($0.id) }
         if failed.count >= 3 { return .failed(failed[0].defeat ?? "it fails", isSure: true) }
         return services.first { !Self.isDone($0, tasks) }.map { .wait("\($0.spec.name) goes back") } ?? .serving
     }
@@ -148,7 +148,7 @@ package struct UpdateRun: Sendable, Equatable, Codable {
 }
 
 extension Docker.Service {
-    fileprivate var isRolledBack: Bool { updateStatus?.state?.hasPrefix("rollback") ?? false }
+    fileprivate var isRolledBack: Bool { updateStatus?.state?.isRollback ?? false }
 }
 
 /// How runs end.

@@ -75,7 +75,7 @@ package struct RollOut: Sendable {
         let tasks = swarm.tasks(of: service)
         let (running, wanted) = (tasks.count(where: \.isServing), service.wanted(among: tasks))
         // Of several tasks some may still be of the version that failed.
-        let isWhole = running >= wanted && (wanted < 2 || service.updateStatus?.state != "rollback_started")
+        let isWhole = running >= wanted && (wanted < 2 || service.updateStatus?.state != .rollbackStarted)
         return isWhole ? nil : "\(name) \(running) of \(wanted)"
     }
 
@@ -91,7 +91,7 @@ package struct RollOut: Sendable {
 
     /// Tasks on their way up. Swarm forgets one that does not get there, and gives out no log of it before it does.
     package func young(_ swarm: SwarmListing, earlier: Set<String>) -> [Young] {
-        swarm.tasks.filter { !earlier.contains($0.id) && $0.state == "starting" }
+        swarm.tasks.filter { !earlier.contains($0.id) && $0.state == .starting }
             .map { Young(service: short($0.service), task: $0.id, node: $0.host) }
     }
 
@@ -172,7 +172,7 @@ package struct RollOut: Sendable {
         let state = service.updateStatus?.state
         if let ending = state.flatMap({ Self.endings[$0] }) {
             let reason = words ?? service.updateStatus?.message ?? "Swarm gives no reason"
-            let isRolledBack = state != "paused" && state != "rollback_paused"
+            let isRolledBack = state != .paused && state != .rollbackPaused
             return .failed(
                 Defeat(
                     service: name,
@@ -184,7 +184,7 @@ package struct RollOut: Sendable {
         }
         let running = tasks.filter { ($0.isServing || $0.hasFinished) && isAsked($0, earlier) }
         let (count, wanted) = (running.count, service.wanted(among: tasks))
-        if state == "updating" {
+        if state == .updating {
             let new = isOfStack ? running.count { !earlier.contains($0.id) } : count
             // Swarm takes an update for good only when its tasks have run for a while.
             if new >= wanted { return .waiting("\(name) to stay up") }
@@ -192,7 +192,7 @@ package struct RollOut: Sendable {
         }
         if count >= wanted {
             // What Swarm lists on a host that is down does not end before it is back.
-            let isEnding = tasks.contains { $0.state == "running" && $0.node?.status?.state != "down" }
+            let isEnding = tasks.contains { $0.state == .running && $0.node?.status?.state != .down }
             guard wanted == 0, case .service = subject, isEnding else { return .done }
             return .waiting("\(name) to stop")
         }
@@ -203,15 +203,15 @@ package struct RollOut: Sendable {
     }
 
     /// States of an update that does not come to its end.
-    private static let endings = [
-        "rollback_started": "Swarm rolled it back", "rollback_completed": "Swarm rolled it back",
-        "rollback_paused": "Swarm could not roll it back", "paused": "Swarm paused the update",
+    private static let endings: [Docker.UpdateState: String] = [
+        .rollbackStarted: "Swarm rolled it back", .rollbackCompleted: "Swarm rolled it back",
+        .rollbackPaused: "Swarm could not roll it back", .paused: "Swarm paused the update",
     ]
 
     /// Why a task finds no host.
     private static func complaint(_ tasks: [SwarmListing.Task]) -> String {
         let stuck = tasks.first {
-            $0.desired == "running" && $0.state == "pending" && !$0.error.isEmpty
+            $0.desired == .running && $0.state == .pending && !$0.error.isEmpty
         }
         return stuck.map { " (\($0.error))" } ?? ""
     }
@@ -230,7 +230,7 @@ extension Docker.Service {
     /// A global service has a task on each host that takes it.
     fileprivate func wanted(among tasks: [SwarmListing.Task]) -> Int {
         spec.mode?.replicated.map { $0.replicas ?? 1 }
-            ?? Set(tasks.filter { ["running", "ready"].contains($0.desired) }.map(\.host)).count
+            ?? Set(tasks.filter { [.running, .ready].contains($0.desired) }.map(\.host)).count
     }
 }
 

@@ -185,7 +185,7 @@ private enum CephJSON {
         }
         struct Server: Decodable {
             var rank: Int
-            var state: String
+            var state: Ceph.MetadataServerState
         }
         var filesystems: [FileSystem]
     }
@@ -211,7 +211,7 @@ extension CephJSON.Files.FileSystem {
                 "session_timeout": mdsmap.session_timeout, "session_autoclose": mdsmap.session_autoclose,
                 "standby_count_wanted": mdsmap.standby_count_wanted,
             ],
-            isActive: mdsmap.info.values.contains { $0.rank == 0 && $0.state == "up:active" }
+            isActive: mdsmap.info.values.contains { $0.rank == 0 && $0.state == .active }
         )
     }
 }

@@ -10,16 +10,16 @@ package struct SwarmListing: Sendable {
         /// `site_web.1` and, of a global service, `site_web.NODE`.
         package var name: String
         package var node: Docker.Node?
-        package var desired: String
-        package var state: String
+        package var desired: Docker.TaskState?
+        package var state: Docker.TaskState?
         package var error: String
         /// It has done its work, and no other takes its place.
         package var hasFinished: Bool
 
         package var host: String { node?.name ?? "" }
-        package var isServing: Bool { desired == "running" && state == "running" }
+        package var isServing: Bool { desired == .running && state == .running }
         package var hasEnded: Bool {
-            ["complete", "shutdown", "failed", "rejected", "remove", "orphaned"].contains(state)
+            [.complete, .shutdown, .failed, .rejected, .remove, .orphaned].contains(state)
         }
     }
 
@@ -51,8 +51,8 @@ package struct SwarmListing: Sendable {
                 service: service,
                 name: "\(service).\(task.slot.map(String.init) ?? task.node ?? "")",
                 node: nodes.first { $0.id == task.node },
-                desired: task.desiredState ?? "",
-                state: task.status?.state ?? "",
+                desired: task.desiredState,
+                state: task.status?.state,
                 error: task.status?.error ?? "",
                 hasFinished: finished.contains(task.id)
             )
@@ -66,6 +66,6 @@ extension Docker.Service {
     /// Its tasks that have done their work. Visitors would miss one that has routes.
     package func finished(among tasks: [Docker.Task]) -> [Docker.Task] {
         guard mayEnd, spec.labels?[Labels.routes] == nil else { return [] }
-        return tasks.filter { $0.service == id && $0.desiredState != "remove" }.newest.filter(\.isComplete)
+        return tasks.filter { $0.service == id && $0.desiredState != .remove }.newest.filter(\.isComplete)
     }
 }

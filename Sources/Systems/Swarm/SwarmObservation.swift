@@ -1,3 +1,4 @@
+import EngineTypes
 import FoundationEssentials
 package import Planning
 
@@ -101,10 +102,10 @@ package enum SwarmObservation {
         }
         switch swarm.LocalNodeState {
         // Docker's client answers in its stead when the engine is away.
-        case nil, "": return silent
-        case "inactive": return .inactive
-        case "active": return .member(member(swarm, nodes))
-        default: return .broken("\(swarm.LocalNodeState ?? "unknown state") \(swarm.Error ?? "")")
+        case nil, .other(""): return silent
+        case .inactive: return .inactive
+        case .active: return .member(member(swarm, nodes))
+        default: return .broken("\(swarm.LocalNodeState?.name ?? "unknown state") \(swarm.Error ?? "")")
         }
     }
 
@@ -152,7 +153,7 @@ package enum SwarmObservation {
         struct OrchestrationSpec: Decodable { var TaskHistoryRetentionLimit: Int? }
         var NodeID: String?
         var NodeAddr: String?
-        var LocalNodeState: String?
+        var LocalNodeState: Docker.MembershipState?
         var ControlAvailable: Bool?
         var Error: String?
         var Cluster: ClusterInfo?

@@ -91,7 +91,7 @@ package struct TunnelStep: ClusterStep {
 
     private func isActive(_ name: String, _ state: TunnelState) -> Bool {
         goal.zones.contains { zone in
-            (name == zone || name.hasSuffix(".\(zone)")) && state.zones[zone]?.status == "active"
+            (name == zone || name.hasSuffix(".\(zone)")) && state.zones[zone]?.status == .active
         }
     }
 }
@@ -108,7 +108,7 @@ extension TunnelStep {
                         "add it at dash.cloudflare.com, give the token Zone · Zone · Read for it, or correct `edge.cloudflare.zones`"
                 )
             }
-            guard zone.status != "active" else { return nil }
+            guard zone.status != .active else { return nil }
             let servers = (zone.servers ?? []).joined(separator: " and ")
             return Failure(
                 .refused,

@@ -29,7 +29,7 @@ extension HetznerCloud {
                 zones[location["name"].text ?? ""] = location["network_zone"].text
             }
             let addresses = pricing["primary_ips"].items.first { $0["type"] == "ipv4" }?["prices"].items ?? []
-            let image = try await images.filter { $0["status"] == "available" }.max {
+            let image = try await images.filter { Hetzner.Status(of: $0) == .available }.max {
                 $0["created"].text ?? "" < $1["created"].text ?? ""
             }
             return CloudCatalogue(

@@ -42,7 +42,7 @@ package struct HetznerCloud: Cloud {
             found = try await client.call(.get, path)["server"]
             if found["labels"]["entered"] == .null {
                 if order.host != nil, found["protection"]["delete"] != true { try await protect(path, true) }
-                if found["status"] == "off" { try await act(path, "poweron") }
+                if Hetzner.Status(of: found) == .off { try await act(path, "poweron") }
             }
             return try await server(found.id)
         }
@@ -211,7 +211,7 @@ package struct HetznerCloud: Cloud {
     @discardableResult
     private func switchOff(_ server: CloudServer) async throws -> JSONValue {
         let found = try await client.call(.get, "/servers/\(server.id)")["server"]
-        if found["status"] != "off" { try await act("/servers/\(server.id)", "poweroff") }
+        if Hetzner.Status(of: found) != .off { try await act("/servers/\(server.id)", "poweroff") }
         return found
     }
 

@@ -1,0 +1,18 @@
+extension Ceph {
+    /// Only an active metadata server answers clients.
+    package enum MetadataServerState: EngineState {
+        case active, standby, standbyReplay
+        case other(String)
+
+        package static let known: [Self] = [.active, .standby, .standbyReplay]
+
+        package var name: String {
+            switch self {
+            case .active: "up:active"
+            case .standby: "up:standby"
+            case .standbyReplay: "up:standby-replay"
+            case .other(let name): name
+            }
+        }
+    }
+}
