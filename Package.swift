@@ -84,8 +84,8 @@ let package = Package(
         module(
             "Commands",
             [
-                "Lab", "Import", "Agent", "Console", "Operations", "Router", "Trust", "Platform", "Systems", "Hosts",
-                "Engines", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", argumentParser,
+                "Lab", "Import", "Agent", "Console", "Operations", "Router", "Trust", "AgentAPI", "Platform", "Systems",
+                "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", argumentParser,
             ]
         ),
         module(
@@ -101,21 +101,22 @@ let package = Package(
         module(
             "Agent",
             [
-                "Router", "Systemd", "Platform", "Systems", "Hosts", "RouterProtocol", "Engines", "Planning", "Estate",
-                "EngineTypes", "Escaping", "Timeouts", "CSQLite", crypto, cryptoExtras, x509, asn1, logging, lifecycle,
-                httpClient, nioCore, nioPosix, nioTLS, nioSSL, hummingbird, hummingbirdCore, hummingbirdTLS, httpTypes,
+                "Router", "Systemd", "AgentAPI", "Platform", "Systems", "Hosts", "RouterProtocol", "Engines",
+                "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", "CSQLite", crypto, cryptoExtras, x509,
+                asn1, logging, lifecycle, httpClient, nioCore, nioPosix, nioTLS, nioSSL, hummingbird, hummingbirdCore,
+                hummingbirdTLS, httpTypes,
             ],
             files: ["Backups/placing.sh", "Backups/saving.sh", "Volumes/volumes.sh"]
         ),
         module(
             "Console",
             [
-                "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping", logging,
-                httpClient, nioCore, hummingbird, httpTypes,
+                "AgentAPI", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping",
+                logging, httpClient, nioCore, hummingbird, httpTypes,
             ],
             files: ["Look/icon.svg", "Look/script.js", "Look/style.css"]
         ),
-        module("Operations", ["Platform", "Systems", "Engines", "Planning", "Estate", "Escaping"]),
+        module("Operations", ["AgentAPI", "Platform", "Systems", "Engines", "Planning", "Estate", "Escaping"]),
         module(
             "Router",
             [
@@ -130,6 +131,7 @@ let package = Package(
         .systemLibrary(name: "CZlib", providers: [.apt(["zlib1g-dev"])]),
         module("Systemd"),
         module("Trust", ["Platform", "Systems", "Hosts", "Planning", "Estate", crypto, x509, asn1]),
+        module("AgentAPI", ["Platform", "Systems", "Planning", "EngineTypes"]),
         module(
             "Platform",
             ["Systems", "SystemsCommon", "RouterProtocol", "Planning", "Estate", "EngineTypes", "Escaping"],
@@ -187,24 +189,27 @@ let package = Package(
         tests(
             "Systems",
             [
-                "TestSupport", "Platform", "Hosts", "RouterProtocol", "Engines", "Planning", "Estate", "EngineTypes",
-                "Timeouts",
+                "TestSupport", "AgentAPI", "Platform", "Hosts", "RouterProtocol", "Engines", "Planning", "Estate",
+                "EngineTypes", "Timeouts",
             ],
             exclude: ["Golden"]
         ),
         tests("Console", ["Platform", "Systems", "Engines", "Planning", "Estate", "EngineTypes"]),
         tests(
             "Operations",
-            ["TestSupport", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping"]
+            [
+                "TestSupport", "AgentAPI", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate",
+                "EngineTypes", "Escaping",
+            ]
         ),
         tests("Trust", ["Systems", "Planning", "Estate", crypto]),
         tests("Engines", ["TestSupport", "EngineTypes", "Timeouts", httpClient]),
         tests(
             "Agent",
             [
-                "TestSupport", "Systemd", "Platform", "Systems", "Hosts", "RouterProtocol", "Engines", "Planning",
-                "Estate", "EngineTypes", "Timeouts", crypto, logging, lifecycle, httpClient, nioCore, nioEmbedded,
-                nioPosix, nioTLS,
+                "TestSupport", "Systemd", "AgentAPI", "Platform", "Systems", "Hosts", "RouterProtocol", "Engines",
+                "Planning", "Estate", "EngineTypes", "Timeouts", crypto, logging, lifecycle, httpClient, nioCore,
+                nioEmbedded, nioPosix, nioTLS,
             ],
             exclude: ["Golden"]
         ),

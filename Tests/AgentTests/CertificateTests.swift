@@ -1,3 +1,4 @@
+import AgentAPI
 import Foundation
 import Systems
 import Testing
@@ -49,9 +50,9 @@ struct CertificateTests {
     }
 
     static func entry(_ chain: String, key: String = CertificateSamples.key, name: String = "weather.example")
-        -> CertificateFiles.Entry
+        -> SharedCertificate
     {
-        CertificateFiles.Entry(name: name, chain: chain, key: key, origin: "{}", until: 0)
+        SharedCertificate(name: name, chain: chain, key: key, origin: "{}", until: 0)
     }
 
     static let acme = WayIn.ACME(email: "", directory: "https://ca.example/dir")

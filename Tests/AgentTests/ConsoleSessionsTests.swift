@@ -1,3 +1,4 @@
+import AgentAPI
 import Crypto
 import Estate
 import Foundation
@@ -52,7 +53,7 @@ struct ConsoleSessionsTests {
     init() {
         let clock = clock
         let path = NSTemporaryDirectory() + "people-\(UUID().uuidString).json"
-        people = SharedState(path: path, address: "/v1/console/people", peers: Peers(all: []))
+        people = SharedState(path: path, route: ConsoleAPI.sharePeople, peers: Peers(all: []))
         sessions = ConsoleSessions(name: Self.name, seal: Seal(key: Secret("key")), people: people) {
             clock.time.withLock { $0 }
         }

@@ -1,3 +1,4 @@
+import AgentAPI
 @testable import Agent
 import Foundation
 import Hosts
@@ -27,7 +28,7 @@ struct FirstFormatTests {
         let routing = try read(news, as: RoutingNews.self)
         #expect(routing.assignment == WriterAssignment(writer: "merlin", epoch: 7))
         #expect(routing.router?.assignment?.epoch == 6)
-        #expect(try read(#"{"word":"letGo"}"#, as: Neighbours.Reply.self).answer == .letGo)
+        #expect(try read(#"{"word":"letGo"}"#, as: YieldResponse.self).answer == .letGo)
         #expect(try read(#"{"state":"shutOut"}"#, as: FilesStatus.self).state == .blocklisted)
     }
 
@@ -47,7 +48,7 @@ struct FirstFormatTests {
         member.isBootstrapping = true
         #expect(try keys(member)["isFounding"] as? Bool == true)
         #expect(try keys(HostStatus(name: "a", address: "", answered: true))["caddyAnswers"] as? Bool == true)
-        #expect(try keys(Neighbours.Reply(answer: .held))["word"] as? String == "held")
+        #expect(try keys(YieldResponse(answer: .held))["word"] as? String == "held")
         let assignment = WriterAssignment(writer: "merlin", epoch: 7)
         let news = RoutingNews(
             router: RouterReport(writer: nil, assignment: assignment, members: []),

@@ -21,8 +21,8 @@ struct PeersTests {
         let silent = StubServer { _ in .silence }
         let broken = StubServer { _ in .json("nonsense") }
         defer { for stub in [good, silent, broken] { stub.stop() } }
-        let answers: [(peer: Peers.Peer, answer: Result<[String], Peers.Failure>)] =
-            await Self.peers([good, silent, broken]).ask("/v1/x")
+        let answers =
+            await Self.peers([good, silent, broken]).ask(AgentRoute<NoContent, [String]>(.get, "/v1/x"))
         #expect(answers.map(\.peer.name) == ["peer0", "peer1", "peer2"])
         #expect(try answers[0].answer.get() == ["a"])
         #expect(throws: Peers.Failure.self) { try answers[1].answer.get() }
@@ -33,12 +33,14 @@ struct PeersTests {
         let silent = StubServer { _ in .silence }
         let good = StubServer { _ in .json(#"["b"]"#) }
         defer { for stub in [good, silent] { stub.stop() } }
-        let first: [String]? = await Self.peers([silent, good], deadline: .seconds(30)).first("/v1/x")
+        let first: [String]? = await Self.peers([silent, good], deadline: .seconds(30)).first(
+            AgentRoute<NoContent, [String]>(.get, "/v1/x")
+        )
         #expect(first == ["b"])
     }
 
     @Test func `nobody answers and nothing is made up`() async throws {
-        let first: [String]? = await Peers(all: []).first("/v1/x")
+        let first: [String]? = await Peers(all: []).first(AgentRoute<NoContent, [String]>(.get, "/v1/x"))
         #expect(first == nil)
     }
 }

@@ -1,3 +1,4 @@
+import AgentAPI
 import Planning
 import Platform
 import Systems
@@ -101,7 +102,7 @@ import Testing
     @Test func `the next host is left alone while the estate is worse than before`() async throws {
         let estate = Self.estate()
         let look = { @Sendable in
-            try await estate.ask(AgentRequest("GET", "/v1/estate"), as: EstateStatus.self)
+            try await estate.ask(StatusAPI.estate)
         }
         let before = try await look()
         try await HostRebooter.settle(

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Estate
 internal import FoundationEssentials
 internal import Hosts
@@ -11,7 +12,7 @@ internal import Systems
 struct BackupsPart: AgentPart {
     let system = BackupsSystem.name
     let services: [any Service]
-    let peerOrders: Set<String> = ["/v1/backups/start", "/v1/backups/wishes"]
+    let peerOrders: Set<String> = [BackupsAPI.start.path, BackupsAPI.shareRequests.path]
     private let keeper: BackupKeeper
     private let runner: BackupRunner
     private let peers: Peers
@@ -37,21 +38,13 @@ struct BackupsPart: AgentPart {
                 services: { await table.lastReading()?.services.count },
                 volumes: { try? await volumes.list(within: 5) },
                 others: {
-                    let answers: [(peer: Peers.Peer, answer: Result<HostBackups, Peers.Failure>)] = await peers.ask(
-                        "/v1/backups"
-                    )
-                    return answers.map { ($0.peer.name, try? $0.answer.get()) }
+                    let answers = await peers.ask(BackupsAPI.host)
+                    return answers.map { ($0.peer.name, $0.value) }
                 },
                 start: { job, host in
                     if host == settings.host { return _ = try? await runner.start(job) }
-                    guard let peer = peers.all.first(where: { $0.name == host }),
-                        let body = try? StatusCoding.encoder().encode(job)
-                    else { return }
-                    let _: Result<BackupReply, Peers.Failure> = await peers.ask(
-                        peer,
-                        "/v1/backups/start",
-                        body: Array(body)
-                    )
+                    guard let peer = peers.all.first(where: { $0.name == host }) else { return }
+                    _ = await peers.ask(peer, BackupsAPI.start, job)
                 }
             )
         )
@@ -63,35 +56,33 @@ struct BackupsPart: AgentPart {
 
     func addRoutes(to router: Router<BasicRequestContext>, isForPeers: Bool) {
         let (keeper, runner, peers) = (keeper, runner, peers)
-        router.get("v1/backups") { _, _ in try Answers.json(await keeper.own()) }
-        router.get("v1/estate/backups") { _, _ in try Answers.json(await keeper.estate()) }
-        router.post("v1/backups/start") { request, _ in
-            let body = try await request.body.collect(upTo: 1 << 16)
+        router.serve(BackupsAPI.host) { _ in await keeper.own() }
+        router.serve(BackupsAPI.estate) { _ in await keeper.estate() }
+        router.serve(BackupsAPI.start) { call in
             do {
-                let job = try StatusCoding.decoder().decode(BackupJob.self, from: Data(body.readableBytesView))
+                let job = try await call.body()
                 // Over the network the schedule alone gives orders, and it never restores in place.
-                guard !isForPeers || !job.isRestore else { return try PeersOnly.refusal() }
+                guard !isForPeers || !job.isRestore else { throw PeersOnly.refusal }
                 try await runner.start(job)
-                return try Answers.json(BackupReply())
+                return BackupReply()
+            } catch let refusal as Answers.Refusal where refusal.status == .forbidden {
+                throw refusal
             } catch {
-                return try Answers.json(BackupReply(failure: Planning.Failure.of(error, while: "the request")))
+                return BackupReply(failure: Planning.Failure.of(error, while: "the request"))
             }
         }
-        // All agents know of them: any may lead next.
-        router.post("v1/backups/wishes") { request, _ in
-            let body = try await request.body.collect(upTo: 1 << 20)
-            let wishes = try StatusCoding.decoder().decode([HostBackups.Wish].self, from: Data(body.readableBytesView))
+
+        router.accept(BackupsAPI.shareRequests) { call in
+            let wishes = try await call.body()
             await keeper.wish(wishes)
-            return Response(status: .noContent)
         }
-        router.post("v1/estate/backups/wishes") { request, _ in
-            let body = try await request.body.collect(upTo: 1 << 20)
-            let items = try StatusCoding.decoder().decode([BackupItem].self, from: Data(body.readableBytesView))
+        router.serve(BackupsAPI.request) { call in
+            let items = try await call.body()
             let now = Date(timeIntervalSince1970: Date().timeIntervalSince1970.rounded(.down))
             let wishes = items.map { HostBackups.Wish(item: $0, since: now) }
-            await peers.tell("/v1/backups/wishes", body: Array(try StatusCoding.encoder().encode(wishes)))
+            await peers.tell(BackupsAPI.shareRequests, wishes)
             await keeper.wish(wishes)
-            return try Answers.json(wishes)
+            return wishes
         }
     }
 

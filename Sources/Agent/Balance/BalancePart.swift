@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
@@ -23,19 +24,16 @@ struct BalancePart: AgentPart, Service {
     private var agent: AgentClient { AgentClient(socket: context.paths.socket, http: context.http) }
 
     func addRoutes(to router: Router<BasicRequestContext>) {
-        router.get("v1/balance") { _, _ in
-            try await Answers.guarded { try Answers.json(await look().balance.plan(isAsked: true)) }
+        router.serve(BalanceAPI.plan) { _ in
+            try await look().balance.plan(isAsked: true)
         }
-        router.post("v1/balance/moves") { request, _ in
-            let move = try JSONDecoder().decode(
-                Balance.Move.self,
-                from: Data(await request.body.collect(upTo: 1 << 12).readableBytesView)
-            )
+        router.serve(BalanceAPI.move) { call in
+            let move = try await call.body()
             let result = await Result.of { try await perform(move) }
             if case .failure(let error) = result {
-                return try Answers.json([Planning.Failure.of(error, while: "moving \(move.service)")])
+                return [Planning.Failure.of(error, while: "moving \(move.service)")]
             }
-            return try Answers.json([Planning.Failure]())
+            return [Planning.Failure]()
         }
     }
 
@@ -77,8 +75,8 @@ struct BalancePart: AgentPart, Service {
     }
 
     private func look() async throws -> (balance: Balance, status: EstateStatus) {
-        let status = try await agent.get("/v1/estate?followed=true", as: EstateStatus.self)
-        let running = try await agent.get("/v1/estate/containers", as: EstateContainers.self).containers.filter {
+        let status = try await agent.get(StatusAPI.estate.query("followed", true))
+        let running = try await agent.get(SwarmAPI.estateContainers).containers.filter {
             $0.state == .running && !$0.service.isEmpty
         }
         let containers = Dictionary(grouping: running) { $0.stack.isEmpty ? $0.service : "\($0.stack)_\($0.service)" }

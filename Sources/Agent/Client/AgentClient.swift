@@ -78,3 +78,9 @@ package struct AgentClient: Sendable {
         return .refused(status: status, message: message ?? String(decoding: body, as: UTF8.self))
     }
 }
+
+extension AgentClient {
+    func get<Value: Decodable>(_ route: AgentRoute<NoContent, Value>) async throws -> Value {
+        try AgentBody.decode(await get(route.target))
+    }
+}

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Estate
 internal import FoundationEssentials
 internal import HTTPTypes
@@ -10,15 +11,8 @@ internal import Systems
 
 /// The console that this host serves: who may open it, and what they may change.
 struct ConsolePart: AgentPart {
-    /// A person to let in.
-    struct Invitation: Codable {
-        var person: String
-        var role: ConsolePeople.Role
-    }
-
     let system = ConsoleSystem.name
-    let peerOrders: Set<String> = [Self.peoplePath, ServiceOrders.path]
-    private static let peoplePath = "/v1/console/people"
+    let peerOrders: Set<String> = [ConsoleAPI.sharePeople.path, ConsoleAPI.order.path]
     private let sessions: ConsoleSessions?
     private let orders: ServiceOrders
 
@@ -31,7 +25,7 @@ struct ConsolePart: AgentPart {
         }
         let people = SharedState<ConsolePeople>(
             path: context.paths.people,
-            address: Self.peoplePath,
+            route: ConsoleAPI.sharePeople,
             peers: context.peers,
             seal: Seal(key: Secret(key))
         ) { people in
@@ -45,84 +39,68 @@ struct ConsolePart: AgentPart {
 
     func addRoutes(to router: Router<BasicRequestContext>) {
         guard let sessions else { return }
-        router.get("v1/console/people") { _, _ in try Answers.json(await sessions.people.content) }
-        router.post("v1/console/people") { request, _ in
-            await sessions.people.hear(Array(try await request.body.collect(upTo: 1 << 20).readableBytesView))
-            return Response(status: .noContent)
+        router.serve(ConsoleAPI.people) { _ in await sessions.people.content }
+        router.accept(ConsoleAPI.sharePeople) { call in
+            await sessions.people.hear(Array(try await call.body().utf8))
         }
-        router.post("v1/console/invitations") { request, _ in
-            guard let invitation = await Self.body(request, as: Invitation.self),
+        router.serve(ConsoleAPI.invite) { call in
+            guard let invitation = try? await call.body(),
                 ConsolePeople.isName(invitation.person)
             else {
-                return try Answers.json(
-                    Answers.Message(message: "a person has a name of letters, digits, - and _, and a role"),
-                    status: .badRequest
-                )
+                throw Answers.Refusal(.badRequest, "a person has a name of letters, digits, - and _, and a role")
             }
-            return Answers.text(
-                "https://\(sessions.name)/join#\(await sessions.link(for: invitation.person, invitation.role))"
-            )
+            return "https://\(sessions.name)/join#\(await sessions.link(for: invitation.person, invitation.role))"
         }
-        router.post("v1/console/people/:name/remove") { _, context in
-            let name = try context.parameters.require("name")
+        router.accept(ConsoleAPI.removePerson) { call in
+            let name = try call.parameter("name")
             await sessions.people.change { $0.remove(name) }
-            return Response(status: .noContent)
         }
         addOrders(to: router, sessions)
     }
 
     func addConsoleRoutes(to router: Router<BasicRequestContext>) {
         guard let sessions else { return }
-        router.get("v1/console/challenge") { _, _ in Answers.text(sessions.challenge()) }
-        router.post("v1/console/links") { request, _ in
-            let link = String(buffer: try await request.body.collect(upTo: 1 << 12))
+        router.serve(ConsoleAPI.challenge) { _ in sessions.challenge() }
+        router.accept(ConsoleAPI.checkLink) { call in
+            let link = try await call.body()
             do throws(ConsoleSessions.Refusal) {
                 try await sessions.check(link)
-                return Response(status: .noContent)
             } catch {
-                return Answers.text(error.words, status: .forbidden)
+                throw Answers.Refusal(.forbidden, error.words, isPlainText: true)
             }
         }
-        router.post("v1/console/enter") { request, _ in
-            guard let answer = await Self.body(request, as: PasskeyAnswer.self) else {
-                return Answers.text("this is no passkey's answer", status: .badRequest)
+        router.serve(ConsoleAPI.logIn) { call in
+            guard let answer = try? await call.body() else {
+                throw Answers.Refusal(.badRequest, "this is no passkey's answer", isPlainText: true)
             }
             do throws(ConsoleSessions.Refusal) {
-                return Answers.text(try await sessions.enter(answer))
+                return try await sessions.enter(answer)
             } catch {
-                return Answers.text(error.words, status: .forbidden)
+                throw Answers.Refusal(.forbidden, error.words, isPlainText: true)
             }
         }
-        router.get("v1/console/visitors/:session") { _, context in
-            guard let visitor = await sessions.visitor(try context.parameters.require("session")) else {
-                return Answers.text("this session is over", status: .unauthorized)
+        router.serve(ConsoleAPI.visitor) { call in
+            guard let visitor = await sessions.visitor(try call.parameter("session")) else {
+                throw Answers.Refusal(.unauthorized, "this session is over", isPlainText: true)
             }
-            return try Answers.json(visitor)
+            return visitor
         }
-        for (path, everywhere) in [("leave", false), ("leave/everywhere", true)] {
-            router.post(RouterPath("v1/console/visitors/:session/\(path)")) { _, context in
-                await sessions.leave(try context.parameters.require("session"), everywhere: everywhere)
-                return Response(status: .noContent)
-            }
+        router.accept(ConsoleAPI.logOut) { call in
+            await sessions.leave(try call.parameter("session"), everywhere: false)
+        }
+        router.accept(ConsoleAPI.logOutEverywhere) { call in
+            await sessions.leave(try call.parameter("session"), everywhere: true)
         }
         addOrders(to: router, sessions)
     }
 
     /// The agent of the host that carries it out looks at the session again.
     private func addOrders(to router: Router<BasicRequestContext>, _ sessions: ConsoleSessions) {
-        let orders = orders
-        router.post(RouterPath(ServiceOrders.path)) { request, _ in
-            guard let order = await Self.body(request, as: ConsoleOrder.self), order.isAllowed,
+        router.serve(ConsoleAPI.order) { call in
+            guard let order = try? await call.body(), order.isAllowed,
                 let visitor = await sessions.visitor(order.session), visitor.role == .operate
-            else { return Answers.text("this session may not do that", status: .forbidden) }
-            return try await Answers.guarded {
-                try Answers.json(try await orders.perform(order, as: visitor.person))
-            }
+            else { throw Answers.Refusal(.forbidden, "this session may not do that", isPlainText: true) }
+            return try await orders.perform(order, as: visitor.person)
         }
-    }
-
-    private static func body<Value: Decodable>(_ request: Request, as type: Value.Type) async -> Value? {
-        let body = try? await request.body.collect(upTo: 1 << 18)
-        return body.flatMap { try? JSONDecoder().decode(type, from: Data($0.readableBytesView)) }
     }
 }

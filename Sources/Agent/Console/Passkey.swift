@@ -1,24 +1,11 @@
+internal import AgentAPI
 internal import Crypto
 internal import CryptoExtras
 internal import Escaping
 internal import FoundationEssentials
 internal import Planning
 
-/// What a browser sends of a passkey: a new one's public half, or the signature of one that is known (w3.org/TR/webauthn-2, 7.1 and 7.2). Binary
-/// parts are base64.
-/// No attestation is asked for, so there is no CBOR to read. Chromium refuses passkeys on pages with an invalid certificate.
-struct PasskeyAnswer: Decodable, Sendable {
-    /// The passkey's own.
-    var id: String
-    /// JSON in which the browser says what was asked, and by which site.
-    var client: String
-    /// What the authenticator says, and signs together with the digest of that JSON.
-    var authenticator: String
-    /// The public half of a new passkey as DER, or the signature.
-    var proof: String
-    /// The link by which a new one may be let in; empty for a login.
-    var link: String
-
+extension PasskeyAnswer {
     /// By which it is known here, whatever stands in its id.
     var device: String { String(Digest.sha256(id).prefix(32)) }
 

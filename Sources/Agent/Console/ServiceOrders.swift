@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import FoundationEssentials
 internal import Hosts
@@ -9,7 +10,6 @@ internal import Systems
 /// change one service at once.
 struct ServiceOrders: Sendable {
     private static let estate = "/run/trivet/console.yaml"
-    static let path = "/v1/console/orders"
 
     let settings: AgentSettings
     let peers: Peers
@@ -39,16 +39,16 @@ struct ServiceOrders: Sendable {
 
     /// Once: what nobody answered may have been done all the same.
     private func passOn(_ order: ConsoleOrder) async throws -> ConsoleOutcome {
-        let hosts: [(peer: Peers.Peer, answer: Result<HostStatus, Peers.Failure>)] = await peers.ask("/v1/status")
-        guard !order.isPassedOn, let leader = hosts.first(where: { (try? $0.answer.get())?.swarm?.leader == true })
+        let hosts = await peers.ask(StatusAPI.host)
+        guard !order.isPassedOn, let leader = hosts.first(where: { $0.value?.swarm?.leader == true })
         else {
             return ConsoleOutcome(status: 1, lines: ["no host leads the Swarm now; `trivet status` tells more"])
         }
         var order = order
         order.isPassedOn = true
-        let body = Array(try JSONEncoder().encode(order))
+
         do {
-            let answer = try await peers.order(leader.peer, Self.path, body: body, within: .seconds(420))
+            let answer = try await peers.send(ConsoleAPI.order, order, to: leader.peer, within: .seconds(420))
             guard answer.status == 200 else { return ConsoleOutcome(status: 1, lines: [answer.text]) }
             return try JSONDecoder().decode(ConsoleOutcome.self, from: Data(answer.body))
         } catch {

@@ -63,7 +63,7 @@ struct DatabasePart: AgentPart {
     }
 
     var services: [any Service] { [keeper, writer, link] }
-    var peerOrders: Set<String> { ["/v1/database/claim"] }
+    var peerOrders: Set<String> { [DatabaseAPI.claim.path] }
 
     func addRoutes(to router: Router<BasicRequestContext>) { api.add(to: router) }
 
@@ -83,21 +83,12 @@ struct DatabasePart: AgentPart {
     }
 
     private static func others(_ peers: Peers) async -> [String: HostDatabase] {
-        let answers: [(peer: Peers.Peer, answer: Result<HostDatabase, Peers.Failure>)] = await peers.ask(
-            "/v1/database/member"
-        )
-        return answers.reduce(into: [:]) { hosts, answer in hosts[answer.peer.name] = try? answer.answer.get() }
+        let answers = await peers.ask(DatabaseAPI.member)
+        return answers.reduce(into: [:]) { hosts, answer in hosts[answer.peer.name] = answer.value }
     }
 
     private static func ask(_ host: String, _ claim: DatabaseVoteRequest, _ peers: Peers) async -> DatabaseVote? {
-        guard let peer = peers.all.first(where: { $0.name == host }),
-            let body = try? StatusCoding.encoder().encode(claim)
-        else { return nil }
-        let answer: Result<DatabaseVote, Peers.Failure> = await peers.ask(
-            peer,
-            "/v1/database/claim",
-            body: Array(body)
-        )
-        return try? answer.get()
+        guard let peer = peers.all.first(where: { $0.name == host }) else { return nil }
+        return try? await peers.ask(peer, DatabaseAPI.claim, claim).get()
     }
 }

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Estate
 internal import FoundationEssentials
 internal import Hosts
@@ -7,17 +8,6 @@ internal import Systems
 /// Certificates as they lie on this host: where Caddy keeps what it orders, with what other hosts ordered beside it. The directory
 /// is Caddy's own, so all is read and written with the rights of its user.
 struct CertificateFiles: Sendable {
-    /// A certificate as agents hand it on; its key goes to agents alone.
-    struct Entry: Codable, Sendable {
-        var name: String
-        var chain: String
-        var key: String
-        /// What Caddy notes of where it comes from; without it, it would order again.
-        var origin: String
-        /// Seconds since 1970.
-        var until: Int
-    }
-
     let root: String
     private let home: String
 
@@ -27,27 +17,27 @@ struct CertificateFiles: Sendable {
         self.root = "\(root)/certificates/\(acme.storeName)"
     }
 
-    func all() -> [Entry] {
+    func all() -> [SharedCertificate] {
         let entries = try? HostFile.asOwner(of: home) {
             try FileManager.default.contentsOfDirectory(atPath: root).sorted().compactMap(read)
         }
         return entries ?? []
     }
 
-    func entry(_ name: String) -> Entry? { try? HostFile.asOwner(of: home) { read(name) } }
+    func entry(_ name: String) -> SharedCertificate? { try? HostFile.asOwner(of: home) { read(name) } }
 
-    private func read(_ name: String) -> Entry? {
+    private func read(_ name: String) -> SharedCertificate? {
         guard Self.isPlain(name) else { return nil }
         let path = "\(root)/\(name)/\(name)"
         guard let chain = HostFile.foreignText("\(path).crt"), let key = HostFile.foreignText("\(path).key"),
             let origin = HostFile.foreignText("\(path).json"), let until = Self.end(of: chain)
         else { return nil }
-        let entry = Entry(name: name, chain: chain, key: key, origin: origin, until: until)
+        let entry = SharedCertificate(name: name, chain: chain, key: key, origin: origin, until: until)
         return entry.isWhole ? entry : nil
     }
 
     /// As Caddy itself would have written them.
-    func write(_ entry: Entry) throws {
+    func write(_ entry: SharedCertificate) throws {
         guard Self.isPlain(entry.name) else { return }
         try HostFile.asOwner(of: home) {
             let directory = "\(root)/\(entry.name)"

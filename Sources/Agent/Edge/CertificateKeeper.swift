@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Estate
 internal import FoundationEssentials
 internal import Hosts
@@ -9,12 +10,6 @@ internal import Systems
 
 /// Sees to it that all hosts have the same certificates: one host's Caddy orders and renews them, the others take them over.
 struct CertificateKeeper: Service {
-    /// A certificate's name and end, as agents tell each other.
-    struct Known: Codable, Sendable {
-        var name: String
-        var until: Int
-    }
-
     struct Memory {
         var orders = CertificateOrders()
         var settled = SettledNames()
@@ -89,17 +84,17 @@ struct CertificateKeeper: Service {
             http: peers.http,
             deadline: peers.deadline
         )
-        let answers: [(peer: Peers.Peer, answer: Result<[Known], Peers.Failure>)] =
-            await answering.ask("/v1/certificates")
+        let answers =
+            await answering.ask(EdgeAPI.certificates)
         var own = Dictionary(files.all().map { ($0.name, $0) }) { first, _ in first }
         lazy var authorities = CertificateAuthorities(
             files: [CertificateAuthorities.machine, wayIn.acme?.root].compactMap(\.self)
         )
-        for (peer, answer) in answers {
-            for known in (try? answer.get()) ?? [] where known.until != own[known.name]?.until {
-                let only = Peers(all: [peer], http: peers.http, deadline: peers.deadline)
-                guard let entry: CertificateFiles.Entry = await only.first("/v1/certificates/\(known.name)"),
-                    await isBetter(entry, than: own[entry.name], authorities, isOrdered: peer.name == orderer)
+        for reply in answers {
+            for known in reply.value ?? [] where known.until != own[known.name]?.until {
+                let route = EdgeAPI.certificate.filling(known.name)
+                guard let entry = try? await peers.ask(reply.peer, route, NoContent()).get(),
+                    await isBetter(entry, than: own[entry.name], authorities, isOrdered: reply.peer.name == orderer)
                 else { continue }
                 do {
                     try files.write(entry)
@@ -112,8 +107,8 @@ struct CertificateKeeper: Service {
     }
 
     private func isBetter(
-        _ entry: CertificateFiles.Entry,
-        than own: CertificateFiles.Entry?,
+        _ entry: SharedCertificate,
+        than own: SharedCertificate?,
         _ authorities: CertificateAuthorities,
         isOrdered: Bool
     ) async -> Bool {

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import FoundationEssentials
 internal import NIOSSL
 internal import SwiftASN1
@@ -39,12 +40,12 @@ struct CertificateAuthorities {
         store = CertificateStore(all.compactMap(X509.Certificate.init(read:)))
     }
 
-    func rank(_ entry: CertificateFiles.Entry) async -> CertificateRank? {
+    func rank(_ entry: SharedCertificate) async -> CertificateRank? {
         guard entry.isWhole, let until = CertificateFiles.end(of: entry.chain) else { return nil }
         return CertificateRank(until: until, isTrusted: await signed(entry))
     }
 
-    private func signed(_ entry: CertificateFiles.Entry) async -> Bool {
+    private func signed(_ entry: SharedCertificate) async -> Bool {
         let chain = entry.certificates
         guard let leaf = chain.first else { return false }
         var verifier = Verifier(rootCertificates: store) {
@@ -56,7 +57,7 @@ struct CertificateAuthorities {
     }
 }
 
-extension CertificateFiles.Entry {
+extension SharedCertificate {
     fileprivate var certificates: [X509.Certificate] {
         ((try? NIOSSLCertificate.fromPEMBytes(Array(chain.utf8))) ?? []).compactMap(X509.Certificate.init(read:))
     }

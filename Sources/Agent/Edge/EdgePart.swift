@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
@@ -91,25 +92,25 @@ struct EdgePart: AgentPart {
 
     func addRoutes(to router: Router<BasicRequestContext>) {
         let (files, peers) = (files, context.peers)
-        router.get("v1/certificates") { _, _ in
-            try Answers.json((files?.all() ?? []).map { CertificateKeeper.Known(name: $0.name, until: $0.until) })
+        router.serve(EdgeAPI.certificates) { _ in
+            (files?.all() ?? []).map { CertificateSummary(name: $0.name, until: $0.until) }
         }
-        router.get("v1/certificates/:name") { _, context in
-            guard let entry = try files?.entry(context.parameters.require("name")) else {
-                return try Answers.json(Answers.Message(message: "there is no such certificate"), status: .notFound)
+        router.serve(EdgeAPI.certificate) { call in
+            guard let entry = try files?.entry(call.parameter("name")) else {
+                throw Answers.Refusal(.notFound, "there is no such certificate")
             }
-            return try Answers.json(entry)
+            return entry
         }
-        router.get("v1/edge") { _, _ in try Answers.json(status()) }
-        router.get("v1/estate/edge") { _, _ in
-            let others: [(peer: Peers.Peer, answer: Result<EdgeStatus, Peers.Failure>)] = await peers.ask("/v1/edge")
-            let all = others.map { peer, answer in
-                switch answer {
+        router.serve(EdgeAPI.host) { _ in status() }
+        router.serve(EdgeAPI.estate) { _ in
+            let others = await peers.ask(EdgeAPI.host)
+            let all = others.map { reply in
+                switch reply.answer {
                 case .success(let status): status
-                case .failure(let failure): EdgeStatus(host: peer.name, problem: failure.description)
+                case .failure(let failure): EdgeStatus(host: reply.peer.name, problem: failure.description)
                 }
             }
-            return try Answers.json((all + [status()]).sorted { $0.host < $1.host })
+            return (all + [status()]).sorted { $0.host < $1.host }
         }
     }
 

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
@@ -67,10 +68,10 @@ struct FailoverPart: AgentPart, Service {
             context.suspects.lost.put(before.intersection(gone))
             pause = .now - changed < .seconds(60) ? .seconds(1) : .seconds(5)
             if !gone.isSubset(of: before) {
-                let others: [(peer: Peers.Peer, answer: Result<Neighbourhood, Peers.Failure>)] =
-                    await neighbours.answering.ask("/v1/silent")
+                let others =
+                    await neighbours.answering.ask(FenceAPI.silentHosts)
                 if let host = own.lost(
-                    others: others.map { try? $0.answer.get() },
+                    others: others.map { $0.value },
                     hosts: settings.peers.count + 1,
                     known: before
                 ) {

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import FoundationEssentials
 internal import Hummingbird
 internal import NIOCore
@@ -15,35 +16,33 @@ struct FenceHandlers: Sendable {
 
     func add(to router: Router<BasicRequestContext>) {
         let hosts = [neighbours.settings.host] + neighbours.settings.peers.map(\.name)
-        router.get("v1/neighbourhood") { _, _ in try Answers.json(await neighbours.seen()) }
-        // At once, also while Docker waits for a leader.
-        router.get("v1/silent") { _, _ in try Answers.json(neighbours.missed) }
-        router.get(RouterPath(Heartbeats.path)) { _, _ in
+        router.serve(FenceAPI.neighbourhood) { _ in await neighbours.seen() }
+
+        router.serve(FenceAPI.silentHosts) { _ in neighbours.missed }
+        router.serveRaw(FenceAPI.heartbeats) { _ in
             Response(
                 status: .ok,
                 headers: [.contentType: "application/x-ndjson"],
                 body: ResponseBody { writer in try await tell(&writer) }
             )
         }
-        router.post("v1/isolation") { request, _ in
-            let body = try await request.body.collect(upTo: 1 << 12)
+        router.serve(FenceAPI.isolation) { call in
             guard
-                let notice = try? JSONDecoder().decode(IsolationKeeper.Notice.self, from: Data(body.readableBytesView)),
+                let notice = try? await call.body(),
                 // People read them in the journal.
                 Set([notice.host, notice.unseen]).isSubset(of: hosts), Sender.isHost(notice.host)
-            else { return try Answers.json(Answers.Message(message: "a host is needed"), status: .badRequest) }
+            else { throw Answers.Refusal(.badRequest, "a host is needed") }
             await IsolationKeeper.note(notice, in: journal)
-            return try Answers.json([String]())
+            return [String]()
         }
-        router.get("v1/files") { _, _ in try Answers.json(await watch.status) }
-        router.post("v1/volumes/yield") { request, _ in
-            let body = try await request.body.collect(upTo: 1 << 20)
-            guard let order = try? JSONDecoder().decode(Neighbours.Yield.self, from: Data(body.readableBytesView)),
+        router.serve(StorageAPI.host) { _ in await watch.status }
+        router.serve(FenceAPI.yield) { call in
+            guard let order = try? await call.body(),
                 VolumeName.isValid(order.volume)
             else {
-                return try Answers.json(Answers.Message(message: "a volume is needed"), status: .badRequest)
+                throw Answers.Refusal(.badRequest, "a volume is needed")
             }
-            return try Answers.json(Neighbours.Reply(answer: await answer(on: order.volume)))
+            return YieldResponse(answer: await answer(on: order.volume))
         }
     }
 

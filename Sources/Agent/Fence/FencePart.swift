@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
@@ -116,7 +117,7 @@ struct FencePart: AgentPart {
         )
     }
 
-    var peerOrders: Set<String> { ["/v1/volumes/yield", "/v1/isolation"] }
+    var peerOrders: Set<String> { [FenceAPI.yield.path, FenceAPI.isolation.path] }
 
     func addRoutes(to router: Router<BasicRequestContext>) { api.add(to: router) }
 }

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import FoundationEssentials
 internal import Hosts
 internal import Planning
@@ -6,12 +7,6 @@ internal import Systems
 
 /// Takes this host off the private network while the others are better off without it (``Isolation``).
 struct IsolationKeeper: Service {
-    /// What it tells the others first, because they will not hear it any more.
-    struct Notice: Codable, Sendable {
-        var host: String
-        var unseen: String
-    }
-
     let settings: AgentSettings
     let peers: Peers
     let suspects: Suspects
@@ -39,11 +34,9 @@ struct IsolationKeeper: Service {
         switch (before, isolation.cause) {
         case (nil, nil): return
         case (nil, let unseen?):
-            let notice = Notice(host: settings.host, unseen: unseen)
+            let notice = IsolationNotice(host: settings.host, unseen: unseen)
             await Self.note(notice, in: journal)
-            if let body = try? StatusCoding.encoder().encode(notice) {
-                await peers.tell("/v1/isolation", body: Array(body))
-            }
+            await peers.tell(FenceAPI.isolation, notice)
             suspects.isolate(from: Set(peers.all.map(\.address)))
             await leave()
         case (_?, _?): await leave()
@@ -62,7 +55,7 @@ struct IsolationKeeper: Service {
         return isDeaf
     }
 
-    static func note(_ notice: Notice, in journal: Journal) async {
+    static func note(_ notice: IsolationNotice, in journal: Journal) async {
         await journal.note(
             what: JournalEntry.What.isolated,
             subject: notice.host,
@@ -76,10 +69,8 @@ struct IsolationKeeper: Service {
         guard !unseen.isEmpty, !answering.all.isEmpty else {
             return Isolation.Seen(unseen: [], others: [:], hosts: peers.all.count + 1)
         }
-        let answers: [(peer: Peers.Peer, answer: Result<Neighbourhood, Peers.Failure>)] = await answering.ask(
-            "/v1/silent"
-        )
-        let others = answers.compactMap { peer, answer in (try? answer.get()).map { (peer.name, $0) } }
+        let answers = await answering.ask(FenceAPI.silentHosts)
+        let others = answers.compactMap { reply in reply.value.map { (reply.peer.name, $0) } }
         return Isolation.Seen(
             unseen: Set(unseen.map(\.name)),
             others: Dictionary(uniqueKeysWithValues: others),

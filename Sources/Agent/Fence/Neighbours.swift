@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import FoundationEssentials
 internal import Hosts
@@ -7,18 +8,6 @@ internal import Systems
 
 /// What the fence asks the other agents.
 struct Neighbours: Sendable {
-    struct Yield: Codable, Sendable {
-        var volume: String
-    }
-
-    struct Reply: Codable, Sendable {
-        var answer: Handover.Answer
-        /// The same, as agents of format 1 read it.
-        var word: Handover.Answer?
-
-        init(answer: Handover.Answer) { (self.answer, word) = (answer, answer) }
-    }
-
     let settings: AgentSettings
     let docker: Docker.Client
     let peers: Peers
@@ -27,11 +16,10 @@ struct Neighbours: Sendable {
     var patience: Double = 1.2
 
     func ask(_ host: String, toYield volume: String) async -> Handover.Answer {
-        guard let peer = peers.all.first(where: { $0.name == host }), !suspects.current.contains(peer.address),
-            let body = try? JSONEncoder().encode(Yield(volume: volume))
-        else { return .silent }
-        let answer: Result<Reply, Peers.Failure> = await peers.ask(peer, "/v1/volumes/yield", body: Array(body))
-        return (try? answer.get().answer) ?? .silent
+        guard let peer = peers.all.first(where: { $0.name == host }), !suspects.current.contains(peer.address) else {
+            return .silent
+        }
+        return (try? await peers.ask(peer, FenceAPI.yield, YieldRequest(volume: volume)).get().answer) ?? .silent
     }
 
     /// Asked only of a host that did not answer just now, so that this host itself misses it. A manager with a quorum
@@ -42,9 +30,9 @@ struct Neighbours: Sendable {
         own.silent.insert(host)
         let alone = Absence.judge(host, own: own, others: [], hosts: peers.all.count + 1)
         guard alone == .unclear else { return alone }
-        let answers: [(peer: Peers.Peer, answer: Result<Neighbourhood, Peers.Failure>)] =
-            await answering.ask("/v1/neighbourhood")
-        let others = answers.filter { $0.peer.name != host }.compactMap { try? $0.answer.get() }
+        let answers =
+            await answering.ask(FenceAPI.neighbourhood)
+        let others = answers.filter { $0.peer.name != host }.compactMap { $0.value }
         return Absence.judge(host, own: own, others: others, hosts: peers.all.count + 1)
     }
 

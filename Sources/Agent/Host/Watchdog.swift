@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Logging
 internal import ServiceLifecycle
 internal import Systemd
@@ -53,7 +54,7 @@ extension Watchdog {
             isAlive: {
                 // The longest pass over a Docker that does not answer takes three deadlines.
                 guard await .now - keeper.lastPass < TimeoutFactor.stretch(Duration.seconds(60)) else { return false }
-                return (try? await client.get("/healthz")) != nil
+                return (try? await client.get(StatusAPI.health)) != nil
             },
             interval: ServiceManager.watchdogInterval(environment) ?? .seconds(10),
             tell: { ServiceManager.tell($0, environment: environment) },

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import Escaping
 internal import Estate
@@ -9,12 +10,6 @@ internal import Systems
 
 /// Brings images to hosts, and copies them to the estate's registry.
 struct ImageFetcher: Sendable {
-    private struct Order: Codable {
-        var image: String
-        var copies: Bool
-    }
-
-    static let path = "/v1/images/fetch"
     static let patience = Duration.seconds(900)
 
     let docker: Docker.Client
@@ -24,30 +19,22 @@ struct ImageFetcher: Sendable {
     let registry: String?
 
     func add(to router: Router<BasicRequestContext>) {
-        router.get("v1/images/facts") { request, _ in
-            try await Answers.guarded {
-                guard let image = request.uri.queryParameters["image"].map(String.init), Self.isPlain(image),
-                    let config = try await docker.config(image: image)
-                else { throw Answers.NotFound(message: "this host lacks the image") }
-                return try Answers.json(ImageFacts(config))
-            }
+        router.serve(ImageUpdatesAPI.facts) { call in
+            guard let image = call.query("image"), Self.isPlain(image),
+                let config = try await docker.config(image: image)
+            else { throw Answers.Refusal(.notFound, "this host lacks the image") }
+            return ImageFacts(config)
         }
-        router.post(RouterPath(Self.path)) { request, _ in
-            let order = try JSONDecoder().decode(
-                Order.self,
-                from: Data(await request.body.collect(upTo: 1 << 12).readableBytesView)
-            )
-            return try await Answers.guarded {
-                let (named, origin) = (
-                    ImageReference(order.image), ImageReference(ImageReference.origin(of: order.image))
-                )
-                guard Self.isPlain(order.image), named.digest != nil, named == origin || named.server == registry,
-                    try await shelf.wanted().contains(where: {
-                        ImageReference(ImageReference.origin(of: $0)).repository == origin.repository
-                    })
-                else { throw Answers.NotFound(message: "no service has an image of this repository") }
-                return Answers.text(try await fetch(order.image, copies: order.copies))
-            }
+        router.serve(ImageUpdatesAPI.fetch) { call in
+            let request = try await call.body()
+            let named = ImageReference(request.image)
+            let origin = ImageReference(ImageReference.origin(of: request.image))
+            guard Self.isPlain(request.image), named.digest != nil, named == origin || named.server == registry,
+                try await shelf.wanted().contains(where: {
+                    ImageReference(ImageReference.origin(of: $0)).repository == origin.repository
+                })
+            else { throw Answers.Refusal(.notFound, "no service has an image of this repository") }
+            return try await fetch(request.image, copies: request.copies)
         }
     }
 
@@ -65,7 +52,9 @@ struct ImageFetcher: Sendable {
     /// A host that fails is left to Swarm.
     func spread(_ image: String) async {
         await withDiscardingTaskGroup { group in
-            for peer in peers.all { group.addTask { _ = await order(peer, Order(image: image, copies: false)) } }
+            for peer in peers.all {
+                group.addTask { _ = await order(peer, ImageFetchRequest(image: image, copies: false)) }
+            }
         }
     }
 
@@ -73,7 +62,7 @@ struct ImageFetcher: Sendable {
     func rescue(_ image: String) async -> String? {
         if let copy = try? await fetch(image, copies: true), copy != image { return copy }
         for peer in peers.all {
-            if let copy = await order(peer, Order(image: image, copies: true)), copy != image,
+            if let copy = await order(peer, ImageFetchRequest(image: image, copies: true)), copy != image,
                 ImageReference(copy).server == registry,
                 ImageReference.origin(of: copy) == image
             {
@@ -85,17 +74,11 @@ struct ImageFetcher: Sendable {
 
     func facts(of image: String) async -> ImageFacts? {
         if let config = try? await docker.config(image: image) { return ImageFacts(config) }
-        return await peers.first("/v1/images/facts" + Escape.query([("image", image)]))
+        return await peers.first(ImageUpdatesAPI.facts.query("image", image))
     }
 
-    private func order(_ peer: Peers.Peer, _ order: Order) async -> String? {
-        let answer = try? await peers.order(
-            peer,
-            Self.path,
-            body: Array(JSONEncoder().encode(order)),
-            within: Self.patience
-        )
-        return answer?.status == 200 ? answer?.text : nil
+    private func order(_ peer: Peers.Peer, _ order: ImageFetchRequest) async -> String? {
+        try? await peers.ask(peer, ImageUpdatesAPI.fetch, order, within: Self.patience).get()
     }
 
     /// It becomes a part of Docker's addresses.

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
@@ -11,7 +12,9 @@ internal import Systems
 /// New images of the estate's services.
 struct ImageUpdatesPart: AgentPart {
     let system = ImageUpdatesSystem.name
-    let peerOrders: Set<String> = [ImageFetcher.path, "/v1/updates/pushed", "/v1/updates/called"]
+    let peerOrders: Set<String> = [
+        ImageUpdatesAPI.fetch.path, ImageUpdatesAPI.imagePushed.path, ImageUpdatesAPI.hookCalled.path,
+    ]
     let store: UpdateStore
     private let keeper: UpdateKeeper
 
@@ -48,60 +51,51 @@ struct ImageUpdatesPart: AgentPart {
     func addRoutes(to router: Router<BasicRequestContext>) {
         keeper.starter.fetcher.add(to: router)
         keeper.starter.errors.add(to: router)
-        router.get("v1/updates") { _, _ in try await Answers.guarded { try await statuses() } }
-        router.post("v1/updates/check") { _, _ in
-            try await Answers.guarded {
-                try await store.change { $0.refusedLogins = [:] }
-                await keeper.starter.watch.look(at: try await store.units())
-                keeper.offered.raise()
-                return try await statuses()
-            }
+        router.serve(ImageUpdatesAPI.list) { _ in try await statuses() }
+        router.serve(ImageUpdatesAPI.check) { _ in
+            try await store.change { $0.refusedLogins = [:] }
+            await keeper.starter.watch.look(at: try await store.units())
+            keeper.offered.raise()
+            return try await statuses()
         }
-        router.post("v1/updates/orders") { request, _ in
-            let order = try JSONDecoder().decode(
-                UpdateOrder.self,
-                from: Data(await request.body.collect(upTo: 1 << 16).readableBytesView)
-            )
-            return try await Answers.guarded {
-                try await perform(order)
-                return try await statuses()
-            }
+        router.serve(ImageUpdatesAPI.order) { call in
+            let order = try await call.body()
+            try await perform(order)
+            return try await statuses()
         }
-        for (word, signal) in [("pushed", keeper.pushed), ("called", keeper.called)] {
-            router.post("v1/updates/\(word)") { _, _ in
-                signal.raise()
-                return Response(status: .noContent)
-            }
-        }
+        router.accept(ImageUpdatesAPI.imagePushed) { _ in keeper.pushed.raise() }
+        router.accept(ImageUpdatesAPI.hookCalled) { _ in keeper.called.raise() }
     }
 
     func addConsoleRoutes(to router: Router<BasicRequestContext>) {
-        router.post("v1/hooks/update/:token") { request, _ in
+        router.serve(ImageUpdatesAPI.hook) { call in
             let hooks = HostFile.text(ImageUpdatesSystem.token).map(EdgeSystem.hooks)
-            let isAsked = { (path: String?) in Digest.sha256("/v1\(path ?? "")") == Digest.sha256(request.uri.path) }
-            guard isAsked(hooks?.registry) || isAsked(hooks?.outside) else {
-                return Answers.text("there is no such hook\n", status: .notFound)
+            let isAsked = { (path: String?) in Digest.sha256("/v1\(path ?? "")") == Digest.sha256(call.request.uri.path)
             }
-            let (word, signal) = isAsked(hooks?.registry) ? ("pushed", keeper.pushed) : ("called", keeper.called)
-            signal.raise()
-            await keeper.starter.context.peers.tell("/v1/updates/\(word)", body: [])
-            return Answers.text("ok\n")
+            guard isAsked(hooks?.registry) || isAsked(hooks?.outside) else {
+                throw Answers.Refusal(.notFound, "there is no such hook\n", isPlainText: true)
+            }
+            let isPush = isAsked(hooks?.registry)
+            (isPush ? keeper.pushed : keeper.called).raise()
+            await keeper.starter.context.peers.tell(
+                isPush ? ImageUpdatesAPI.imagePushed : ImageUpdatesAPI.hookCalled,
+                NoContent()
+            )
+            return "ok\n"
         }
     }
 
-    private func statuses() async throws -> Response {
+    private func statuses() async throws -> [UpdateStatus] {
         let (problems, progress) = await (keeper.starter.watch.problems, store.progress)
         let choice = try await keeper.starter.choice()
-        return try Answers.json(
-            await store.units().map {
-                UpdateStatus($0, choice, problem: problems[$0.name], progress: progress[$0.name])
-            }
-        )
+        return try await store.units().map {
+            UpdateStatus($0, choice, problem: problems[$0.name], progress: progress[$0.name])
+        }
     }
 
     private func perform(_ order: UpdateOrder) async throws {
         let context = keeper.starter.context
-        let changed = Answers.NotFound(message: "\(order.unit) has changed meanwhile; `trivet update` shows it")
+        let changed = Answers.Refusal(.notFound, "\(order.unit) has changed meanwhile; `trivet update` shows it")
         guard let unit = try await store.units().first(where: { $0.name == order.unit }) else { throw changed }
         let tasks = try await context.docker.tasks(filters: ["service": unit.services.map(\.id)]).map(\.id)
         try await store.change { memory in

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Escaping
 internal import Engines
 internal import FoundationEssentials
@@ -13,20 +14,19 @@ struct RouteErrors: Sendable {
     let edge: Wire
 
     func add(to router: Router<BasicRequestContext>) {
-        router.get("v1/edge/errors") { request, _ in
-            let query = request.uri.queryParameters
-            let routes = query["routes"]?.split(separator: ",").map(String.init) ?? []
-            return try Answers.json(await own(routes, within: query["seconds"].flatMap { Double($0) } ?? 0))
+        router.serve(EdgeAPI.serverErrors) { call in
+            let routes = call.query("routes")?.split(separator: ",").map(String.init) ?? []
+            return UInt32(clamping: await own(routes, within: call.query("seconds").flatMap(Double.init) ?? 0))
         }
     }
 
     /// Each host counts back by its own clock.
     func count(_ routes: [String], within seconds: Double) async -> Int {
         guard !routes.isEmpty else { return 0 }
-        let path =
-            "/v1/edge/errors" + Escape.query([("routes", routes.joined(separator: ",")), ("seconds", "\(seconds)")])
-        async let others: [(peer: Peers.Peer, answer: Result<UInt32, Peers.Failure>)] = peers.ask(path)
-        return await own(routes, within: seconds) + others.reduce(0) { $0 + Int((try? $1.answer.get()) ?? 0) }
+        async let others = peers.ask(
+            EdgeAPI.serverErrors.query("routes", routes.joined(separator: ",")).query("seconds", seconds)
+        )
+        return await own(routes, within: seconds) + others.reduce(0) { $0 + Int($1.value ?? 0) }
     }
 
     /// Asks for front pages as a visitor does: at night nobody else may.

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
@@ -67,8 +68,8 @@ struct UpdateStarter: Sendable {
         let now = Date()
         var choice = UpdateChoice(memory: try await store.read(), now: now, zone: LocalZone.offset(at: now))
         guard !choice.memory.offers.isEmpty else { return choice }
-        async let answer = try? agent.get("/v1/estate/backups", as: EstateBackups.self)
-        let status = try await agent.get("/v1/estate", as: EstateStatus.self)
+        async let answer = try? agent.get(BackupsAPI.estate)
+        let status = try await agent.get(StatusAPI.estate)
         let backups = await answer
         choice.gate = ApplyLock.holder.map { "\($0.who) runs `\($0.what)`" } ?? status.gate
         if backups?.records.contains(where: { $0.isRunning && $0.job.isRestore }) == true {

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
@@ -34,30 +35,23 @@ struct JobsPart: AgentPart {
     var services: [any Service] { [clock] }
 
     func addRoutes(to router: Router<BasicRequestContext>) {
-        router.get("v1/jobs") { _, _ in try await Answers.guarded { try Answers.json(await statuses()) } }
-        router.get("v1/estate/jobs") { _, _ in
-            try await Answers.guarded {
-                do { return try Answers.json(await statuses()) } catch {
-                    guard let told: [JobStatus] = await peers.first("/v1/jobs") else { throw error }
-                    return try Answers.json(told)
-                }
+        router.serve(JobsAPI.host) { _ in try await statuses() }
+        router.serve(JobsAPI.estate) { _ in
+            do { return try await statuses() } catch {
+                guard let told: [JobStatus] = await peers.first(JobsAPI.host) else { throw error }
+                return told
             }
         }
-        router.post("v1/jobs/:name/run") { _, context in
-            let name = try context.parameters.require("name")
-            return try await Answers.guarded {
-                guard let job = clock.jobs.first(where: { $0.name == name }) else {
-                    throw Answers.NotFound(message: "there is no job \(name)")
-                }
-                if let running = try await clock.runner.runs().first(where: { $0.job == name && $0.state == .running })
-                {
-                    return try Answers.json(running)
-                }
-                let now = Date()
-                return try Answers.json(
-                    await clock.runner.start(job, id: "asked-\(Int(now.timeIntervalSince1970))", now: now)
-                )
+        router.serve(JobsAPI.run) { call in
+            let name = try call.parameter("name")
+            guard let job = clock.jobs.first(where: { $0.name == name }) else {
+                throw Answers.Refusal(.notFound, "there is no job \(name)")
             }
+            if let running = try await clock.runner.runs().first(where: { $0.job == name && $0.state == .running }) {
+                return running
+            }
+            let now = Date()
+            return try await clock.runner.start(job, id: "asked-\(Int(now.timeIntervalSince1970))", now: now)
         }
     }
 

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import FoundationEssentials
 internal import Hosts
 internal import ServiceLifecycle
@@ -40,7 +41,7 @@ struct HeartbeatStore: Service {
     ) {
         self.watches = watches
         self.now = now
-        state = SharedState(path: path, address: "/v1/heartbeats", peers: peers) { heard in
+        state = SharedState(path: path, route: MonitoringAPI.shareHeartbeats, peers: peers) { heard in
             let (names, time) = (watches().map(\.name), now())
             heard = heard.filter { names.contains($0.key) && $0.value.isPossible(at: time) }
             for name in names where heard[name] == nil { heard[name] = JobRecord(since: time) }

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import AsyncHTTPClient
 internal import Engines
 internal import Escaping
@@ -15,7 +16,7 @@ internal import Systems
 struct MonitoringPart: AgentPart {
     let system = MonitoringSystem.name
     let services: [any Service]
-    let peerOrders: Set<String> = ["/v1/heartbeats"]
+    let peerOrders: Set<String> = [MonitoringAPI.shareHeartbeats.path]
     private let alertmanagers: Alertmanagers
     private let watches: WatchReader
     private let table: TableKeeper
@@ -61,69 +62,51 @@ struct MonitoringPart: AgentPart {
 
     func addRoutes(to router: Router<BasicRequestContext>) {
         let (alertmanagers, watches, table) = (alertmanagers, watches, table)
-        router.get("v1/estate/alerts") { _, _ in
-            try await Answers.guarded {
-                async let known = watches.all()
-                let (alerts, silences) = try await alertmanagers.first {
-                    (try await $0.alerts(), try await $0.silences())
-                }
-                return try Answers.json(
-                    AlertsReport(alerts, silences, routes: await table.current()?.routes ?? [], watches: await known)
-                )
+        router.serve(MonitoringAPI.alerts) { _ in
+            async let known = watches.all()
+            let (alerts, silences) = try await alertmanagers.first {
+                (try await $0.alerts(), try await $0.silences())
             }
+            return AlertsReport(alerts, silences, routes: await table.current()?.routes ?? [], watches: await known)
         }
-        router.get("v1/estate/day") { _, _ in
+        router.serve(MonitoringAPI.day) { _ in
             guard let day = await watches.day(now: Date()) else {
-                return try Answers.json(Answers.Message(message: "no Prometheus answers"), status: .serviceUnavailable)
+                throw Answers.Refusal(.serviceUnavailable, "no Prometheus answers")
             }
-            return try Answers.json(day)
+            return day
         }
-        router.get("v1/watches") { _, _ in try Answers.json(watches.local()) }
-        router.post("v1/heartbeats") { request, _ in
-            await watches.heartbeats.hear(Array(try await request.body.collect(upTo: 1 << 20).readableBytesView))
-            return Response(status: .noContent)
+        router.serve(MonitoringAPI.watches) { _ in watches.local() }
+        router.accept(MonitoringAPI.shareHeartbeats) { call in
+            await watches.heartbeats.hear(Array(try await call.body().utf8))
         }
-        router.post("v1/alerts/silences") { request, _ in
-            let body = try await request.body.collect(upTo: 1 << 16)
-            guard let order = try? JSONDecoder().decode(SilenceOrder.self, from: Data(body.readableBytesView)) else {
-                return try Answers.json(
-                    Answers.Message(message: "label, what, seconds, why and who are needed"),
-                    status: .badRequest
-                )
+        router.accept(MonitoringAPI.silence) { call in
+            guard let order = try? await call.body() else {
+                throw Answers.Refusal(.badRequest, "label, what, seconds, why and who are needed")
             }
-            return try await Answers.guarded {
-                try await alertmanagers.any { try await $0.put(Self.silence(order, now: Date())) }
-                return Response(status: .noContent)
-            }
+            try await alertmanagers.any { try await $0.put(Self.silence(order, now: Date())) }
         }
-        router.post("v1/alerts/silences/:id/end") { _, context in
-            let id = try context.parameters.require("id")
-            return try await Answers.guarded {
-                try await alertmanagers.any { try await $0.end(silence: id) }
-                return Response(status: .noContent)
-            }
+        router.accept(MonitoringAPI.endSilence) { call in
+            let id = try call.parameter("id")
+            try await alertmanagers.any { try await $0.end(silence: id) }
         }
-        router.post("v1/alerts/test") { _, _ in
-            try await Answers.guarded {
-                let now = Date()
-                let test = Alertmanager.Alert(
-                    labels: [
-                        "alertname": "Test", "severity": "critical", "instance": "\(Int(now.timeIntervalSince1970))",
-                    ],
-                    annotations: ["summary": "this is a test: messages get through", "next": "trivet alerts"],
-                    startsAt: now,
-                    endsAt: now.addingTimeInterval(60)
-                )
-                try await alertmanagers.tell([test])
-                return Response(status: .noContent)
-            }
+        router.accept(MonitoringAPI.test) { _ in
+            let now = Date()
+            let test = Alertmanager.Alert(
+                labels: [
+                    "alertname": "Test", "severity": "critical", "instance": "\(Int(now.timeIntervalSince1970))",
+                ],
+                annotations: ["summary": "this is a test: messages get through", "next": "trivet alerts"],
+                startsAt: now,
+                endsAt: now.addingTimeInterval(60)
+            )
+            try await alertmanagers.tell([test])
         }
     }
 
     func addConsoleRoutes(to router: Router<BasicRequestContext>) {
         let (heartbeats, watches) = (watches.heartbeats, watches)
-        router.get("v1/prometheus/**") { request, _ in
-            let path = request.uri.path.dropFirst("/v1/prometheus".utf8.count)
+        router.get(RouterPath("\(MonitoringAPI.prometheus.path)/**")) { request, _ in
+            let path = request.uri.path.dropFirst(MonitoringAPI.prometheus.path.utf8.count)
             guard let login = HostFile.text(MonitoringSystem.login), request.headers[.authorization] == login else {
                 return Answers.text("who asks must log in\n", status: .unauthorized)
             }
@@ -141,15 +124,19 @@ struct MonitoringPart: AgentPart {
                 body: .init(byteBuffer: ByteBuffer(bytes: answer.body))
             )
         }
-        for path in ["v1/heartbeats/:secret", "v1/heartbeats/:secret/:word"] {
-            router.post(RouterPath(path)) { _, context in
-                guard let report = JobRecord.Report(context.parameters.get("word")) else {
-                    return Answers.text("say nothing more, `start`, `fail` or an exit code\n", status: .badRequest)
+        for route in [MonitoringAPI.heartbeat, MonitoringAPI.heartbeatWithResult] {
+            router.serve(route) { call in
+                guard let report = JobRecord.Report(try? call.parameter("word")) else {
+                    throw Answers.Refusal(
+                        .badRequest,
+                        "say nothing more, `start`, `fail` or an exit code\n",
+                        isPlainText: true
+                    )
                 }
-                guard await heartbeats.take(report, secret: try context.parameters.require("secret")) else {
-                    return Answers.text("no job has this address\n", status: .notFound)
+                guard await heartbeats.take(report, secret: try call.parameter("secret")) else {
+                    throw Answers.Refusal(.notFound, "no job has this address\n", isPlainText: true)
                 }
-                return Answers.text("ok\n")
+                return "ok\n"
             }
         }
     }

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import FoundationEssentials
 internal import Hosts
@@ -28,11 +29,9 @@ struct WatchReader: Sendable {
 
     func all() async -> [AlertsReport.Watch] {
         async let probed = probed()
-        async let others: [(peer: Peers.Peer, answer: Result<[AlertsReport.Watch], Peers.Failure>)] = peers.ask(
-            "/v1/watches"
-        )
+        async let others = peers.ask(MonitoringAPI.watches)
         // One host is the leader; right after a change two may have looked.
-        let looked = await [local()] + others.compactMap { try? $0.answer.get() }
+        let looked = await [local()] + others.compactMap { $0.value }
         return await probed + (looked.max { $0.count < $1.count } ?? []) + jobs()
     }
 

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import FoundationEssentials
 internal import Hosts
@@ -59,15 +60,14 @@ actor NodeKeeper {
     private func succeeds(_ command: Command) async -> Bool { await run(command)?.succeeded ?? false }
 
     nonisolated func add(to router: Router<BasicRequestContext>) {
-        router.post("v1/node") { request, _ in
-            let body = try await request.body.collect(upTo: 1 << 12)
-            guard let order = try? JSONDecoder().decode(OwnUpgrade.Order.self, from: Data(body.readableBytesView)),
+        router.serve(PackageUpdatesAPI.node) { call in
+            guard let order = try? await call.body(),
                 let node = await self.perform(order)
             else {
                 let message = "the Swarm's leader is elsewhere, or it refuses"
-                return try Answers.json(Answers.Message(message: message), status: .serviceUnavailable)
+                throw Answers.Refusal(.serviceUnavailable, message)
             }
-            return try Answers.json(node)
+            return node
         }
     }
 }

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Estate
 internal import FoundationEssentials
 @unsafe @preconcurrency internal import Glibc
@@ -128,10 +129,8 @@ struct OwnUpgrades: Service {
     /// The leader of the Swarm, wherever it is.
     private func ask(_ order: OwnUpgrade.Order) async -> OwnUpgrade.Node? {
         if let node = await nodes.perform(order) { return node }
-        guard let body = try? JSONEncoder().encode(order) else { return nil }
-        let patient = Peers(all: peers.all, http: peers.http, deadline: .seconds(30))
         for peer in peers.all {
-            let answer: Result<OwnUpgrade.Node, Peers.Failure> = await patient.ask(peer, "/v1/node", body: Array(body))
+            let answer = await peers.ask(peer, PackageUpdatesAPI.node, order, within: .seconds(30))
             if case .success(let node) = answer { return node }
         }
         return nil

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import FoundationEssentials
 internal import Hummingbird
 internal import Planning
@@ -19,12 +20,12 @@ struct PackageUpdatesPart: AgentPart {
         let agent = AgentClient(socket: context.paths.socket, http: context.http)
         news = watch.news
         // Hosts that do not upgrade themselves have nothing to ask of the Swarm's leader.
-        peerOrders = context.settings.upgradeWindow == nil ? [] : ["/v1/node"]
+        peerOrders = context.settings.upgradeWindow == nil ? [] : [PackageUpdatesAPI.node.path]
         services = [
             watch,
             OwnUpgrades(
                 settings: context.settings,
-                status: { try? await agent.get("/v1/estate", as: EstateStatus.self) },
+                status: { try? await agent.get(StatusAPI.estate) },
                 nodes: nodes,
                 peers: context.peers,
                 leaveDatabase: leaveDatabase,

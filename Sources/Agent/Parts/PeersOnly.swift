@@ -16,13 +16,10 @@ struct PeersOnly: RouterMiddleware {
         next: @concurrent (Request, Context) async throws -> Response
     ) async throws -> Response {
         guard request.method == .get || orders.contains(request.uri.path) else {
-            return try Self.refusal()
+            return try Answers.json(Answers.Message(message: Self.refusal.message), status: Self.refusal.status)
         }
         return try await next(request, context)
     }
 
-    static func refusal() throws -> Response {
-        let message = "orders are taken on the host's own socket alone"
-        return try Answers.json(Answers.Message(message: message), status: .forbidden)
-    }
+    static let refusal = Answers.Refusal(.forbidden, "orders are taken on the host's own socket alone")
 }

@@ -7,7 +7,19 @@ internal import Systems
 /// How the agent answers: JSON, and `{"message": …}` when something is wrong.
 enum Answers {
     struct Message: Codable { var message: String }
-    struct NotFound: Error { var message: String }
+    /// Ends a request with this status and message.
+    struct Refusal: Error {
+        let status: HTTPResponse.Status
+        let message: String
+        /// The console passes a plain text on to its visitor as it is.
+        let isPlainText: Bool
+
+        init(_ status: HTTPResponse.Status, _ message: String, isPlainText: Bool = false) {
+            self.status = status
+            self.message = message
+            self.isPlainText = isPlainText
+        }
+    }
 
     static func json(_ value: some Encodable, status: HTTPResponse.Status = .ok) throws -> Response {
         let body = ByteBuffer(bytes: try StatusCoding.encoder().encode(value))
@@ -26,8 +38,11 @@ enum Answers {
     static func guarded(_ body: () async throws -> Response) async throws -> Response {
         do {
             return try await body()
-        } catch let missing as NotFound {
-            return try json(Message(message: missing.message), status: .notFound)
+        } catch let refusal as Refusal {
+            guard !refusal.isPlainText else { return text(refusal.message, status: refusal.status) }
+            return try json(Message(message: refusal.message), status: refusal.status)
+        } catch let error as any HTTPResponseError {
+            throw error
         } catch {
             return try json(Message(message: "\(error)"), status: .serviceUnavailable)
         }

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import AsyncHTTPClient
 internal import Engines
 internal import FoundationEssentials
@@ -11,7 +12,6 @@ internal import Timeouts
 /// changed on its host. That costs both sides far less than questions and answers.
 /// Datagrams would need signatures of their own; this connection is authenticated already.
 enum Heartbeats {
-    static let path = "/v1/signs"
     /// As long as two questions in a row would take, a second apart, that wait 700 ms for their answers.
     static let patience = Duration.milliseconds(3400)
 
@@ -85,7 +85,7 @@ struct HeartbeatListener: Sendable {
     func listen(to peer: Peers.Peer, heard: @escaping @Sendable (Heartbeat) async -> Void) async -> End {
         let body: Wire.Body
         do {
-            let answer = try await peers.open(peer, Heartbeats.path)
+            let answer = try await peers.open(peer, FenceAPI.heartbeats.path)
             guard answer.status == 200 else { return .absent }
             body = answer.body
         } catch {

@@ -1,12 +1,7 @@
+internal import AgentAPI
 internal import FoundationEssentials
 internal import ServiceLifecycle
 internal import Synchronization
-
-/// What an agent tells its peers when something happened to a container of its host.
-struct Hint: Codable, Sendable, Equatable {
-    /// Containers or tasks that are ending.
-    var gone: [String]
-}
 
 /// Collects hints and sends them at once; those that come while one is under way go together in the next.
 struct HintSender: Service {
@@ -33,8 +28,7 @@ struct HintSender: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             while (try? await outbox.signal.wait(upTo: .seconds(3600))) != nil {
-                guard let hint = outbox.take(), let body = try? JSONEncoder().encode(hint) else { continue }
-                await peers.tell("/v1/hint", body: Array(body))
+                if let hint = outbox.take() { await peers.tell(SwarmAPI.hint, hint) }
             }
         }
     }

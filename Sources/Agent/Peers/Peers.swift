@@ -47,47 +47,53 @@ struct Peers: Sendable {
         Peers(all: all.filter { !addresses.contains($0.address) }, http: http, deadline: deadline)
     }
 
-    /// What every peer says, in parallel; each has the same time to answer.
-    func ask<Value: Decodable & Sendable>(_ path: String) async -> [(peer: Peer, answer: Result<Value, Failure>)] {
-        await withTaskGroup(of: (Int, Result<Value, Failure>).self) { group in
-            for (index, peer) in all.enumerated() {
-                group.addTask { (index, await self.answer(of: peer, path)) }
-            }
-            var answers: [(Int, Result<Value, Failure>)] = []
-            for await answer in group { answers.append(answer) }
-            return answers.sorted { $0.0 < $1.0 }.map { (all[$0.0], $0.1) }
+    struct Reply<Value: Sendable>: Sendable {
+        var peer: Peer
+        var answer: Result<Value, Failure>
+
+        /// Nil when the peer has not responded.
+        var value: Value? { try? answer.get() }
+    }
+
+    /// Asks all peers in parallel, and returns their replies in the order of the estate.
+    func ask<Value: Decodable & Sendable>(_ route: AgentRoute<NoContent, Value>) async -> [Reply<Value>] {
+        await withTaskGroup(of: Reply<Value>.self) { group in
+            for peer in all { group.addTask { Reply(peer: peer, answer: await ask(peer, route, NoContent())) } }
+            var replies: [String: Reply<Value>] = [:]
+            for await reply in group { replies[reply.peer.name] = reply }
+            return all.compactMap { replies[$0.name] }
         }
     }
 
-    /// What the first peer to answer says, or nil when none does.
-    func first<Value: Decodable & Sendable>(_ path: String) async -> Value? {
-        await withTaskGroup(of: Value?.self) { group in
-            for peer in all {
-                group.addTask { try? await self.answer(of: peer, path).get() }
-            }
+    /// The response of the fastest peer, or nil when none responds.
+    func first<Value: Decodable & Sendable>(_ route: AgentRoute<NoContent, Value>) async -> Value? {
+        await withTaskGroup(of: Result<Value, Failure>.self) { group in
+            for peer in all { group.addTask { await ask(peer, route, NoContent()) } }
             defer { group.cancelAll() }
-            for await case let value? in group { return value }
+            for await case .success(let value) in group { return value }
             return nil
         }
     }
 
-    /// Says something to one peer and hears what it answers.
-    func ask<Value: Decodable & Sendable>(_ peer: Peer, _ path: String, body: [UInt8]) async -> Result<Value, Failure> {
-        await answer(of: peer, path, body: body)
-    }
-
-    /// Says something to every peer; who does not listen will find out by itself.
-    func tell(_ path: String, body: [UInt8]) async {
+    /// Sends news to all peers. A peer that misses it finds out later by itself.
+    func tell<Body: Encodable & Sendable, Value: Sendable>(_ route: AgentRoute<Body, Value>, _ body: Body) async {
         await withDiscardingTaskGroup { group in
-            for peer in all {
-                group.addTask { _ = try? await self.wire(to: peer, .seconds(1)).send(.post, path, body: body) }
-            }
+            for peer in all { group.addTask { _ = try? await send(route, body, to: peer, within: .seconds(1)) } }
         }
     }
 
-    /// What one peer answers to what may take long.
-    func order(_ peer: Peer, _ path: String, body: [UInt8], within deadline: Duration) async throws -> Wire.Answer {
-        try await wire(to: peer, deadline).send(.post, path, body: body)
+    /// Returns the response whatever its status is.
+    func send<Body: Encodable, Value>(
+        _ route: AgentRoute<Body, Value>,
+        _ body: Body,
+        to peer: Peer,
+        within deadline: Duration
+    ) async throws -> Wire.Answer {
+        try await wire(to: peer, deadline).send(
+            route.method == .get ? .get : .post,
+            route.target,
+            body: AgentBody.encode(body)
+        )
     }
 
     func stream(from peer: Peer, _ path: String) async throws -> HTTPClientResponse.Body {
@@ -122,17 +128,19 @@ struct Peers: Sendable {
         Wire(http: http, base: peer.origin, deadline: deadline)
     }
 
-    private func answer<Value: Decodable & Sendable>(
-        of peer: Peer,
-        _ path: String,
-        body: [UInt8]? = nil
+    func ask<Body: Encodable, Value: Decodable>(
+        _ peer: Peer,
+        _ route: AgentRoute<Body, Value>,
+        _ body: Body,
+        within timeout: Duration? = nil
     ) async -> Result<Value, Failure> {
+        let deadline = timeout ?? deadline
         do {
-            let answer = try await wire(to: peer, deadline).send(body == nil ? .get : .post, path, body: body)
+            let answer = try await send(route, body, to: peer, within: deadline)
             guard answer.status < 300 else {
                 return .failure(Failure(description: "its agent answers \(answer.status): \(answer.text)"))
             }
-            return .success(try StatusCoding.read(Value.self, from: Data(answer.body)))
+            return .success(try AgentBody.decode(answer.body))
         } catch Wire.Failure.timedOut {
             return .failure(Failure(description: "its agent did not answer within \(deadline)"))
         } catch Wire.Failure.unreachable(let words) {

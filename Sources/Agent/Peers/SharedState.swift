@@ -1,3 +1,4 @@
+internal import Systems
 internal import FoundationEssentials
 internal import Hosts
 internal import ServiceLifecycle
@@ -12,7 +13,7 @@ protocol SharedContent: Codable, Sendable, Equatable {
 actor SharedState<Content: SharedContent>: Service {
     private let path: String
     /// Where peers take it.
-    private let address: String
+    private let route: AgentRoute<String, NoContent>
     private let peers: Peers
     private let seal: Seal?
     private let tidy: @Sendable (inout Content) -> Void
@@ -23,14 +24,14 @@ actor SharedState<Content: SharedContent>: Service {
     ///   - tidy: leaves out what nobody asks for any more and what cannot be, of what is handed on and of what others send.
     init(
         path: String,
-        address: String,
+        route: AgentRoute<String, NoContent>,
         peers: Peers,
         seal: Seal? = nil,
         tidy: @escaping @Sendable (inout Content) -> Void = { _ in }
     ) {
         self.seal = seal
         self.path = path
-        self.address = address
+        self.route = route
         self.peers = peers
         self.tidy = tidy
         var content = Self.read(path)
@@ -55,7 +56,7 @@ actor SharedState<Content: SharedContent>: Service {
     /// What another agent sent.
     func hear(_ body: [UInt8]) {
         let sealed = seal.map {
-            $0.read(address, String(decoding: body, as: UTF8.self))?.first.flatMap { Data(base64Encoded: $0) }
+            $0.read(route.path, String(decoding: body, as: UTF8.self))?.first.flatMap { Data(base64Encoded: $0) }
         }
         guard let data = sealed ?? Data(body), var other = try? JSONDecoder().decode(Content.self, from: data) else {
             return
@@ -70,8 +71,8 @@ actor SharedState<Content: SharedContent>: Service {
         tidy(&content)
         save()
         guard content != Content(), let body = try? JSONEncoder().encode(content) else { return }
-        let sealed = seal.map { Data($0.write(address, [body.base64EncodedString()]).utf8) }
-        await peers.tell(address, body: Array(sealed ?? body))
+        let sealed = seal.map { Data($0.write(route.path, [body.base64EncodedString()]).utf8) }
+        await peers.tell(route, String(decoding: sealed ?? body, as: UTF8.self))
     }
 
     /// Without the file the others still know.

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import FoundationEssentials
 internal import Hummingbird
@@ -19,15 +20,17 @@ struct AgentServer: Sendable {
     func router(isForPeers: Bool) -> Router<BasicRequestContext> {
         let router = Router()
         if isForPeers {
-            router.add(middleware: PeersOnly(orders: parts.reduce(into: ["/v1/hint"]) { $0.formUnion($1.peerOrders) }))
+            router.add(
+                middleware: PeersOnly(orders: parts.reduce(into: [SwarmAPI.hint.path]) { $0.formUnion($1.peerOrders) })
+            )
         }
-        router.get("healthz") { _, _ in Answers.text("ok\n") }
-        router.get("metrics") { _, _ in await metrics.answer() }
+        router.serve(StatusAPI.health) { _ in "ok\n" }
+        router.serveRaw(StatusAPI.metrics) { _ in await metrics.answer() }
         addStatus(to: router)
         addRoutes(to: router)
         addEvents(to: router)
         for part in parts { part.addRoutes(to: router, isForPeers: isForPeers) }
-        router.get("v1/logs") { request, _ in try await Answers.guarded { try await follow(request) } }
+        router.serveRaw(SwarmAPI.logs) { call in try await follow(call.request) }
         return router
     }
 
@@ -36,104 +39,93 @@ struct AgentServer: Sendable {
         let router = Router()
         for part in parts { part.addConsoleRoutes(to: router) }
         let all = self.router(isForPeers: true).buildResponder()
-        for page in ["", "/containers", "/events", "/alerts", "/backups", "/volumes", "/day", "/stir"] {
-            router.get("v1/estate\(page)") { try await all.respond(to: $0, context: $1) }
+        let shown = [
+            StatusAPI.estate.path, StatusAPI.nextChange.path, SwarmAPI.estateContainers.path, SwarmAPI.logs.path,
+            JournalAPI.estateEvents.path, MonitoringAPI.alerts.path, MonitoringAPI.day.path, BackupsAPI.estate.path,
+            VolumesAPI.estate.path,
+        ]
+        for path in shown {
+            router.get(RouterPath(path)) { request, context in try await all.respond(to: request, context: context) }
         }
-        router.get("v1/logs") { try await all.respond(to: $0, context: $1) }
         return router
     }
 
     private func addStatus(to router: Router<BasicRequestContext>) {
-        router.get("v1/status") { _, _ in try Answers.json(await status.host()) }
-        router.get("v1/docker/start") { _, _ in try Answers.json(DockerProcess.running?.noted) }
-        router.get("v1/estate") { request, _ in
-            let isFollowed = request.uri.queryParameters["followed"] == "true"
-            return try Answers.json(await status.estate(isFollowed: isFollowed))
+        router.serve(StatusAPI.host) { _ in await status.host() }
+        router.serve(SwarmAPI.dockerStart) { _ in DockerProcess.running?.noted }
+        router.serve(StatusAPI.estate) { call in
+            let isFollowed = call.query("followed") == "true"
+            return await status.estate(isFollowed: isFollowed)
         }
-        router.get("v1/estate/stir") { _, _ in
+        router.accept(StatusAPI.nextChange) { _ in
             try await keeper.awaitStir(upTo: .seconds(4))
-            return Response(status: .noContent)
         }
-        router.get("v1/estate/storage") { _, _ in
+        router.serve(StorageAPI.estate) { _ in
             guard let report = await status.storageReport() else {
-                return try Answers.json(
-                    Answers.Message(message: "this host does not know of volumes yet; `trivet apply` tells it"),
-                    status: .serviceUnavailable
+                throw Answers.Refusal(
+                    .serviceUnavailable,
+                    "this host does not know of volumes yet; `trivet apply` tells it"
                 )
             }
-            return try Answers.json(report)
+            return report
         }
-        router.get("v1/estate/containers") { _, _ in try Answers.json(await status.estateContainers()) }
-        router.get("v1/containers") { _, _ in
-            try await Answers.guarded { try Answers.json(try await status.containers()) }
+        router.serve(SwarmAPI.estateContainers) { _ in await status.estateContainers() }
+        router.serve(SwarmAPI.containers) { _ in
+            try await status.containers()
         }
-        router.get("v1/services") { request, _ in
-            try await Answers.guarded {
-                try Answers.json(try await request.isLocal ? status.localServices() : status.services())
-            }
+        router.serve(SwarmAPI.services) { call in
+            try await call.request.isLocal ? status.localServices() : status.services()
         }
     }
 
     private func addRoutes(to router: Router<BasicRequestContext>) {
-        router.get("v1/routes") { request, _ in
-            guard let table = await keeper.current() else { return try Answers.json([RouteStatus]()) }
-            guard request.uri.queryParameters["check"] == "true" else { return try Answers.json(table.statuses) }
-            return try Answers.json(await UpstreamCheck(patience: 0).statuses(of: table))
+        router.serve(EdgeAPI.routes) { call in
+            guard let table = await keeper.current() else { return [RouteStatus]() }
+            guard call.query("check") == "true" else { return table.statuses }
+            return await UpstreamCheck(patience: 0).statuses(of: table)
         }
         // Only a manager's table is worth handing on: a worker's is handed on already.
-        router.get("v1/table") { request, _ in
-            guard let table = await keeper.current(), await keeper.lastReading() != nil || !request.isLocal else {
-                return try Answers.json(Answers.Message(message: "not a manager"), status: .serviceUnavailable)
+        router.serve(EdgeAPI.table) { call in
+            guard let table = await keeper.current(), await keeper.lastReading() != nil || !call.request.isLocal else {
+                throw Answers.Refusal(.serviceUnavailable, "not a manager")
             }
-            return try Answers.json(table)
+            return table
         }
-        router.get("v1/ports") { _, _ in
-            try await Answers.guarded { try Answers.json(try await status.ports.local()) }
+        router.serve(SwarmAPI.ports) { _ in
+            try await status.ports.local()
         }
-        router.post("v1/hint") { request, _ in
-            let body = try await request.body.collect(upTo: 1 << 20)
-            let hint = try? JSONDecoder().decode(Hint.self, from: Data(body.readableBytesView))
+        router.accept(SwarmAPI.hint) { call in
+            let hint = try? await call.body()
             if let hint, !hint.gone.isEmpty {
                 await keeper.depart(hint.gone, on: Sender.address(in: status.settings))
             }
             await keeper.stir()
-            return Response(status: .noContent)
         }
     }
 
     private func addEvents(to router: Router<BasicRequestContext>) {
-        router.get("v1/events") { request, _ in
-            try await Answers.guarded {
-                try Answers.json(try await journal.entries(since: request.since, limit: request.limit))
-            }
+        router.serve(JournalAPI.events) { call in
+            try await journal.entries(since: call.request.since, limit: call.request.limit)
         }
-        router.get("v1/estate/events") { request, _ in
-            try await Answers.guarded { try Answers.json(try await estateEvents(request)) }
+        router.serve(JournalAPI.estateEvents) { call in
+            try await estateEvents(call.request)
         }
-        router.post("v1/events") { request, _ in
-            let body = try await request.body.collect(upTo: 1 << 20)
-            guard let note = try? JSONDecoder().decode(JournalNote.self, from: Data(body.readableBytesView)) else {
-                return try Answers.json(
-                    Answers.Message(message: "who, what, subject and detail are needed"),
-                    status: .badRequest
-                )
+        router.accept(JournalAPI.record) { call in
+            guard let note = try? await call.body() else {
+                throw Answers.Refusal(.badRequest, "who, what, subject and detail are needed")
             }
-            return try await Answers.guarded {
-                try await journal.record(note)
-                return Response(status: .noContent)
-            }
+            try await journal.record(note)
         }
     }
 
     private func estateEvents(_ request: Request) async throws -> EstateEvents {
-        let since = request.since.map { "&since=\(Int($0.timeIntervalSince1970))" } ?? ""
-        let path = "/v1/events?limit=\(request.limit)\(since)"
-        async let others: [(peer: Peers.Peer, answer: Result<[JournalEntry], Peers.Failure>)] = status.peers.ask(path)
+        let since = request.since.map { Int($0.timeIntervalSince1970) }
+        async let others = status.peers.ask(JournalAPI.events.query("limit", request.limit).query("since", since))
         var merged = EstateEvents(events: try await journal.entries(since: request.since, limit: request.limit))
-        for (peer, answer) in await others {
-            switch answer {
+        for reply in await others {
+            switch reply.answer {
             case .success(let events): merged.events += events
-            case .failure(let failure): merged.missing[peer.name] = failure.description
+            case .failure(let failure): merged.missing[reply.peer.name] = failure.description
             }
         }
         merged.events.sort { ($0.time, $0.host, $0.id) > ($1.time, $1.host, $1.id) }
@@ -147,7 +139,7 @@ struct AgentServer: Sendable {
         guard
             [query["service"], query["container"]].allSatisfy({ $0.map { ConsolePeople.isPlain(String($0)) } ?? true })
         else {
-            throw Answers.NotFound(message: "there is no service or container of this name")
+            throw Answers.Refusal(.notFound, "there is no service or container of this name")
         }
         // Command lines of older versions hand on what people wrote.
         let since = query["since"].flatMap { LogTime(asked: String($0), now: Date()) }

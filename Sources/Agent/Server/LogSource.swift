@@ -1,3 +1,5 @@
+internal import HTTPTypes
+internal import AgentAPI
 internal import AsyncHTTPClient
 internal import Engines
 internal import Escaping
@@ -23,7 +25,7 @@ struct LogSource: Sendable {
             if let container { items.append("container=\(container)") }
             if let tail = options.tail { items.append("tail=\(tail)") }
             if let since = options.since { items.append("since=\(since)") }
-            return "/v1/logs?" + items.joined(separator: "&")
+            return SwarmAPI.logs.query(encoded: items.joined(separator: "&")).target
         }
     }
 
@@ -70,7 +72,7 @@ struct LogSource: Sendable {
     func find(_ request: Request) async throws -> Found {
         if let name = request.service { return try await service(name, request) }
         if let id = request.container { return try await container(id, request) }
-        throw Answers.NotFound(message: "say which service or which container")
+        throw Answers.Refusal(.notFound, "say which service or which container")
     }
 
     private func service(_ name: String, _ request: Request) async throws -> Found {
@@ -82,7 +84,7 @@ struct LogSource: Sendable {
             let log = try await Log(request) { [docker] in try await docker.logs(service: service.id, $0) }
             return .service(log, name: service.spec.name, tasks)
         } catch let failure as Docker.Failure where failure.code == .notFound {
-            throw Answers.NotFound(message: "there is no service \(name)")
+            throw Answers.Refusal(.notFound, "there is no service \(name)")
         } catch let failure as Docker.Failure where !request.isLocal {
             for peer in peers.all {
                 if let found = try? await peers.stream(from: peer, request.path(service: name)) {
@@ -116,9 +118,9 @@ struct LogSource: Sendable {
                     return .elsewhere(found)
                 }
             }
-            throw Answers.NotFound(message: "no host that answers has a container \(id)")
+            throw Answers.Refusal(.notFound, "no host that answers has a container \(id)")
         } catch let failure as Docker.Failure where failure.code == .notFound {
-            throw Answers.NotFound(message: failure.message)
+            throw Answers.Refusal(.notFound, failure.message)
         }
     }
 

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import FoundationEssentials
 internal import Hummingbird
@@ -15,7 +16,7 @@ struct Metrics: Sendable {
     /// Where somebody may read the numbers and nothing else.
     func router() -> Router<BasicRequestContext> {
         let router = Router()
-        router.get("metrics") { _, _ in await answer() }
+        router.serveRaw(StatusAPI.metrics) { _ in await answer() }
         return router
     }
 

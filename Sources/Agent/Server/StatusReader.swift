@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import FoundationEssentials
 internal import Hosts
@@ -70,7 +71,9 @@ struct StatusReader: Sendable {
         do {
             return try await localServices()
         } catch {
-            if let services: [ServiceStatus] = await peers.first("/v1/services?local=true") { return services }
+            if let services: [ServiceStatus] = await peers.first(SwarmAPI.services.query("local", true)) {
+                return services
+            }
             throw error
         }
     }
@@ -97,7 +100,7 @@ struct StatusReader: Sendable {
     /// - Parameter isFollowed: who asks each second hears of Ceph what it said last: asking it takes longer than all else.
     func estate(isFollowed: Bool) async -> EstateStatus {
         async let own = host()
-        async let others: [(peer: Peers.Peer, answer: Result<HostStatus, Peers.Failure>)] = peers.ask("/v1/status")
+        async let others = peers.ask(StatusAPI.host)
         async let services = Result.of {
             if isFollowed, let services = await keeper.restingServices() { return services }
             return try await self.services()
@@ -106,11 +109,11 @@ struct StatusReader: Sendable {
         async let routes = routes()
         let hosts =
             await [own]
-            + others.map { peer, answer in
-                switch answer {
+            + others.map { reply in
+                switch reply.answer {
                 case .success(let status): status
                 case .failure(let failure):
-                    .silent(name: peer.name, address: peer.address, problem: failure.description)
+                    .silent(name: reply.peer.name, address: reply.peer.address, problem: failure.description)
                 }
             }
         let result = await services
@@ -154,18 +157,16 @@ struct StatusReader: Sendable {
 
     func estateContainers() async -> EstateContainers {
         async let own = Result.of { try await containers() }
-        async let others: [(peer: Peers.Peer, answer: Result<[ContainerStatus], Peers.Failure>)] = peers.ask(
-            "/v1/containers"
-        )
+        async let others = peers.ask(SwarmAPI.containers)
         var all = EstateContainers(containers: [])
         switch await own {
         case .success(let containers): all.containers += containers
         case .failure(let error): all.missing[settings.host] = "\(error)"
         }
-        for (peer, answer) in await others {
-            switch answer {
+        for reply in await others {
+            switch reply.answer {
             case .success(let containers): all.containers += containers
-            case .failure(let failure): all.missing[peer.name] = failure.description
+            case .failure(let failure): all.missing[reply.peer.name] = failure.description
             }
         }
         all.containers.sort { ($0.host, $0.name, $0.id) < ($1.host, $1.name, $1.id) }

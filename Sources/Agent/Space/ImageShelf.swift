@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
@@ -17,7 +18,7 @@ struct ImageShelf: Sendable {
         do {
             return try await localWanted()
         } catch {
-            if let wanted: [String] = await peers.first("/v1/images/wanted") { return wanted }
+            if let wanted: [String] = await peers.first(ImageUpdatesAPI.wantedImages) { return wanted }
             throw error
         }
     }

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import FoundationEssentials
 internal import Hummingbird
@@ -34,10 +35,10 @@ struct SpacePart: AgentPart {
     var services: [any Service] { [keeper] }
 
     func addRoutes(to router: Router<BasicRequestContext>) {
-        router.get("v1/space") { _, _ in try Answers.json(await keeper.status()) }
+        router.serve(StatusAPI.space) { _ in await keeper.status() }
         // A worker asks a manager, who does not ask in turn.
-        router.get("v1/images/wanted") { _, _ in
-            try await Answers.guarded { try Answers.json(try await keeper.shelf.localWanted()) }
+        router.serve(ImageUpdatesAPI.wantedImages) { _ in
+            try await keeper.shelf.localWanted()
         }
     }
 

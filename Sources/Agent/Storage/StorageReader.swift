@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
@@ -96,8 +97,8 @@ struct StorageReader: Sendable {
     }
 
     private func peerFiles() async -> [String: FilesStatus] {
-        let answers: [(peer: Peers.Peer, answer: Result<FilesStatus, Peers.Failure>)] = await peers.ask("/v1/files")
-        return answers.reduce(into: [:]) { $0[$1.peer.name] = try? $1.answer.get() }
+        let answers = await peers.ask(StorageAPI.host)
+        return answers.reduce(into: [:]) { $0[$1.peer.name] = $1.value }
     }
 
     private func places(

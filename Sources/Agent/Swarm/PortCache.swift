@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import Systems
 
@@ -44,9 +45,9 @@ actor PortCache {
 
     /// Of all hosts that answer.
     func asked() async -> Ports {
-        async let others: [(peer: Peers.Peer, answer: Result<Ports, Peers.Failure>)] = peers.ask("/v1/ports")
+        async let others = peers.ask(SwarmAPI.ports)
         var all = (try? await local()) ?? [:]
-        for (_, answer) in await others { all.merge((try? answer.get()) ?? [:]) { mine, _ in mine } }
+        for reply in await others { all.merge(reply.value ?? [:]) { mine, _ in mine } }
         return all
     }
 }

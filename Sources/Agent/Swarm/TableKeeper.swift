@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import Logging
 internal import Platform
@@ -171,7 +172,7 @@ actor TableKeeper {
 
     /// The last table is kept whatever happens: an old one serves, an empty one does not.
     private func askPeers(because reason: any Error) async {
-        if let fresh: RoutingTable = await peers.first("/v1/table?local=true") {
+        if let fresh: RoutingTable = await peers.first(EdgeAPI.table.query("local", true)) {
             problem = nil
             return take(fresh)
         }

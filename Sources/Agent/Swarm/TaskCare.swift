@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
@@ -65,7 +66,7 @@ struct TaskCare: Service {
     private func dockerStart(at host: String?) async -> Date? {
         guard host != address else { return DockerProcess.running?.noted }
         let peer = peers.all.filter { $0.address == host && !suspects.current.contains($0.address) }
-        return await Peers(all: peer, http: peers.http, deadline: .milliseconds(500)).first("/v1/docker/start")
+        return await Peers(all: peer, http: peers.http, deadline: .milliseconds(500)).first(SwarmAPI.dockerStart) ?? nil
     }
 
     private func free(_ service: SwarmView.Service) async {

@@ -29,10 +29,8 @@ struct TunnelPart: AgentPart {
             journal: context.journal,
             isWanted: { hasTunnel && HostFile.exists(TunnelSystem.token) },
             othersServe: {
-                let others: [(peer: Peers.Peer, answer: Result<TunnelStatus, Peers.Failure>)] = await peers.ask(
-                    "/v1/tunnel"
-                )
-                return others.contains { ((try? $0.answer.get())?.connections ?? 0) > 0 }
+                let others = await peers.ask(TunnelAPI.host)
+                return others.contains { ($0.value?.connections ?? 0) > 0 }
             }
         )
         services = hasTunnel ? [keeper] : []
@@ -40,18 +38,16 @@ struct TunnelPart: AgentPart {
 
     func addRoutes(to router: Router<BasicRequestContext>) {
         let (keeper, peers) = (keeper, peers)
-        router.get("v1/tunnel") { _, _ in try Answers.json(await keeper.status()) }
-        router.get("v1/estate/tunnel") { _, _ in
-            let others: [(peer: Peers.Peer, answer: Result<TunnelStatus, Peers.Failure>)] = await peers.ask(
-                "/v1/tunnel"
-            )
-            let all = others.map { peer, answer in
-                switch answer {
+        router.serve(TunnelAPI.host) { _ in await keeper.status() }
+        router.serve(TunnelAPI.estate) { _ in
+            let others = await peers.ask(TunnelAPI.host)
+            let all = others.map { reply in
+                switch reply.answer {
                 case .success(let status): status
-                case .failure(let failure): TunnelStatus(host: peer.name, problem: failure.description)
+                case .failure(let failure): TunnelStatus(host: reply.peer.name, problem: failure.description)
                 }
             }
-            return try Answers.json((all + [await keeper.status()]).sorted { $0.host < $1.host })
+            return (all + [await keeper.status()]).sorted { $0.host < $1.host }
         }
     }
 

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Estate
 internal import FoundationEssentials
 internal import Hummingbird
@@ -15,25 +16,25 @@ struct VolumeHandlers: Sendable {
     private var files: VolumeFiles { reader.files }
 
     func add(to router: Router<BasicRequestContext>) {
-        router.get("v1/volumes") { _, _ in try Answers.json(await reader.own()) }
-        router.get("v1/estate/volumes") { _, _ in try Answers.json(await reader.estate()) }
-        router.get("v1/volumes/users") { _, _ in
-            try await Answers.guarded { try Answers.json(try await reader.users(within: reader.patience)) }
+        router.serve(VolumesAPI.host) { _ in await reader.own() }
+        router.serve(VolumesAPI.estate) { _ in await reader.estate() }
+        router.serve(VolumesAPI.users) { _ in
+            try await reader.users(within: reader.patience)
         }
-        router.get("v1/volumes/holds") { _, _ in
+        router.serve(VolumesAPI.holds) { _ in
             let (held, isSure) = await reader.keeper.holds()
-            return try Answers.json(HostHolds(host: reader.host, isSure: isSure, held: held))
+            return HostHolds(host: reader.host, isSure: isSure, held: held)
         }
-        router.get("v1/volumes/snapshots") { request, _ in
-            let name = request.uri.queryParameters["volume"].map(String.init) ?? ""
-            return try await Self.reply { try await snapshots(of: name) }
+        router.serve(VolumesAPI.snapshots) { call in
+            let name = call.query("volume") ?? ""
+            return await Self.reply { try await snapshots(of: name) }
         }
-        order("remove", on: router) { VolumeReply(removed: try await trash.remove($0.volume, who: $0.who)) }
-        order("restore", on: router) { order in
+        order(VolumesAPI.remove, on: router) { VolumeReply(removed: try await trash.remove($0.volume, who: $0.who)) }
+        order(VolumesAPI.restore, on: router) { order in
             try await trash.restore(order.volume, removal: order.removal, who: order.who)
             return VolumeReply(path: try files.config().path(of: order.volume))
         }
-        order("replace", on: router) { order in
+        order(VolumesAPI.replace, on: router) { order in
             guard let other = order.other, let aside = order.aside, [other, aside].allSatisfy(VolumeName.isValid),
                 Set([order.volume, other, aside]).count == 3
             else { throw Planning.Failure(.invalid, "another volume, and a name for what is there, are needed") }
@@ -41,24 +42,23 @@ struct VolumeHandlers: Sendable {
             return VolumeReply()
         }
         let filling = VolumeFilling(reader: reader, journal: journal)
-        order("fill", on: router) { VolumeReply(path: try await filling.begin($0.volume)) }
-        order("filled", on: router) { order in
+        order(VolumesAPI.beginFilling, on: router) { VolumeReply(path: try await filling.begin($0.volume)) }
+        order(VolumesAPI.endFilling, on: router) { order in
             try await filling.end(order.volume, who: order.who, detail: order.detail)
             return VolumeReply()
         }
-        order("quota", on: router) { try await setQuota($0) }
-        order("snapshot", on: router) { try await snapshot($0) }
+        order(VolumesAPI.quota, on: router) { try await setQuota($0) }
+        order(VolumesAPI.snapshot, on: router) { try await snapshot($0) }
     }
 
     private func order(
-        _ verb: String,
+        _ route: AgentRoute<VolumeOrder, VolumeReply>,
         on router: Router<BasicRequestContext>,
         _ body: @escaping @Sendable (VolumeOrder) async throws -> VolumeReply
     ) {
-        router.post("v1/volumes/\(verb)") { request, _ in
-            let bytes = try await request.body.collect(upTo: 1 << 20)
-            return try await Self.reply {
-                guard let order = try? JSONDecoder().decode(VolumeOrder.self, from: Data(bytes.readableBytesView))
+        router.serve(route) { call in
+            await Self.reply {
+                guard let order = try? await call.body()
                 else {
                     throw Planning.Failure(.invalid, "volume and who are needed")
                 }
@@ -71,11 +71,11 @@ struct VolumeHandlers: Sendable {
     }
 
     /// What went wrong travels in the one shape, so that the command line says it as the agent does.
-    private static func reply(_ body: () async throws -> VolumeReply) async throws -> Response {
+    private static func reply(_ body: () async throws -> VolumeReply) async -> VolumeReply {
         do {
-            return try Answers.json(try await body())
+            return try await body()
         } catch {
-            return try Answers.json(VolumeReply(failure: Planning.Failure.of(error, while: "the request")))
+            return VolumeReply(failure: Planning.Failure.of(error, while: "the request"))
         }
     }
 }

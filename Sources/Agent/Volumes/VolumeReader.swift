@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import Escaping
 internal import Estate
@@ -82,13 +83,13 @@ struct VolumeReader: Sendable {
 
     func estate() async -> EstateVolumes {
         async let own = own()
-        let others: [(peer: Peers.Peer, answer: Result<HostVolumes, Peers.Failure>)] = await peers.ask("/v1/volumes")
+        let others = await peers.ask(VolumesAPI.host)
         var missing: [String: String] = [:]
         var hosts = [await own]
-        for (peer, answer) in others {
-            switch answer {
+        for reply in others {
+            switch reply.answer {
             case .success(let volumes): hosts.append(volumes)
-            case .failure(let failure): missing[peer.name] = failure.description
+            case .failure(let failure): missing[reply.peer.name] = failure.description
             }
         }
         return EstateVolumes(merging: hosts, missing: missing)

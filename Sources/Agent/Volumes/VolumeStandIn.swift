@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import AsyncHTTPClient
 internal import Engines
 internal import FoundationEssentials
@@ -48,7 +49,7 @@ package enum VolumeStandIn {
                 ServiceManager.tell("READY=1", environment: environment)
                 isReady = true
             }
-            if (try? await agent.get("/healthz")) != nil { return }
+            if (try? await agent.get(StatusAPI.health)) != nil { return }
             guard (try? await Task.sleep(for: .milliseconds(isReady ? 1000 : 100))) != nil else { return }
         }
     }

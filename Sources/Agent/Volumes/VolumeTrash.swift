@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Estate
 internal import FoundationEssentials
 internal import Planning
@@ -91,30 +92,30 @@ struct VolumeTrash: Sendable {
         isStaying: Bool = false
     ) async throws {
         var users = users
-        let others: [(peer: Peers.Peer, answer: Result<VolumeReader.Users, Peers.Failure>)] =
-            isShared ? await peers.ask("/v1/volumes/users") : []
-        for (_, answer) in others { users += (try? answer.get())?[name] ?? [] }
+        let others =
+            isShared ? await peers.ask(VolumesAPI.users) : []
+        for reply in others { users += reply.value?[name] ?? [] }
         // First whom a name can be given of; one that is only being started holds its volume all the same.
         if let refusal = VolumeStatus.refusal(of: name, usedBy: users, countsStopped: !isStaying) { throw refusal }
-        for (peer, answer) in others { _ = try said(by: peer, answer) }
+        for reply in others { _ = try said(by: reply.peer, reply.answer) }
         if isShared { try await askHolders(of: name) }
     }
 
     private func askHolders(of name: String) async throws {
-        let holds: [(peer: Peers.Peer, answer: Result<HostHolds, Peers.Failure>)] = await peers.ask("/v1/volumes/holds")
-        for (peer, answer) in holds {
-            let holds = try said(by: peer, answer)
+        let holds = await peers.ask(VolumesAPI.holds)
+        for reply in holds {
+            let holds = try said(by: reply.peer, reply.answer)
             guard holds.isSure else {
                 throw Planning.Failure(
                     .refused,
-                    "\(peer.name) does not know yet which volumes it uses",
+                    "\(reply.peer.name) does not know yet which volumes it uses",
                     next: "it will in a few seconds: run the same command again"
                 )
             }
             guard !holds.mayHold(name) else {
                 throw Planning.Failure(
                     .refused,
-                    "the volume \(name) is in use on \(peer.name)",
+                    "the volume \(name) is in use on \(reply.peer.name)",
                     next: "trivet volume list"
                 )
             }

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import ArgumentParser
 internal import Estate
 internal import Hosts
@@ -25,7 +26,7 @@ struct RebalanceCommand: AsyncParsableCommand {
 
     func run() async throws {
         let workspace = try estate.workspace()
-        let plan: Balance.Plan = try await UpdateView.with(workspace) { try await $0.ask("GET", "/v1/balance") }
+        let plan: Balance.Plan = try await UpdateView.with(workspace) { try await $0.ask(BalanceAPI.plan) }
         if format == .json {
             try Listing.json(plan)
         } else {
@@ -39,14 +40,14 @@ struct RebalanceCommand: AsyncParsableCommand {
             sessions in
             let view = UpdateView(hosts: sessions)
             for move in plan.moves {
-                let now: Balance.Plan = try await view.ask("GET", "/v1/balance")
+                let now: Balance.Plan = try await view.ask(BalanceAPI.plan)
                 // A task that has just moved may still be ending.
                 if let why = now.stays[move.service], plan.moves.first(where: { $0.service == move.service }) == move {
                     Terminal.say("\(move.service) stays: \(why)")
                     continue
                 }
                 Terminal.say("\(move.service) moves from \(move.from)")
-                let failures: [Failure] = try await view.ask("POST", "/v1/balance/moves", body: move, within: 330)
+                let failures: [Failure] = try await view.ask(BalanceAPI.move, move, within: 330)
                 if let failure = failures.first { throw failure }
             }
             return "The moves are done; `trivet rebalance` shows whether more would help."

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Operations
 internal import Estate
 internal import FoundationEssentials
@@ -18,25 +19,25 @@ struct UpdateView: Sendable {
         }
     }
 
-    func ask<Value: Decodable & Sendable>(
-        _ method: String,
-        _ path: String,
-        body: (any Encodable)? = nil,
+    func ask<Value: Decodable>(_ route: AgentRoute<NoContent, Value>, within seconds: Double = 30) async throws -> Value
+    {
+        try await ask(route, NoContent(), within: seconds)
+    }
+
+    @discardableResult
+    func ask<Body: Encodable, Value: Decodable>(
+        _ route: AgentRoute<Body, Value>,
+        _ body: Body,
         within seconds: Double = 30
     ) async throws -> Value {
-        let request = AgentRequest(
-            method,
-            path,
-            body: try body.map { String(decoding: try JSONEncoder().encode($0), as: UTF8.self) }
-        )
         let (all, failures) = await hosts.each {
-            try await hosts.ask(AgentRequest("GET", "/v1/status"), of: [$0], as: HostStatus.self, within: 5)
+            try await hosts.ask(StatusAPI.host, of: [$0], within: 5)
         }
         guard let leader = all.first(where: { $0.value.swarm?.leader == true })?.key else {
             throw (failures + hosts.failures).first
                 ?? Failure(.unreachable, "no host leads the Swarm now", next: "trivet status")
         }
-        return try await hosts.ask(request, of: [leader], as: Value.self, within: seconds)
+        return try await hosts.ask(route, body, of: [leader], within: seconds)
     }
 
     /// - Parameters:
@@ -44,7 +45,7 @@ struct UpdateView: Sendable {
     ///   - checks: whether the registries are asked first.
     func units(_ name: String?, checks: Bool = false) async throws -> [UpdateStatus] {
         let all: [UpdateStatus] =
-            try await checks ? ask("POST", "/v1/updates/check", within: 300) : ask("GET", "/v1/updates")
+            try await checks ? ask(ImageUpdatesAPI.check, within: 300) : ask(ImageUpdatesAPI.list)
         guard let name else { return all }
         let found = all.filter { $0.stack == name || $0.services.contains(name) }
         guard found.isEmpty else { return found }
@@ -75,10 +76,9 @@ struct UpdateView: Sendable {
     }
 
     func order(_ verb: UpdateOrder.Verb, _ unit: String, image: String) async throws {
-        let _: [UpdateStatus] = try await ask(
-            "POST",
-            "/v1/updates/orders",
-            body: UpdateOrder(verb, unit: unit, image: image, who: Operator.name)
+        try await ask(
+            ImageUpdatesAPI.order,
+            UpdateOrder(verb, unit: unit, image: image, who: Operator.name)
         )
     }
 

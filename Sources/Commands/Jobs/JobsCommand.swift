@@ -1,3 +1,4 @@
+import AgentAPI
 import ArgumentParser
 import Operations
 import Estate
@@ -59,14 +60,13 @@ struct JobsCommand: AsyncParsableCommand {
                 throw Failure(.unreachable, "no Swarm manager with a quorum can be seen", next: "trivet status")
             }
             var run = try await sessions.ask(
-                AgentRequest("POST", "/v1/jobs/\(name)/run"),
-                of: [manager],
-                as: JobRun.self
+                JobsAPI.run.filling(name),
+                of: [manager]
             )
             if run.state == .running { Terminal.say("\(name) runs, and goes on if you stop waiting") }
             while run.state == .running {
                 try await Task.sleep(for: .seconds(1))
-                let jobs = try await sessions.ask(AgentRequest("GET", "/v1/estate/jobs"), as: [JobStatus].self)
+                let jobs = try await sessions.ask(JobsAPI.estate)
                 guard let now = jobs.flatMap(\.runs).first(where: { $0.job == name && $0.id == run.id }) else {
                     throw Failure(.failed, "the run of \(name) was removed", next: "trivet jobs \(name)")
                 }

@@ -1,3 +1,4 @@
+import AgentAPI
 import Console
 import Estate
 import FoundationEssentials

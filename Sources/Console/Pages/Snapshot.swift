@@ -60,72 +60,7 @@ package struct Snapshot: Sendable, Equatable {
         whole: @escaping @Sendable (EstateStatus) async throws -> EstateStatus = { $0 },
         hear: @escaping @Sendable (Snapshot) async -> Bool
     ) async throws {
-        @Sendable func read<Value: Decodable & Sendable>(_ page: String, as type: Value.Type) async throws -> Value {
-            try StatusCoding.read(type, from: Data(try await ask("/v1/estate\(page)").utf8))
-        }
-        // An estate at rest is asked seldom. Agents of older versions refuse at once.
-        @Sendable func awaitStir() async throws {
-            do { _ = try await ask("/v1/estate/stir") } catch let failure as Failure where failure.isLostAnswer {
-                throw failure
-            } catch {}
-        }
-        @Sendable func all(_ status: () async throws -> EstateStatus) async throws -> Snapshot {
-            async let events = read("/events?limit=200", as: EstateEvents.self).events
-            async let alerts = try? read("/alerts", as: AlertsReport.self)
-            async let backups = try? read("/backups", as: EstateBackups.self)
-            async let volumes = try? read("/volumes", as: EstateVolumes.self)
-            return Snapshot(
-                status: try await status(),
-                containers: [],
-                events: try await events,
-                alerts: await alerts,
-                backups: await backups,
-                volumes: await volumes
-            )
-        }
-        let rest = Shared(try await all { try await read("?followed=true", as: EstateStatus.self) })
-        try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask {
-                for round in 0... {
-                    // Of many numbers: the first page does not wait for it.
-                    if round % 24 == 0 || (rest.value.day == nil && round % 3 == 0) {
-                        let day = try? await read("/day", as: EstateDay.self)
-                        rest.change { rest in
-                            rest.day = day ?? rest.day
-                            rest.dayIsMissing = rest.day == nil
-                        }
-                    }
-                    try await Task.sleep(for: .seconds(5))
-                    for _ in 0..<2 { try await awaitStir() }
-                    // What is slow once is asked again; the other task sees whether the host is there.
-                    guard let next = try? await all({ rest.value.status }) else { continue }
-                    rest.change { rest in
-                        let (day, isMissing) = (rest.day, rest.dayIsMissing)
-                        rest = next
-                        (rest.day, rest.dayIsMissing) = (day, isMissing)
-                    }
-                }
-            }
-            group.addTask {
-                var usage = Usage()
-                var isHeard = true
-                while isHeard {
-                    async let containers = read("/containers", as: EstateContainers.self).containers
-                    let status = try await whole(try await read("?followed=true", as: EstateStatus.self))
-                    var snapshot = rest.value
-                    snapshot.status = status
-                    snapshot.containers = try await containers
-                    snapshot.at = Date()
-                    snapshot.shares = usage.next(snapshot.containers, at: snapshot.at)
-                    isHeard = await hear(snapshot)
-                    try await Task.sleep(for: .milliseconds(500))
-                    // Shares of the processor need two looks.
-                    if isHeard, !snapshot.shares.isEmpty || snapshot.containers.isEmpty { try await awaitStir() }
-                }
-            }
-            defer { group.cancelAll() }
-            try await group.next()
-        }
+        try await SnapshotFeed(ask: ask, whole: whole).follow(hear)
     }
 
     func isLive(_ now: Date) -> Bool { now.timeIntervalSince(at) < 20 }

@@ -1,3 +1,6 @@
+internal import Escaping
+internal import AgentAPI
+internal import Systems
 internal import AsyncHTTPClient
 internal import Engines
 internal import Glibc
@@ -67,26 +70,33 @@ struct Relay: Sendable {
 
     func addRoutes(to router: Router<Visit>) {
         router.get("prometheus/**") { request, _ in
-            let question = "/v1\(request.uri.path)" + (request.uri.query.map { "?\($0)" } ?? "")
+            let question =
+                MonitoringAPI.prometheus.path + request.uri.path.trimmingBytePrefix("/prometheus")
+                + (request.uri.query.map { "?\($0)" } ?? "")
             let login = request.headers[.authorization].map { [("Authorization", $0)] } ?? []
             guard let answer = try? await agent.send(.get, question, headers: login) else { return Self.silence }
             return Self.text(answer.text, answer.status, type: "application/json")
         }
         router.post("hooks/update/:token") { _, context in
-            await pass([context.parameters.get("token") ?? ""], to: "hooks/update")
+            await pass([context.parameters.get("token") ?? ""], to: ImageUpdatesAPI.hook)
         }
         for method in [HTTPRequest.Method.get, .head, .post] {
             for path in ["heartbeat/:secret", "heartbeat/:secret/:word"] {
                 router.on(RouterPath(path), method: method) { _, context in
-                    await pass([context.parameters.get("secret"), context.parameters.get("word")].compactMap(\.self))
+                    let words = [context.parameters.get("secret"), context.parameters.get("word")].compactMap(\.self)
+                    return await pass(
+                        words,
+                        to: words.count == 1 ? MonitoringAPI.heartbeat : MonitoringAPI.heartbeatWithResult
+                    )
                 }
             }
         }
     }
 
-    private func pass(_ words: [String], to place: String = "heartbeats") async -> Response {
+    private func pass(_ words: [String], to route: AgentRoute<NoContent, String>) async -> Response {
         guard words.allSatisfy(Self.isPlain) else { return Self.text("no job has this address\n", 404) }
-        guard let answer = try? await agent.send(.post, "/v1/\(place)/\(words.joined(separator: "/"))") else {
+        let filled = words.reduce(route) { route, word in route.filling(word) }
+        guard let answer = try? await agent.send(.post, filled.target) else {
             return Self.silence
         }
         return Self.text(answer.text, answer.status)

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import AsyncHTTPClient
 internal import Engines
 internal import FoundationEssentials
@@ -36,7 +37,7 @@ struct HostSource: ConsoleSource {
         -> Int32
     {
         let order = ConsoleOrder(session: visitor.session, words: words)
-        let answer = try await orders.send(.post, "/v1/console/orders", body: Array(try JSONEncoder().encode(order)))
+        let answer = try await orders.send(.post, ConsoleAPI.order.target, body: Array(try JSONEncoder().encode(order)))
         guard answer.status == 200 else {
             hear(answer.text)
             return 1

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import Engines
 internal import FoundationEssentials
 internal import HTTPTypes
@@ -16,7 +17,7 @@ struct PasskeyLogin: ConsoleLogin {
 
     func visitor(_ request: Request) async throws -> Visitor? {
         guard isOwn(request.head.authority), let session = session(request) else { return nil }
-        guard let answer = try? await agent.send(.get, "/v1/console/visitors/\(session)") else {
+        guard let answer = try? await agent.send(.get, ConsoleAPI.visitor.filling(session).target) else {
             throw HTTPError(.serviceUnavailable, message: "this host's agent does not answer: load the page again")
         }
         guard answer.status == 200 else { return nil }
@@ -30,7 +31,7 @@ struct PasskeyLogin: ConsoleLogin {
     }
 
     func stranger(_ request: Request) async -> Response {
-        let challenge = try? await agent.send(.get, "/v1/console/challenge").text
+        let challenge = try? await agent.send(.get, ConsoleAPI.challenge.target).text
         let text: HTML = """
             <p data-passkey="\(challenge ?? "")"><button class="button main">Log in with a passkey</button></p><p role="status"></p>
             <p class="soft">A new device needs a link, which <code>trivet console --add NAME</code> prints.</p>
@@ -52,7 +53,7 @@ struct PasskeyLogin: ConsoleLogin {
         router.post("join") { request, _ in
             guard isOwnSite(request) else { return ConsoleServer.refusal }
             let link = try await request.body.collect(upTo: 1 << 12)
-            let answer = try await agent.send(.post, "/v1/console/links", body: Array(link.readableBytesView))
+            let answer = try await agent.send(.post, ConsoleAPI.checkLink.target, body: Array(link.readableBytesView))
             return answer.status == 403
                 ? ConsoleServer.answer(answer.text, type: "text/plain", status: .forbidden)
                 : Response(status: .noContent)
@@ -60,7 +61,7 @@ struct PasskeyLogin: ConsoleLogin {
         router.post("enter") { request, _ in
             guard isOwnSite(request) else { return ConsoleServer.refusal }
             let body = try await request.body.collect(upTo: 1 << 16)
-            let answer = try await agent.send(.post, "/v1/console/enter", body: Array(body.readableBytesView))
+            let answer = try await agent.send(.post, ConsoleAPI.logIn.target, body: Array(body.readableBytesView))
             guard answer.status == 200 else {
                 return ConsoleServer.answer(answer.text, type: "text/plain", status: .forbidden)
             }
@@ -72,7 +73,7 @@ struct PasskeyLogin: ConsoleLogin {
             if let session = session(request) {
                 _ = try await agent.send(
                     .post,
-                    "/v1/console/visitors/\(session)/leave\(isEverywhere ? "/everywhere" : "")"
+                    (isEverywhere ? ConsoleAPI.logOutEverywhere : ConsoleAPI.logOut).filling(session).target
                 )
             }
             return Response(

@@ -1,3 +1,4 @@
+import AgentAPI
 import FoundationEssentials
 import Planning
 import Platform
@@ -8,11 +9,9 @@ enum SpaceCheck {
     /// One failure for each host that is too full; a host whose agent does not run yet says nothing.
     static func refusals(_ hosts: any HostAccess) async -> [Failure] {
         let (answers, _) = await hosts.each { host in
-            try await hosts.agent(AgentRequest("GET", "/v1/space"), on: host, within: 5)
+            try await hosts.ask(StatusAPI.space, of: [host], within: 5)
         }
-        return answers.sorted { $0.key < $1.key }.compactMap { host, text in
-            let status = try? StatusCoding.read(SpaceStatus.self, from: Data(text.utf8))
-            return status?.refusal(of: host)
+        return answers.sorted { $0.key < $1.key }.compactMap { host, status in status.refusal(of: host)
         }
     }
 

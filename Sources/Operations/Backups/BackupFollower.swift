@@ -1,3 +1,4 @@
+import AgentAPI
 import Engines
 import FoundationEssentials
 package import Planning
@@ -41,15 +42,13 @@ package struct BackupFollower: Sendable {
 
     /// - Parameter before: when the last job of its kind began.
     private func start(_ job: BackupJob, on host: String, after before: Date?) async throws {
-        let body = String(decoding: try StatusCoding.encoder().encode(job), as: UTF8.self)
-        let request = AgentRequest("POST", "/v1/backups/start", body: body)
         var isAsked = false
         try await poll(every: .seconds(1), host) {
             guard !isStopping() else { throw Failure(.interrupted, "stopped as you asked: \(job) was not begun") }
             // Where the answer was lost it may have begun.
             if isAsked, try await record(of: job, on: host)?.began != before { return .done(()) }
             isAsked = true
-            let reply = try await hosts.ask(request, of: [host], as: BackupReply.self, within: 30)
+            let reply = try await hosts.ask(BackupsAPI.start, job, of: [host], within: 30)
             isAsked = false
             guard let failure = reply.failure else { return .done(()) }
             guard failure.kind == .locked else { throw failure }
@@ -77,7 +76,7 @@ package struct BackupFollower: Sendable {
     }
 
     private func record(of job: BackupJob, on host: String) async throws -> BackupRecord? {
-        let own = try await hosts.ask(AgentRequest("GET", "/v1/backups"), of: [host], as: HostBackups.self)
+        let own = try await hosts.ask(BackupsAPI.host, of: [host])
         return own.records.first { $0.job == job }
     }
 
@@ -101,8 +100,7 @@ extension BackupFollower {
         guard let first = wishes.first else { return Saved() }
         return try await time.poll(within: .seconds(180), every: .seconds(1)) {
             guard !isStopping() else { throw Self.left("the backup") }
-            let request = AgentRequest("GET", "/v1/estate/backups")
-            guard let now = try? await hosts.ask(request, as: EstateBackups.self) else {
+            guard let now = try? await hosts.ask(BackupsAPI.estate) else {
                 return .waiting(nil, isMoving: true)
             }
             if let refusal = now.refusal { throw refusal }

@@ -1,3 +1,4 @@
+import AgentAPI
 import Engines
 import Estate
 import FoundationEssentials
@@ -44,11 +45,11 @@ package struct HostDrainer: Sendable {
 
     /// Why it should not be drained now, as the estate's agents see it.
     package func refusal() async throws -> Failure? {
-        let status = try await ask("/v1/estate", as: EstateStatus.self)
+        let status = try await hosts.ask(StatusAPI.estate, of: [manager.host], within: 20)
         return HostDrain.refusal(
             of: host,
             status: status,
-            volumes: try await ask("/v1/estate/volumes", as: EstateVolumes.self)
+            volumes: try await hosts.ask(VolumesAPI.estate, of: [manager.host], within: 20)
         )
     }
 
@@ -135,9 +136,5 @@ package struct HostDrainer: Sendable {
             words: words.joined(separator: "\n"),
             next: "`trivet host drain \(host)` waits on; `trivet host resume \(host)` takes it back"
         )
-    }
-
-    private func ask<Value: Decodable & Sendable>(_ path: String, as type: Value.Type) async throws -> Value {
-        try await hosts.ask(AgentRequest("GET", path), of: [manager.host], as: type, within: 20)
     }
 }

@@ -1,3 +1,4 @@
+import AgentAPI
 import Engines
 import Estate
 import FoundationEssentials
@@ -156,7 +157,7 @@ package struct HostRebooter: Sendable {
 
     /// Where no agent of this version answers the routers see the end of its member, as ever.
     private func leaveDatabase(_ hosts: any HostAccess) async {
-        _ = try? await hosts.agent(AgentRequest("POST", "/v1/database/leave", body: "{}"), on: host, within: 20)
+        _ = try? await hosts.ask(DatabaseAPI.leave, of: [host], within: 20)
     }
 
     private func reboot(_ hosts: any HostAccess, report: Reporter) async throws {
@@ -220,8 +221,7 @@ package struct HostRebooter: Sendable {
 
     /// What its agent says of it, or the others of a silent one.
     private func lacks(_ hosts: any HostAccess, _ manager: String) async -> [String] {
-        guard let text = try? await hosts.agent(AgentRequest("GET", "/v1/estate"), on: manager, within: 10),
-            let status = try? StatusCoding.read(EstateStatus.self, from: Data(text.utf8)),
+        guard let status = try? await hosts.ask(StatusAPI.estate, of: [manager]),
             let own = status.hosts.first(where: { $0.name == host }), own.answered
         else { return ["its agent"] }
         return (own.docker == nil ? ["its Docker"] : [])

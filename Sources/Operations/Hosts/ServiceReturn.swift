@@ -1,3 +1,4 @@
+import AgentAPI
 package import Planning
 package import Platform
 import Systems
@@ -29,8 +30,8 @@ package struct ServiceReturn: Sendable {
         report: Reporter
     ) async throws {
         try await time.poll(within: timeout, every: .seconds(1), telling: { await report("waiting for \($0)") }) {
-            guard let status = try? await hosts.ask(AgentRequest("GET", "/v1/estate"), as: EstateStatus.self),
-                let routes = try? await hosts.ask(AgentRequest("GET", "/v1/routes?check=true"), as: [RouteStatus].self)
+            guard let status = try? await hosts.ask(StatusAPI.estate),
+                let routes = try? await hosts.ask(EdgeAPI.routes.query("check", true))
             else { return .waiting("an agent to answer") }
             let missing = missing(in: status, routes: routes)
             return missing.isEmpty ? .done(()) : .waiting(missing.joined(separator: ", "))

@@ -1,3 +1,4 @@
+import AgentAPI
 import FoundationEssentials
 package import Planning
 import Systems
@@ -36,8 +37,6 @@ package struct RouteFollower: Sendable {
     }
 
     private func look() async -> [RouteStatus] {
-        let request = AgentRequest("GET", "/v1/routes?check=true")
-        guard let text = try? await hosts.agent(request, on: host, within: 5) else { return [] }
-        return (try? StatusCoding.read([RouteStatus].self, from: Data(text.utf8))) ?? []
+        (try? await hosts.ask(EdgeAPI.routes.query("check", true), of: [host], within: 5)) ?? []
     }
 }

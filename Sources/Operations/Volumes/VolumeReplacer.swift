@@ -1,3 +1,4 @@
+import AgentAPI
 import FoundationEssentials
 package import Planning
 package import Systems
@@ -86,7 +87,7 @@ package struct VolumeReplacer: Sendable {
     }
 
     private func volumes() async throws -> EstateVolumes {
-        try await hosts.ask(AgentRequest("GET", "/v1/estate/volumes"), as: EstateVolumes.self)
+        try await hosts.ask(VolumesAPI.estate)
     }
 
     /// Where nobody answers for a while, nothing is known.
@@ -151,15 +152,13 @@ extension VolumeReplacer {
         try refuseStopped()
         await report("\(other.name) takes the place of \(name)")
         let order = VolumeOrder(volume: name, who: who, other: other.name, aside: aside)
-        let body = String(decoding: try StatusCoding.encoder().encode(order), as: UTF8.self)
-        let request = AgentRequest("POST", "/v1/volumes/replace", body: body)
         var able = ArraySlice(other.host.map { [$0] } ?? hosts.reachable)
         var last = Failure(.unreachable, "no host can replace \(name)", next: "trivet status")
         try await time.poll(within: .seconds(60), every: .seconds(1), telling: { await report("waiting: \($0)") }) {
             guard let host = able.first else { throw last }
             do {
                 // Docker's mounts under way may hold it up for so long.
-                let reply = try await hosts.ask(request, of: [host], as: VolumeReply.self, within: 150)
+                let reply = try await hosts.ask(VolumesAPI.replace, order, of: [host], within: 150)
                 guard let failure = reply.failure else { return .done(()) }
                 guard failure.kind == .refused, !isStopping() else { throw failure }
                 last = failure

@@ -1,6 +1,6 @@
 internal import Escaping
 internal import Planning
-internal import Systems
+package import Systems
 
 /// One log that an agent has, and whose lines of it are wanted.
 package struct LogTarget: Sendable, Hashable {
@@ -27,7 +27,7 @@ package struct LogTarget: Sendable, Hashable {
     package var isContainer: Bool { query.hasPrefix("container=") }
 
     /// That it cannot be read stands among its lines, as Docker's own remarks do.
-    func remark(_ error: any Error) -> LogEntry {
+    package func remark(_ error: any Error) -> LogEntry {
         let name = source ?? query.split(separator: "=").last.map(String.init) ?? ""
         let words = "\(error)".split(whereSeparator: \.isNewline).joined(separator: " ")
         return LogEntry(source: name, host: host ?? "", stream: "stderr", time: "", text: words)
@@ -35,7 +35,7 @@ package struct LogTarget: Sendable, Hashable {
 
     package var isWhole: Bool { source == nil && host == nil }
 
-    func includes(_ line: LogEntry) -> Bool {
+    package func includes(_ line: LogEntry) -> Bool {
         (source == nil || source == line.source) && (host == nil || host == line.host)
     }
 }
@@ -53,5 +53,5 @@ package struct LogRange: Sendable, Equatable {
         self.until = until
     }
 
-    func contains(_ time: LogTime) -> Bool { time >= since ?? time && time <= until ?? time }
+    package func contains(_ time: LogTime) -> Bool { time >= since ?? time && time <= until ?? time }
 }

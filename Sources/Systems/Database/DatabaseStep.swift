@@ -105,23 +105,8 @@ extension DatabaseWork {
 
     /// Has a host's agent recover the cluster from its data.
     package static func recover(_ order: DatabaseOrder, _ host: String, of hosts: any HostAccess) async throws {
-        let body = String(decoding: try StatusCoding.encoder().encode(order), as: UTF8.self)
-        _ = try await Self.order("/v1/database/recover", body, host, of: hosts, within: 900)
-    }
-
-    private static func order(
-        _ path: String,
-        _ body: String,
-        _ host: String,
-        of hosts: any HostAccess,
-        within seconds: Double
-    ) async throws -> DatabaseReply {
-        let text = try await hosts.agent(AgentRequest("POST", path, body: body), on: host, within: seconds)
-        guard let reply = try? StatusCoding.decoder().decode(DatabaseReply.self, from: Data(text.utf8)) else {
-            throw Failure(.failed, "the agent has another version", next: "trivet apply")
-        }
+        let reply = try await hosts.ask(DatabaseAPI.recover, order, of: [host], within: 900)
         if let failure = reply.failure { throw failure }
-        return reply
     }
 
     /// Restarts one member, or starts it, and waits until it is synced.
@@ -159,7 +144,9 @@ extension DatabaseWork {
 
     /// - Returns: to whom the routers write now; nil while no router says.
     private func leave(_ host: String) async throws -> String? {
-        try await Self.order("/v1/database/leave", "{}", host, of: hosts, within: 15).writer
+        let reply = try await hosts.ask(DatabaseAPI.leave, of: [host], within: 15)
+        if let failure = reply.failure { throw failure }
+        return reply.writer
     }
 
     private func donors(for host: String, _ seen: GaleraSeen, writer: String?) -> [String] {

@@ -107,8 +107,7 @@ package struct CloudflareAccess: Sendable {
     }
 
     private func status(of host: String, _ hosts: any HostAccess) async throws -> TunnelStatus? {
-        let text = try await hosts.agent(AgentRequest("GET", "/v1/tunnel"), on: host, within: 5)
-        return try? StatusCoding.decoder().decode(TunnelStatus.self, from: Data(text.utf8))
+        try await hosts.ask(TunnelAPI.host, of: [host], within: 5)
     }
 
     private func changes(of resources: [Resource], on host: String, _ hosts: any HostAccess) async throws -> [Plan.Step]

@@ -1,3 +1,4 @@
+package import Platform
 internal import Synchronization
 package import Systems
 
@@ -43,7 +44,8 @@ package final class LogReader: Sendable {
             for target in targets {
                 group.addTask { [query] in
                     do {
-                        try await ask("/v1/logs?\(target.query)\(query)") { line in self.change(target) { $0.add(line) }
+                        try await ask(SwarmAPI.logs.query(encoded: "\(target.query)\(query)").target) { line in
+                            self.change(target) { $0.add(line) }
                         }
                         return nil
                     } catch {
@@ -87,7 +89,7 @@ package final class LogReader: Sendable {
         if isLive { query += "&live=true" }
         // Where no line was read all are new.
         if let tail = range.tail, isLive || (tail == 0 && newest == nil) { query += "&tail=\(tail)" }
-        return "/v1/logs?\(target.query)&follow=1\(query)"
+        return SwarmAPI.logs.query(encoded: "\(target.query)&follow=1\(query)").target
     }
 
     private func change<Result: Sendable>(_ target: LogTarget, _ body: (inout LogPast) -> Result) -> Result {

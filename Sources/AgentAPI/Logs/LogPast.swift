@@ -1,3 +1,4 @@
+import Platform
 import Systems
 
 /// What one log said so far, in the order of time, and up to where each task's lines are known.

@@ -1,0 +1,11 @@
+package import Systems
+
+package enum BackupsAPI {
+    package static let host = AgentRoute<NoContent, HostBackups>(.get, "/v1/backups")
+    package static let estate = AgentRoute<NoContent, EstateBackups>(.get, "/v1/estate/backups")
+    package static let start = AgentRoute<BackupJob, BackupReply>(.post, "/v1/backups/start", bodyLimit: 1 << 16)
+    /// Asks for backups of these items now.
+    package static let request = AgentRoute<[BackupItem], [HostBackups.Wish]>(.post, "/v1/estate/backups/wishes")
+    /// Passes such requests on to a peer, because any agent may lead next.
+    package static let shareRequests = AgentRoute<[HostBackups.Wish], NoContent>(.post, "/v1/backups/wishes")
+}

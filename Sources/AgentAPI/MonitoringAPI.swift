@@ -1,0 +1,18 @@
+package import EngineTypes
+package import Systems
+
+package enum MonitoringAPI {
+    package static let alerts = AgentRoute<NoContent, AlertsReport>(.get, "/v1/estate/alerts")
+    package static let day = AgentRoute<NoContent, EstateDay>(.get, "/v1/estate/day")
+    package static let watches = AgentRoute<NoContent, [AlertsReport.Watch]>(.get, "/v1/watches")
+    package static let silence = AgentRoute<SilenceOrder, NoContent>(.post, "/v1/alerts/silences", bodyLimit: 1 << 16)
+    package static let endSilence = AgentRoute<NoContent, NoContent>(.post, "/v1/alerts/silences/:id/end")
+    package static let test = AgentRoute<NoContent, NoContent>(.post, "/v1/alerts/test")
+    package static let shareHeartbeats = AgentRoute<String, NoContent>(.post, "/v1/heartbeats")
+    /// A job reports success.
+    package static let heartbeat = AgentRoute<NoContent, String>(.post, "/v1/heartbeats/:secret")
+    /// A job reports `start`, `fail` or an exit code.
+    package static let heartbeatWithResult = AgentRoute<NoContent, String>(.post, "/v1/heartbeats/:secret/:word")
+    /// Everything below this path is passed on to a Prometheus, for Grafana.
+    package static let prometheus = AgentRoute<NoContent, JSONValue>(.get, "/v1/prometheus")
+}

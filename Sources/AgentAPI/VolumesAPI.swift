@@ -1,0 +1,20 @@
+package import Systems
+
+package enum VolumesAPI {
+    package static let host = AgentRoute<NoContent, HostVolumes>(.get, "/v1/volumes")
+    package static let estate = AgentRoute<NoContent, EstateVolumes>(.get, "/v1/estate/volumes")
+    /// This host's containers, including stopped ones, by volume.
+    package static let users = AgentRoute<NoContent, [String: [VolumeStatus.User]]>(.get, "/v1/volumes/users")
+    package static let holds = AgentRoute<NoContent, HostHolds>(.get, "/v1/volumes/holds")
+    /// Takes `volume`.
+    package static let snapshots = AgentRoute<NoContent, VolumeReply>(.get, "/v1/volumes/snapshots")
+
+    package static let remove = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/remove")
+    package static let restore = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/restore")
+    package static let replace = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/replace")
+    package static let quota = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/quota")
+    package static let snapshot = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/snapshot")
+    /// Keeps containers away from a volume during a copy, and creates it if needed.
+    package static let beginFilling = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/fill")
+    package static let endFilling = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/filled")
+}
