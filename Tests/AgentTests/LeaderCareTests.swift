@@ -24,7 +24,8 @@ struct LeaderCareTests {
         let gates = try CephGateTests.Fixture()
         defer { gates.end() }
         let commands = Mutex<[Command]>([])
-        let care = LeaderCare(journal: gates.journal, host: "h1", isLeader: { true }, nodes: { [] }) { command in
+        let care = LeaderCare(journal: gates.journal, host: "h1", leader: LeaderTask { true }, nodes: { [] }) {
+            command in
             commands.withLock { $0.append(command) }
             let lines = complaints.map { "\($0) h1 dockerd[7]: agent: session failed: dispatcher is stopped\n" }
             return CommandResult(status: 0, output: command.executable == "journalctl" ? lines.joined() : "")
@@ -43,7 +44,8 @@ struct LeaderCareTests {
         }
         let nodes = try await Docker.Client.patient(docker.path).nodes().map { $0.status(FenceServicesTests.settings) }
         let ended = Mutex<[String]>([])
-        let care = LeaderCare(journal: gates.journal, host: "h1", isLeader: { true }, nodes: { nodes }) { command in
+        let care = LeaderCare(journal: gates.journal, host: "h1", leader: LeaderTask { true }, nodes: { nodes }) {
+            command in
             ended.withLock { $0 += command.arguments.suffix(3) }
             return CommandResult(status: 0, output: "ESTAB 0 0 10.78.0.1:2377 10.78.0.2:48108\n")
         }

@@ -106,7 +106,7 @@ struct PeerOrdersTests {
                 volumes: { VolumeConfig(engine: .directory) }
             ),
             dependencies: BackupKeeper.Dependencies(
-                isLeader: { false },
+                leader: LeaderTask { false },
                 isWriter: { false },
                 isAlone: true,
                 services: { nil },

@@ -100,7 +100,7 @@ struct VolumeServicesTests {
             journal: fixture.journal,
             logger: fixture.logger,
             full: NewsBoard([]),
-            isLeader: { isLeader }
+            leader: LeaderTask { isLeader }
         )
     }
 

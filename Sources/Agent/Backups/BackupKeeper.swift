@@ -11,7 +11,7 @@ internal import Systems
 /// leader goes on from what the repository has.
 actor BackupKeeper: Service {
     struct Dependencies: Sendable {
-        var isLeader: @Sendable () async -> Bool
+        var leader: LeaderTask
         var isWriter: @Sendable () async -> Bool
         /// Whether the estate has one host.
         var isAlone: Bool
@@ -45,10 +45,21 @@ actor BackupKeeper: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             var isBusy = false
-            while (try? await Beat.wait(for: self.wake, isBusy ? .seconds(1) : .seconds(30))) != nil {
+            await self.dependencies.leader.run("scheduling backups") {
+                try await Beat.wait(for: self.wake, isBusy ? .seconds(1) : .seconds(30))
+            } leading: {
                 isBusy = await self.pass()
+            } following: {
+                isBusy = false
+                await self.forget()
             }
         }
+    }
+
+    private func forget() {
+        shelf = nil
+        problems.put([])
+        times.put([:])
     }
 
     func wish(_ new: [HostBackups.Wish]) {
@@ -60,7 +71,7 @@ actor BackupKeeper: Service {
     }
 
     func own() async -> HostBackups {
-        let leads = await dependencies.isLeader()
+        let leads = await dependencies.leader.isLeader()
         return HostBackups(
             host: runner.host,
             offers: await offered() + swarmOffered(),
@@ -84,10 +95,8 @@ actor BackupKeeper: Service {
 
     /// - Returns: whether something is under way, after which there may be more to do.
     private func pass() async -> Bool {
-        guard let settings = runner.settings(), await dependencies.isLeader() else {
-            shelf = nil
-            problems.put([])
-            times.put([:])
+        guard let settings = runner.settings() else {
+            forget()
             return false
         }
         if settings.target != place { shelf = nil }

@@ -1,3 +1,4 @@
+internal import Logging
 internal import AgentAPI
 internal import Estate
 internal import FoundationEssentials
@@ -32,7 +33,7 @@ struct BackupsPart: AgentPart {
         let keeper = BackupKeeper(
             runner: runner,
             dependencies: BackupKeeper.Dependencies(
-                isLeader: { await table.isLeader(settings.address) },
+                leader: context.leader,
                 isWriter: isWriter,
                 isAlone: peers.all.isEmpty,
                 services: { await table.lastReading()?.services.count },
@@ -42,9 +43,13 @@ struct BackupsPart: AgentPart {
                     return answers.map { ($0.peer.name, $0.value) }
                 },
                 start: { job, host in
-                    if host == settings.host { return _ = try? await runner.start(job) }
-                    guard let peer = peers.all.first(where: { $0.name == host }) else { return }
-                    _ = await peers.ask(peer, BackupsAPI.start, job)
+                    await context.logger.attempt("\(job) on \(host)") {
+                        if host == settings.host { return try await runner.start(job) }
+                        guard let peer = peers.all.first(where: { $0.name == host }) else { return }
+                        if let failure = try await peers.ask(peer, BackupsAPI.start, job).get().failure {
+                            throw failure
+                        }
+                    }
                 }
             )
         )

@@ -25,7 +25,7 @@ struct BalancePart: AgentPart, Service {
 
     func addRoutes(to router: Router<BasicRequestContext>) {
         router.serve(BalanceAPI.plan) { _ in
-            try await look().balance.plan(isAsked: true)
+            try await balance(of: estateStatus()).plan(isAsked: true)
         }
         router.serve(BalanceAPI.move) { call in
             let move = try await call.body()
@@ -41,41 +41,53 @@ struct BalancePart: AgentPart, Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            // Every manager notes returns, since any may lead when the time has come.
-            var (usable, due, next) = (
-                Set<String>?.none, ContinuousClock.Instant?.none, ContinuousClock.now + .seconds(30)
-            )
-            while (try? await Beat.wait(.seconds(5))) != nil {
-                guard let reading = await context.table.lastReading() else { continue }
-                let now = Set(reading.nodes.filter { $0.state != .down && $0.availability == .active }.map(\.name))
-                if !now.isSubset(of: usable ?? now) { due = context.settings.rebalance.map { .now + .seconds($0) } }
-                usable = now
-                if let time = due, .now - time > .seconds(6 * 3600) { due = nil }
-                guard await context.table.isLeader(context.settings.address) else {
-                    warnings.put([])
-                    continue
-                }
-                // The leader before was lost in the middle of a move.
-                for id in await store.isMoving ? [] : reading.balancing { try? await end(id) }
-                let isDue = due.map { $0 <= .now } ?? false
-                guard isDue || next <= .now, let (balance, status) = try? await look() else { continue }
-                next = .now + .seconds(600)
-                guard isDue else { continue }
-                if status.gate != nil || !status.unsettled.isEmpty || ApplyLock.holder != nil {
-                    try? await Task.sleep(for: .seconds(20))
-                } else if let move = balance.plan(isAsked: false).moves.first {
-                    do { try await perform(move) } catch {
-                        context.logger.warning("no balance", metadata: ["problem": "\(error)"])
-                    }
-                } else {
-                    due = nil
-                }
+            let time = Stopwatch()
+            var schedule = BalanceSchedule(delay: context.settings.rebalance.map { .seconds($0) })
+            await context.leader.run("rebalancing") {
+                try await Beat.wait(.seconds(5))
+                if let hosts = await usableHosts() { schedule.observe(usable: hosts, now: time.now()) }
+            } leading: {
+                await endAbandonedMoves()
+                try await pass(&schedule, time)
+            } following: {
+                warnings.put([])
             }
         }
     }
 
-    private func look() async throws -> (balance: Balance, status: EstateStatus) {
-        let status = try await agent.get(StatusAPI.estate.query("followed", true))
+    private func usableHosts() async -> Set<String>? {
+        guard let nodes = await context.table.lastReading()?.nodes else { return nil }
+        return Set(nodes.filter { $0.state != .down && $0.availability == .active }.map(\.name))
+    }
+
+    /// The previous leader may have been lost in the middle of a move.
+    private func endAbandonedMoves() async {
+        guard await !store.isMoving, let reading = await context.table.lastReading() else { return }
+        for service in reading.balancing {
+            await context.logger.attempt("ending the move of \(service)") { try await end(service) }
+        }
+    }
+
+    private func pass(_ schedule: inout BalanceSchedule, _ time: Stopwatch) async throws {
+        guard let work = schedule.work(now: time.now()) else { return }
+        let status = try await estateStatus()
+        let balance = try await balance(of: status)
+        schedule.didCheck(now: time.now())
+        guard work == .rebalance else { return }
+        if status.gate != nil || !status.unsettled.isEmpty || ApplyLock.holder != nil {
+            try await time.sleep(.seconds(20))
+        } else if let move = balance.plan(isAsked: false).moves.first {
+            try await perform(move)
+        } else {
+            schedule.didRebalance()
+        }
+    }
+
+    private func estateStatus() async throws -> EstateStatus {
+        try await agent.get(StatusAPI.estate.query("followed", true))
+    }
+
+    private func balance(of status: EstateStatus) async throws -> Balance {
         let running = try await agent.get(SwarmAPI.estateContainers).containers.filter {
             $0.state == .running && !$0.service.isEmpty
         }
@@ -104,7 +116,7 @@ struct BalancePart: AgentPart, Service {
         }
         let balance = Balance(memory: memory, services: services)
         warnings.put(balance.warnings)
-        return (balance, status)
+        return balance
     }
 
     private func peaks() async -> [String: Int] {
@@ -129,7 +141,7 @@ struct BalancePart: AgentPart, Service {
             try await context.docker.change(service: move.service) { move.begin(&$0, nodes: nodes) }
             try await follow(move, from: nodes.filter { $0.name == move.from }.map(\.id), known: known)
         }
-        try? await end(move.service)
+        await context.logger.attempt("ending the move of \(move.service)") { try await end(move.service) }
         await store.endMove()
         try result.get()
         await context.journal.note(

@@ -1,3 +1,4 @@
+internal import Logging
 internal import Estate
 internal import FoundationEssentials
 internal import Hosts
@@ -181,7 +182,9 @@ actor DatabaseKeeper: Service {
         let all = Set(seen.hosts.values.flatMap(\.forks))
         let current = formation.current(all.sorted { $0.from.change < $1.from.change }, seen)
         guard Set(current) != Set(own.forks) else { return }
-        _ = try? await dependencies.run(DatabaseCommands.note(current))
+        await Logger.agent.attempt("noting the cluster's state") {
+            try await dependencies.run(DatabaseCommands.note(current))
+        }
     }
 
     /// Into the journal, once.
@@ -244,7 +247,10 @@ extension DatabaseKeeper {
     /// A host is gone, and its sessions would keep their locks for as long as it is away.
     func lose(_ peer: Peers.Peer) async {
         guard own?.unit == .running,
-            (try? await dependencies.run(DatabaseCommands.endConnections(from: peer.address))) != nil
+            await Logger.agent.attempt(
+                "ending the database connections of \(peer.name)",
+                { try await dependencies.run(DatabaseCommands.endConnections(from: peer.address)) }
+            ) != nil
         else { return }
         await journal.note(what: "connections ended", subject: peer.name, detail: "it is gone, and held its locks")
     }
@@ -269,7 +275,7 @@ extension DatabaseKeeper {
             subject: host,
             detail: order.without.isEmpty ? "" : "without \(order.without.joined(separator: ", "))"
         )
-        try? await journal.record(note)
+        await Logger.agent.attempt("recording an event") { try await journal.record(note) }
         want()
     }
 

@@ -1,3 +1,4 @@
+internal import Logging
 internal import EngineTypes
 internal import AsyncHTTPClient
 internal import FoundationEssentials
@@ -47,7 +48,7 @@ struct DatabasePart: AgentPart {
                 others: { await Self.others(peers) },
                 ask: { host, claim in await Self.ask(host, claim, peers) },
                 writer: { await writer.writer },
-                makeWay: { _ = try? await writer.leave() },
+                makeWay: { await Logger.agent.attempt("moving the writer away") { try await writer.leave() } },
                 room: { HostFacts.disk(DatabaseNames.data).map { $0.total - $0.used } },
                 holdsUp: {
                     writer.news.value.router?.members.first { $0.name == settings.host }?.holdsUp ?? false

@@ -1,3 +1,4 @@
+internal import Logging
 internal import Dispatch
 internal import FoundationEssentials
 internal import Hosts
@@ -87,8 +88,14 @@ struct MemberLook: Sendable {
     }
 
     private func noteRun() {
-        for path in [DatabaseNames.position, DatabaseNames.wanted] { try? HostFile.remove(root + path) }
-        if !has(DatabaseNames.ran) { try? HostFile.write(root + DatabaseNames.ran, [], owner: nil, group: nil) }
+        for path in [DatabaseNames.position, DatabaseNames.wanted] {
+            Logger.agent.attempt("removing \(path)") { try HostFile.remove(root + path) }
+        }
+        if !has(DatabaseNames.ran) {
+            Logger.agent.attempt("noting that MariaDB has run") {
+                try HostFile.write(root + DatabaseNames.ran, [], owner: nil, group: nil)
+            }
+        }
     }
 
     /// - Parameter start: of the server, in microseconds of the monotonic clock.

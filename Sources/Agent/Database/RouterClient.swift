@@ -1,3 +1,4 @@
+internal import Logging
 internal import AsyncHTTPClient
 internal import Engines
 internal import FoundationEssentials
@@ -50,9 +51,13 @@ struct RouterClient: Sendable {
     /// One that does not hear it says so by what it says of itself next.
     func tell(_ assignment: WriterAssignment) async {
         guard let body = try? JSONEncoder().encode(assignment) else { return }
-        _ = try? await wire.send(.put, "/v1/writer", body: Array(body))
+        await Logger.agent.attempt("telling the router its writer") {
+            try await wire.send(.put, "/v1/writer", body: Array(body))
+        }
     }
 
     /// Has it ask all members at once how they are.
-    func lookAround() async { _ = try? await wire.send(.post, "/v1/look") }
+    func lookAround() async {
+        await Logger.agent.attempt("having the router check its members") { try await wire.send(.post, "/v1/look") }
+    }
 }

@@ -16,19 +16,24 @@ struct AnchorKeeper: Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            while (try? await context.table.doze(.seconds(5))) != nil {
-                do {
-                    if isWanted { try await makeImage() }
-                    if await context.table.isLeader(context.settings.address), await isCalm { try await tend() }
-                } catch let failure as Docker.Failure
-                    where [.unreachable, .timedOut, .notManager].contains(failure.code)
-                {
-                    continue
-                } catch {
-                    context.logger.warning("no anchor: failovers take longer", metadata: ["problem": "\(error)"])
+            await context.leader.run("keeping the anchor service, without which failovers take longer") {
+                try await context.table.doze(.seconds(5))
+            } leading: {
+                try await unlessDockerIsDown {
+                    try await makeImage()
+                    if await isCalm { try await tend() }
                 }
+            } following: {
+                await context.logger.attempt("making the anchor's image") { try await unlessDockerIsDown(makeImage) }
             }
         }
+    }
+
+    /// `trivet status` already reports a Docker that is down or has no quorum.
+    private func unlessDockerIsDown(_ body: () async throws -> Void) async throws {
+        do { try await body() } catch let failure as Docker.Failure
+            where [.unreachable, .timedOut, .notManager].contains(failure.code)
+        {}
     }
 
     /// With fewer than three hosts nothing moves early.
@@ -44,7 +49,7 @@ struct AnchorKeeper: Service {
 
     /// The host's own `sleep` with its libraries.
     private func makeImage() async throws {
-        guard try await docker.config(image: Docker.Anchor.image) == nil else { return }
+        guard isWanted, try await docker.config(image: Docker.Anchor.image) == nil else { return }
         let script = #"files=$(ldd "$1" | grep -o '/[^ ]*') && tar -ch "$1" $files | docker import - "$2""#
         try await Shell.check(Command("sh", ["-c", script, "-", Self.program, Docker.Anchor.image], timeout: 60))
     }

@@ -1,3 +1,4 @@
+internal import Logging
 internal import AgentAPI
 internal import FoundationEssentials
 internal import Hummingbird
@@ -60,7 +61,7 @@ struct FenceHandlers: Sendable {
 
     /// Whoever asks waits two seconds; what takes longer may come to pass all the same, and shows in the lock.
     private func answer(on volume: String) async -> Handover.Answer {
-        switch try? await keeper.yield(volume) {
+        switch await Logger.agent.attempt("giving up the volume \(volume)", { try await keeper.yield(volume) }) {
         case .free?: .letGo
         case .unsure?: .unsure
         // Its lock could not be broken: it is as good as held.

@@ -1,3 +1,4 @@
+internal import Logging
 internal import AgentAPI
 internal import FoundationEssentials
 internal import Hosts
@@ -11,7 +12,7 @@ struct IsolationKeeper: Service {
     let peers: Peers
     let suspects: Suspects
     let journal: Journal
-    var run: @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }
+    var run: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
 
     func run() async throws {
         // Two hosts have no third that could see both.

@@ -1,3 +1,4 @@
+internal import Logging
 internal import Engines
 internal import FoundationEssentials
 internal import Hosts
@@ -17,7 +18,7 @@ struct MonitorCare: Service {
     let journal: Journal
     var monitor: @Sendable () -> Ceph.Monitor?
     var operations: @Sendable () -> Ceph.Operations?
-    var run: @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }
+    var run: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
     var now: @Sendable () -> Date = { Date() }
 
     init(settings: AgentSettings, journal: Journal) {

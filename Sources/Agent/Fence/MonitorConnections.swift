@@ -1,3 +1,4 @@
+internal import Logging
 internal import Hosts
 internal import Planning
 internal import Systems
@@ -9,7 +10,7 @@ internal import Systems
 /// the only cost is a new connection.
 struct MonitorConnections: Sendable {
     let mount: @Sendable () -> MountedFiles?
-    var run: @Sendable (Command) async -> Void = { _ = try? await Shell.run($0) }
+    var run: @Sendable (Command) async -> Void = { await Logger.agent.run($0) }
 
     func close(to address: String) async {
         guard mount()?.isKernelClient == true else { return }

@@ -1,3 +1,4 @@
+internal import Logging
 internal import Hosts
 internal import Planning
 internal import Systems
@@ -11,7 +12,7 @@ protocol MountUnit: Sendable {
 
 struct SystemdMountUnit: MountUnit {
     var isKernelClient: @Sendable () -> Bool = { MountTable.own().type(at: VolumeConfig.root) == "ceph" }
-    var run: @Sendable (Command) async -> Void = { _ = try? await Shell.run($0) }
+    var run: @Sendable (Command) async -> Void = { await Logger.agent.run($0) }
 
     func stop() async {
         if isKernelClient() {

@@ -1,3 +1,4 @@
+internal import Logging
 internal import Hosts
 internal import Planning
 internal import ServiceLifecycle
@@ -8,7 +9,7 @@ struct FirewallWatch: Service {
     let journal: Journal
     var manifest: @Sendable () -> [Facts.Record] = { HostManifest.records() }
     var isGone: @Sendable (_ table: String) -> Bool = { Netfilter.lacks($0) }
-    var run: @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }
+    var run: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
     var clock: any Clock<Duration> = ContinuousClock()
 
     func run() async throws {

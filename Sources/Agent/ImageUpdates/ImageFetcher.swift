@@ -1,3 +1,4 @@
+internal import Logging
 internal import AgentAPI
 internal import Engines
 internal import Escaping
@@ -46,7 +47,10 @@ struct ImageFetcher: Sendable {
         }
         guard copies, let registry else { return image }
         let copy = ImageReference(ImageReference(ImageReference.origin(of: image)).copy(in: registry))
-        return (try? await docker.push(image: image, to: copy.repository, tag: copy.version)).map(copy.pinned) ?? image
+        let digest = await Logger.agent.attempt("copying \(image) to the registry") {
+            try await docker.push(image: image, to: copy.repository, tag: copy.version)
+        }
+        return digest?.map(copy.pinned) ?? image
     }
 
     /// A host that fails is left to Swarm.
@@ -60,7 +64,8 @@ struct ImageFetcher: Sendable {
 
     /// Has any host that still has the image copy it.
     func rescue(_ image: String) async -> String? {
-        if let copy = try? await fetch(image, copies: true), copy != image { return copy }
+        let own = await Logger.agent.attempt("fetching \(image)") { try await fetch(image, copies: true) }
+        if let copy = own, copy != image { return copy }
         for peer in peers.all {
             if let copy = await order(peer, ImageFetchRequest(image: image, copies: true)), copy != image,
                 ImageReference(copy).server == registry,
@@ -78,7 +83,9 @@ struct ImageFetcher: Sendable {
     }
 
     private func order(_ peer: Peers.Peer, _ order: ImageFetchRequest) async -> String? {
-        try? await peers.ask(peer, ImageUpdatesAPI.fetch, order, within: Self.patience).get()
+        await Logger.agent.attempt("having \(peer.name) pull \(order.image)") {
+            try await peers.ask(peer, ImageUpdatesAPI.fetch, order, within: Self.patience).get()
+        }
     }
 
     /// It becomes a part of Docker's addresses.

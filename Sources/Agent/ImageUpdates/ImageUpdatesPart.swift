@@ -99,17 +99,7 @@ struct ImageUpdatesPart: AgentPart {
         guard let unit = try await store.units().first(where: { $0.name == order.unit }) else { throw changed }
         let tasks = try await context.docker.tasks(filters: ["service": unit.services.map(\.id)]).map(\.id)
         try await store.change { memory in
-            let offer = order.verb == .back ? memory.runs[unit.name]?.offer : memory.offer(for: unit)
-            guard offer?.image == order.image else { throw changed }
-            switch order.verb {
-            case .now:
-                let refusal = memory.refusal(of: order.image, in: unit.settings.stack)
-                memory.refusals.removeAll { $0 == refusal }
-                memory.offers[unit.name]?.isAsked = true
-                memory.offers[unit.name]?.problem = nil
-            case .skip: memory.refuse(order.image, in: unit.settings.stack, because: "\(order.who) skipped it")
-            case .back: memory.fail(unit.name, because: "\(order.who) went back", isSure: true, known: tasks, at: nil)
-            }
+            guard memory.obey(order, for: unit, tasks: tasks) else { throw changed }
         }
         await context.journal.note(
             who: order.who,

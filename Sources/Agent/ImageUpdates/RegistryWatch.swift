@@ -1,3 +1,4 @@
+internal import Logging
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
@@ -12,7 +13,7 @@ actor RegistryWatch {
     private let deadline: Duration
     /// What a host that has the image says of it.
     private let local: @Sendable (String) async -> ImageFacts?
-    private let start = ContinuousClock.now
+    private let time: Stopwatch
     private var pauses: [String: RegistryPause] = [:]
     /// By unit, why nothing is known.
     private(set) var problems: [String: String] = [:]
@@ -21,18 +22,24 @@ actor RegistryWatch {
         store: UpdateStore,
         own: String?,
         deadline: Duration = .seconds(15),
+        time: Stopwatch = Stopwatch(),
         local: @escaping @Sendable (String) async -> ImageFacts?
     ) {
         self.store = store
         self.own = own
         self.deadline = deadline
+        self.time = time
         self.local = local
     }
 
     func look(at units: [UpdateUnit]) async {
         await withDiscardingTaskGroup { group in
             for (server, units) in Dictionary(grouping: units, by: \.lead.origin.server) {
-                group.addTask { try? await self.look(at: units, on: server) }
+                group.addTask {
+                    await Logger.agent.attempt("asking \(server) for new images") {
+                        try await self.look(at: units, on: server)
+                    }
+                }
             }
         }
     }
@@ -58,7 +65,7 @@ actor RegistryWatch {
     }
 
     private func look(at units: [UpdateUnit], on server: String) async throws {
-        if let pause = pauses[server], .now - start < pause.until { return }
+        if let pause = pauses[server], time.now() < pause.until { return }
         let login = store.logins[server].map { String(Digest.sha256("\($0.user):\($0.password)").prefix(8)) }
         let memory = try await store.read()
         let wasRefused = login != nil && memory.refusedLogins[server] == login
@@ -75,7 +82,7 @@ actor RegistryWatch {
             }
             pauses[server] = nil
         } catch let failure as Registry.Failure {
-            let pause = RegistryPause(failure, of: server, after: pauses[server], now: .now - start)
+            let pause = RegistryPause(failure, of: server, after: pauses[server], now: time.now())
             pauses[server] = pause
             for unit in units { problems[unit.name] = pause.words }
             guard !wasRefused, failure == .loginRefused || pause.isNews else { return }

@@ -1,3 +1,4 @@
+internal import Planning
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
@@ -8,7 +9,23 @@ internal import Systems
 
 /// The pace of updates, while this host's Docker leads the Swarm. Looking, preparing and judging go side by side: each may take minutes.
 struct UpdateKeeper: Service {
+    /// The pauses between passes. A signal ends a pause early, but not a cooldown.
+    private enum Pause {
+        static let idle = Duration.seconds(10)
+        static let ownRegistry = Duration.seconds(60)
+        static let ownRegistryCooldown = Duration.seconds(1)
+        static let otherRegistries = Duration.seconds(900)
+        static let hookCooldown = Duration.seconds(10)
+        /// However often the hook is called, other people's images are looked up only this often.
+        static let foreignImages = Duration.seconds(300)
+        static let start = Duration.seconds(60)
+        static let awaitedStart = Duration.seconds(5)
+        static let trial = Duration.seconds(1)
+        static let tidying = Duration.seconds(3600)
+    }
+
     let starter: UpdateStarter
+    var time = Stopwatch()
     /// Raised by the estate's registry, and by the hook for others.
     let pushed = WakeSignal(), called = WakeSignal()
     /// Raised when an update may begin, and when one has.
@@ -28,87 +45,87 @@ struct UpdateKeeper: Service {
         }
     }
 
-    /// - Parameter pass: returns the seconds after which it wants to run again, if it is not woken before.
-    private func lead(_ signal: WakeSignal, _ pass: () async throws -> Int) async {
-        var pause = 10
-        while (try? await Beat.wait(for: signal, .seconds(pause))) != nil {
-            pause = 10
-            guard await context.table.isLeader(context.settings.address) else {
-                await store.forget()
-                continue
-            }
-            do { pause = try await pass() } catch {
-                context.logger.warning("updates wait", metadata: ["problem": "\(error)"])
-            }
+    /// - Parameter pass: returns the pause until its next run.
+    private func lead(_ work: String, wokenBy signal: WakeSignal, _ pass: () async throws -> Duration) async {
+        var pause = Pause.idle
+        await context.leader.run(work) {
+            try await Beat.wait(for: signal, pause)
+            pause = Pause.idle
+        } leading: {
+            pause = try await pass()
+        } following: {
+            await store.forget()
         }
     }
 
     private func lookAtOwn() async {
-        await lead(pushed) {
+        await lead("checking the estate's registry", wokenBy: pushed) {
             let before = await store.known?.offers
             await starter.watch.look(
                 at: try await store.units().filter { $0.lead.origin.server == context.settings.registry }
             )
             if await store.known?.offers != before { offered.raise() }
-            try await Task.sleep(for: .seconds(1))
-            return 60
+            try await time.sleep(Pause.ownRegistryCooldown)
+            return Pause.ownRegistry
         }
     }
 
-    /// However often the hook is called, own images are asked for once in 10 s, and others once in 5 min.
     private func lookAtOthers() async {
-        var next = ContinuousClock.now
-        await lead(called) {
-            let isAll = next <= .now
+        var nextFullCheck = time.now()
+        await lead("checking other registries", wokenBy: called) {
+            let isFull = nextFullCheck <= time.now()
             let units = try await store.units().filter {
-                $0.lead.origin.server != context.settings.registry && (isAll || $0.isOwn)
+                $0.lead.origin.server != context.settings.registry && (isFull || $0.isOwn)
             }
-            guard !units.isEmpty else { return 300 }
-            if isAll { next = .now + .seconds(300) }
+            guard !units.isEmpty else { return Pause.foreignImages }
+            if isFull { nextFullCheck = time.now() + Pause.foreignImages }
             await starter.watch.look(at: units)
             offered.raise()
-            try await Task.sleep(for: .seconds(10))
-            return 900
+            try await time.sleep(Pause.hookCooldown)
+            return Pause.otherRegistries
         }
     }
 
     private func start() async {
-        var last = (time: Date(), instant: ContinuousClock.now)
-        var tidied = (at: ContinuousClock.now, runs: [String: UpdateRun]())
-        await lead(offered) {
-            let (now, passed) = (Date(), (.now - last.instant) / .seconds(1))
-            // After a longer time another host may have led, and noted the jump.
-            let jump = passed < 1200 ? now.timeIntervalSince(last.time) - passed : 0
-            if let known = await store.known, known == UpdateMemory() {
-                last = (now, .now)
-                return 60
-            }
-            let names = await context.table.lastReading().map { Set($0.view.services.map(\.name)) }
-            let memory = try await store.change {
-                $0.shift(by: abs(jump) > 60 ? jump : 0, now: now)
-                if let names { $0.keep(names) }
-            }
-            last = (Date(), .now)
+        var clock = ClockWatch(date: Date(), elapsed: time.now())
+        var tidiedAt = time.now()
+        var tidiedRuns: [String: UpdateRun] = [:]
+        await lead("starting image updates", wokenBy: offered) {
+            let now = Date()
+            let memory = try await refreshMemory(jump: clock.jump(date: now, elapsed: time.now()), now: now)
+            clock = ClockWatch(date: Date(), elapsed: time.now())
+            guard let memory else { return Pause.start }
             let isSoon = memory.offers.isEmpty ? false : try await starter.pass()
             if isSoon { begun.raise() }
             try await send(memory.due(now: now, zone: LocalZone.offset(at: now)))
-            if memory.runs != tidied.runs || .now - tidied.at > .seconds(3600) {
-                tidied = (.now, memory.runs)
+            if memory.runs != tidiedRuns || time.now() - tidiedAt > Pause.tidying {
+                tidiedAt = time.now()
+                tidiedRuns = memory.runs
                 try await tidy(now: now)
             }
-            return isSoon ? 5 : 60
+            return isSoon ? Pause.awaitedStart : Pause.start
+        }
+    }
+
+    /// Corrects a jump of the clock and forgets removed services. Returns nil, without asking the Swarm, while nothing is recorded.
+    private func refreshMemory(jump: Double, now: Date) async throws -> UpdateMemory? {
+        guard await store.known != UpdateMemory() else { return nil }
+        let services = await context.table.lastReading().map { Set($0.view.services.map(\.name)) }
+        return try await store.change { memory in
+            memory.shift(by: jump, now: now)
+            if let services { memory.keep(services) }
         }
     }
 
     private func judge() async {
-        var runner = UpdateRunner(context: context, store: store, errors: starter.errors)
-        await lead(begun) {
-            guard await store.known?.active.isEmpty != true else { return 10 }
+        var runner = UpdateRunner(context: context, store: store, errors: starter.errors, time: time)
+        await lead("following an image update", wokenBy: begun) {
+            guard await store.known?.active.isEmpty != true else { return Pause.idle }
             if try await runner.pass() {
                 offered.raise()
                 pushed.raise()
             }
-            return 1
+            return Pause.trial
         }
     }
 

@@ -1,3 +1,4 @@
+internal import Logging
 internal import AgentAPI
 internal import Engines
 internal import Estate
@@ -22,42 +23,31 @@ struct UpdateStarter: Sendable {
     /// - Returns: whether an update has begun, or waits for something that may pass any moment.
     func pass() async throws -> Bool {
         let units = try await store.units()
-        guard !units.isEmpty else { return false }
-        let plain = UpdateChoice(memory: try await store.read(), now: Date(), zone: LocalZone.offset(at: Date()))
-        let offers = units.compactMap { unit in plain.memory.offer(for: unit).map { (unit, $0) } }
-        guard offers.contains(where: { !$1.isTold || plain.delay($0, $1) == nil }) else { return false }
+        guard !units.isEmpty, try await choiceWithoutStatus().needsStatus(for: units) else { return false }
         let choice = try await choice()
         try await store.change { memory in
-            for (unit, offer) in offers where !offer.isTold && memory.offers[unit.name]?.image == offer.image {
-                memory.offers[unit.name]?.isTold = true
-                let caution = choice.caution(unit, offer)
-                guard caution != nil || unit.settings.policy == .notify,
-                    memory.refusal(of: offer.image, in: unit.settings.stack) == nil
-                else { continue }
-                memory.notices.removeAll { $0.text.hasPrefix("\(unit.name) has a new") }
-                memory.tell(
-                    "\(unit.name) has a new image: \(caution ?? offer.change)",
-                    next: "trivet update \(unit.name) --now",
-                    at: choice.now
-                )
+            for candidate in choice.candidates(among: units) {
+                memory.announce(candidate, caution: choice.caution(candidate.unit, candidate.offer), now: choice.now)
             }
         }
-        guard let (unit, offer) = choice.next(among: units), await isFree else {
-            return offers.contains { $1.isAsked || $0.isOwn && choice.now.timeIntervalSince($1.since) < 300 }
+        guard let next = choice.next(among: units), await isFree else { return choice.isAwaited(among: units) }
+        do {
+            try await begin(next.unit, next.offer)
+        } catch {
+            context.logger.warning(
+                "an update could not begin",
+                metadata: ["service": "\(next.unit.name)", "cause": "\(error)"]
+            )
+            let cause = (error as? Planning.Failure)?.what ?? "\(error)"
+            try await store.change { $0.postpone(next.unit.name, because: cause, now: Date()) }
         }
-        do { try await begin(unit, offer) } catch {
-            let words = String(((error as? Planning.Failure)?.what ?? "\(error)").prefix(200))
-            try await store.change {
-                if $0.offers[unit.name]?.problem == nil {
-                    $0.tell("\(unit.name) cannot be updated: \(words)", next: "trivet update \(unit.name)", at: Date())
-                }
-                $0.offers[unit.name]?.isAsked = false
-                $0.offers[unit.name]?.problem = words
-                $0.offers[unit.name]?.problemAt = Date()
-            }
-        }
-        await store.note(nil, of: unit.name)
+        await store.note(nil, of: next.unit.name)
         return true
+    }
+
+    private func choiceWithoutStatus() async throws -> UpdateChoice {
+        let memory = try await store.read()
+        return UpdateChoice(memory: memory, now: Date(), zone: LocalZone.offset(at: Date()))
     }
 
     /// People go first.
@@ -65,8 +55,7 @@ struct UpdateStarter: Sendable {
 
     /// With all that the estate says.
     func choice() async throws -> UpdateChoice {
-        let now = Date()
-        var choice = UpdateChoice(memory: try await store.read(), now: now, zone: LocalZone.offset(at: now))
+        var choice = try await choiceWithoutStatus()
         guard !choice.memory.offers.isEmpty else { return choice }
         async let answer = try? agent.get(BackupsAPI.estate)
         let status = try await agent.get(StatusAPI.estate)
@@ -77,18 +66,14 @@ struct UpdateStarter: Sendable {
         }
         choice.unsettled = status.unsettled
         for item in backups?.items ?? [] {
-            // A night's backup may come a little later than that of the night before.
-            guard let saved = backups?.saved(item), now.timeIntervalSince(saved) < 26 * 3600,
+            guard let saved = backups?.saved(item),
+                choice.now.timeIntervalSince(saved) < UpdateChoice.Timeouts.recentBackup,
                 item.kind != .database || backups?.hosts.contains(where: { $0.hasChanges(since: saved) }) == true
             else { continue }
             choice.restorable.insert("\(item.kind.rawValue)/\(item.volume)")
         }
         if hasCeph { choice.restorable.formUnion(try volumes.config().volumes.keys.map { "volume/\($0)" }) }
-        let view = await context.table.lastReading()?.view ?? SwarmView()
-        let young = view.tasks.filter {
-            $0.isWanted && (0..<600).contains(now.timeIntervalSince1970 - Double($0.since ?? 0))
-        }.map(\.service)
-        choice.young = Set(view.services.filter { young.contains($0.id) }.map(\.name))
+        choice.noteYoungTasks(in: await context.table.lastReading()?.view ?? SwarmView())
         return choice
     }
 
@@ -111,22 +96,15 @@ struct UpdateStarter: Sendable {
             now: Date()
         )
         run.probed = await errors.visit(run.routes)
-        // What an image that was refused just now answered is no measure.
-        let last = await store.known?.runs[unit.name].flatMap {
-            $0.failure != nil && run.began.timeIntervalSince($0.began) < 1200 ? $0 : nil
-        }
-        run.errorsBefore = if let last { last.errorsBefore } else { await errors.count(run.routes, within: 600) }
+        let baseline = await store.known?.errorBaseline(of: unit.name, now: run.began)
+        run.errorsBefore = if let baseline { baseline } else { await errors.count(run.routes, within: 600) }
         run.mark = try await mark(of: unit.settings)
         run.known = try await context.docker.tasks(filters: ["service": unit.services.map(\.id)]).map(\.id)
         // A pull takes minutes.
         guard try await store.units().contains(where: { $0.name == unit.name && $0.image == unit.image }), await isFree,
             offer.isAsked || context.suspects.current.isEmpty
         else { return }
-        try await store.change { [run] in
-            guard $0.active.isEmpty, $0.refusal(of: offer.image, in: run.stack) == nil else { return }
-            $0.runs[unit.name] = run
-            $0.offers[unit.name]?.isAsked = false
-        }
+        try await store.change { [run] in $0.begin(run, of: unit.name) }
     }
 
     /// The image that runs, by a name that every host can get it by.

@@ -1,3 +1,4 @@
+internal import Logging
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
@@ -13,7 +14,7 @@ actor UpdateStore {
     /// As last read; nil since this host did not lead.
     private(set) var known: UpdateMemory?
     private var knownUnits: [UpdateUnit] = []
-    private var isChanging = false
+    private let lock = KeyedLock()
     /// By unit, what its update does now.
     private(set) var progress: [String: String] = [:]
     /// A task moves for balance.
@@ -52,9 +53,10 @@ actor UpdateStore {
 
     @discardableResult
     func change(_ edit: @Sendable (inout UpdateMemory) throws -> Void) async throws -> UpdateMemory {
-        while isChanging { try await Task.sleep(for: .milliseconds(20)) }
-        isChanging = true
-        defer { isChanging = false }
+        try await lock.take(Labels.updates) { try await readAndWrite(edit) }
+    }
+
+    private func readAndWrite(_ edit: @Sendable (inout UpdateMemory) throws -> Void) async throws -> UpdateMemory {
         let stored = try await docker.numbered(labelled: Labels.updates)
         let old =
             try stored.last.map { try StatusCoding.decoder().decode(UpdateMemory.self, from: Data($0.content)) }
@@ -68,7 +70,11 @@ actor UpdateStore {
                 content,
                 labels: [Labels.updates: ""]
             )
-            for old in stored { try? await docker.remove(config: "trivet_updates_\(old.number)") }
+            for old in stored {
+                await Logger.agent.attempt("removing an old record of updates") {
+                    try await docker.remove(config: "trivet_updates_\(old.number)")
+                }
+            }
         }
         known = new
         return new

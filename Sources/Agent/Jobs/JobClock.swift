@@ -9,8 +9,7 @@ internal import Systems
 struct JobClock: Service {
     let runner: JobRunner
     let table: TableKeeper
-    let address: String
-    let logger: Logger
+    let leader: LeaderTask
     let ended: @Sendable (JobRun) async -> Void
     private let memo = FileMemo<[Job]>()
 
@@ -23,11 +22,10 @@ struct JobClock: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             var begun: [String: Int] = [:]
-            while (try? await Beat.wait(.seconds(jobs.isEmpty ? 10 : 2))) != nil {
-                guard await table.isLeader(address) else { continue }
-                do { try await pass(&begun) } catch {
-                    logger.warning("jobs wait for the Swarm", metadata: ["problem": "\(error)"])
-                }
+            await leader.run("running scheduled jobs") {
+                try await Beat.wait(.seconds(jobs.isEmpty ? 10 : 2))
+            } leading: {
+                try await pass(&begun)
             }
         }
     }

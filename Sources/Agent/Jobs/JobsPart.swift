@@ -18,8 +18,7 @@ struct JobsPart: AgentPart {
         clock = JobClock(
             runner: JobRunner(docker: context.docker),
             table: context.table,
-            address: context.settings.address,
-            logger: context.logger
+            leader: context.leader
         ) { run in
             // Somebody who pauses a service needs no alert about its jobs.
             await heartbeats.take(

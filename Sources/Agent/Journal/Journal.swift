@@ -35,7 +35,9 @@ package actor Journal {
 
     /// What the agent itself has seen; a disk that is full costs the entry, never the agent.
     package func note(what: String, subject: String = "", detail: String = "") {
-        try? record(JournalNote(who: "agent", what: what, subject: subject, detail: detail))
+        Logger.agent.attempt("recording an event") {
+            try record(JournalNote(who: "agent", what: what, subject: subject, detail: detail))
+        }
     }
 
     package func record(_ note: JournalNote) throws {

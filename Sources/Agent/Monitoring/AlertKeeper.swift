@@ -12,20 +12,20 @@ struct AlertKeeper: Service {
     let journal: Journal
     /// What status says too: nothing but alerts knows of it.
     let problems: NewsBoard<[String]>
-    let isLeader: @Sendable () async -> Bool
+    let leader: LeaderTask
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            // What fired at the last look, by its fingerprint; nil before the first.
+            // The alerts of the last pass, by fingerprint. It is nil before the first pass.
             var firing: [String: String]?
-            while (try? await Beat.wait(.seconds(15))) != nil {
-                guard await isLeader() else {
-                    firing = nil
-                    problems.put([])
-                    continue
-                }
+            await leader.run("silencing drained hosts") {
+                try await Beat.wait(.seconds(15))
+            } leading: {
                 await record(&firing)
-                await silenceDrainedHosts()
+                try await silenceDrainedHosts()
+            } following: {
+                firing = nil
+                problems.put([])
             }
         }
     }
@@ -60,10 +60,10 @@ struct AlertKeeper: Service {
     }
 
     /// A silence ends by itself when no agent renews it.
-    private func silenceDrainedHosts() async {
+    private func silenceDrainedHosts() async throws {
         guard let nodes = try? await docker.nodes() else { return }
         let drained = Set(nodes.filter { $0.spec?.availability == .drain }.map(\.name))
-        try? await alertmanagers.any { alertmanager in
+        try await alertmanagers.any { alertmanager in
             let known = try await alertmanager.silences().filter {
                 $0.createdBy == Self.name && $0.status?.state == .active
             }

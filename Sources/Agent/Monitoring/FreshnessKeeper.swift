@@ -15,13 +15,17 @@ struct FreshnessKeeper: Service {
 
     let sources: FreshnessSources
     let board: NewsBoard<[Reading]>
-    let isLeader: @Sendable () async -> Bool
+    let leader: LeaderTask
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            repeat {
-                board.put(await isLeader() ? await readings() : [])
-            } while (try? await Beat.wait(.seconds(30))) != nil
+            await leader.run("checking freshness watches", startsAtOnce: true) {
+                try await Beat.wait(.seconds(30))
+            } leading: {
+                board.put(await readings())
+            } following: {
+                board.put([])
+            }
         }
     }
 

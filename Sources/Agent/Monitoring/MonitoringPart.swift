@@ -36,14 +36,12 @@ struct MonitoringPart: AgentPart {
             return
         }
         let (table, address) = (context.table, settings.address)
-        let isLeader: @Sendable () async -> Bool = {
-            await table.isLeader(address)
-        }
+
         var services: [any Service] = [
-            FreshnessKeeper(sources: FreshnessSources(), board: watches.freshness, isLeader: isLeader),
+            FreshnessKeeper(sources: FreshnessSources(), board: watches.freshness, leader: context.leader),
             watches.heartbeats,
             DiskHealth(board: disks),
-            StorageLook(board: files, isLeader: isLeader) {
+            StorageLook(board: files, leader: context.leader) {
                 await storage.status(upTo: .seconds(290), within: .seconds(10))
             },
             AlertKeeper(
@@ -51,7 +49,7 @@ struct MonitoringPart: AgentPart {
                 docker: context.docker,
                 journal: context.journal,
                 problems: problems,
-                isLeader: isLeader
+                leader: context.leader
             ),
         ]
         if settings.prometheuses?.contains(address) == true {

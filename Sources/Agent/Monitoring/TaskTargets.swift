@@ -1,3 +1,4 @@
+internal import Logging
 internal import Hosts
 internal import ServiceLifecycle
 internal import Systems
@@ -14,7 +15,11 @@ struct TaskTargets: Service {
                 // Without a manager that answers the last list stays.
                 guard let view = await table.lastReading()?.view else { continue }
                 let text = MetricsTargets.text(of: view)
-                if text != written, (try? HostFile.write(path, Array(text.utf8))) != nil { written = text }
+                if text != written,
+                    Logger.agent.attempt("writing \(path)", { try HostFile.write(path, Array(text.utf8)) }) != nil
+                {
+                    written = text
+                }
             } while (try? await table.doze(.seconds(5))) != nil
         }
     }

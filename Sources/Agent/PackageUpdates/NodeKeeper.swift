@@ -1,3 +1,4 @@
+internal import Logging
 internal import AgentAPI
 internal import Engines
 internal import FoundationEssentials
@@ -16,7 +17,7 @@ actor NodeKeeper {
 
     init(
         docker: any Docker.SwarmSource,
-        run: @escaping @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }
+        run: @escaping @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
     ) {
         self.docker = docker
         self.run = run

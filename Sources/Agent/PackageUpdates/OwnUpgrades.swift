@@ -1,3 +1,4 @@
+internal import Logging
 internal import AgentAPI
 internal import Estate
 internal import FoundationEssentials
@@ -17,7 +18,7 @@ struct OwnUpgrades: Service {
     let peers: Peers
     let leaveDatabase: @Sendable () async -> Void
     let journal: Journal
-    var run: @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }
+    var run: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
     var time: @Sendable () -> (weekday: Int, minute: Int) = Self.localTime
 
     /// What the agent remembers while it runs.

@@ -1,3 +1,4 @@
+internal import Logging
 internal import FoundationEssentials
 internal import Hosts
 internal import Planning
@@ -53,7 +54,9 @@ actor PackageUpdateWatch: Service {
         guard updates.since != since else { return }
         since = updates.since
         // Without it the time of waiting begins again, and no more.
-        try? HostFile.write(path, Array((since.map { "\($0.timeIntervalSince1970)" } ?? "").utf8))
+        Logger.agent.attempt("writing \(path)") {
+            try HostFile.write(path, Array((since.map { "\($0.timeIntervalSince1970)" } ?? "").utf8))
+        }
     }
 
     private static let lists = "/var/lib/apt/lists"

@@ -60,4 +60,6 @@ struct AgentContext: Sendable {
     let suspects: Suspects
     let table: TableKeeper
     let logger: Logger
+
+    var leader: LeaderTask { LeaderTask(logger: logger) { await table.isLeader(settings.address) } }
 }

@@ -1,3 +1,4 @@
+internal import Logging
 internal import FoundationEssentials
 internal import Hosts
 internal import Synchronization
@@ -24,7 +25,9 @@ final class OlderPeers: Sendable {
             guard left != names else { return }
             names = left
             // Without the file a restart would learn the same again within a second.
-            try? HostFile.write(path, Array(left.sorted().map { "\($0)\n" }.joined().utf8))
+            Logger.agent.attempt("writing \(path)") {
+                try HostFile.write(path, Array(left.sorted().map { "\($0)\n" }.joined().utf8))
+            }
         }
     }
 }

@@ -1,3 +1,4 @@
+internal import Logging
 internal import Hosts
 internal import Planning
 
@@ -28,7 +29,7 @@ struct QuickRefusal: Sendable {
 
         """
 
-    var run: @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }
+    var run: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
 
     /// Empties what an earlier agent left. Without nftables connections simply hang as they always did.
     func prepare() async {

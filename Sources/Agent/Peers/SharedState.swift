@@ -1,3 +1,4 @@
+internal import Logging
 internal import Systems
 internal import FoundationEssentials
 internal import Hosts
@@ -78,7 +79,7 @@ actor SharedState<Content: SharedContent>: Service {
     /// Without the file the others still know.
     private func save() {
         guard Self.read(path) != content, let data = try? JSONEncoder().encode(content) else { return }
-        try? HostFile.write(path, Array(data), mode: "0600")
+        Logger.agent.attempt("writing \(path)") { try HostFile.write(path, Array(data), mode: "0600") }
     }
 
     private static func read(_ path: String) -> Content {

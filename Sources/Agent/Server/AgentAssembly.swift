@@ -9,7 +9,7 @@ internal import Systems
 
 /// An agent: what all systems share, and the part of each.
 struct AgentAssembly {
-    let logger: Logger
+    let logger = Logger.agent
     let journal: Journal
     let services: [any Service]
     let api: AgentServer
@@ -24,14 +24,13 @@ struct AgentAssembly {
         version: String,
         environment: [String: String] = ProcessInfo.processInfo.environment
     ) throws {
-        logger = Logger(label: "trivet") { label in StreamLogHandler.standardError(label: label) }
         journal = try Journal(path: paths.journal, host: settings.host)
         let docker = Docker.Client(http: http, socket: paths.docker)
         let peers = Peers(settings: settings, http: http, older: older)
         let reader = SwarmReader(docker: docker, settings: settings)
         let suspects = Suspects()
         let ports = PortCache(docker: docker, peers: peers)
-        let keeper = TableKeeper(
+        let table = TableKeeper(
             reader: reader,
             ports: ports,
             peers: peers,
@@ -48,105 +47,127 @@ struct AgentAssembly {
             peers: peers,
             journal: journal,
             suspects: suspects,
-            table: keeper,
+            table: table,
             logger: logger
         )
-        let fence = Fence(context)
-        let storage = fence.reader
-        let volumes = VolumesPart(context, gate: fence.gate)
-        let space = SpacePart(context, storage: storage)
-        let database = DatabasePart(context)
-        let writer = database.writer
-        let updates = PackageUpdatesPart(context, leaveDatabase: { _ = try? await writer.leave() })
-        let monitoring = MonitoringPart(context, storage: storage)
-        let images = ImageUpdatesPart(context, volumes: volumes.files)
-        // A new system's part is one more line here.
-        let parts: [any AgentPart] = [
-            AgentStops(host: settings.host), EdgePart(context), volumes,
-            FencePart(fence, volumes: volumes.keeper, routing: writer.news), space,
-            database, FailoverPart(context, neighbours: fence.neighbours, known: fence.known),
-            updates, TunnelPart(context), monitoring, JobsPart(context, heartbeats: monitoring.heartbeats),
-            ConsolePart(context), images, BalancePart(context: context, store: images.store, volumes: volumes.files),
-            BackupsPart(context, volumes: volumes.files, isWriter: { await writer.writer == settings.host }),
-        ]
+        let parts = AgentParts(context)
+        api = Self.server(context, parts, reader: reader, ports: ports, version: version)
+        let client = AgentClient(socket: paths.socket, http: http, deadline: .seconds(10))
+        let watchdog = Watchdog(keeper: table, client: client, environment: environment, logger: logger)
+        let router = { @Sendable [api] in api.router(isForPeers: false) }
+        let socket = Listener(place: .socket(paths.socket), router: router, logger: logger)
+        let listeners = Self.otherListeners(context, api, tls: tls, readers: readers)
+        services = Self.watchers(context, parts) + [socket] + parts.all.flatMap(\.services) + listeners + [watchdog]
+    }
+
+    private static func server(
+        _ context: AgentContext,
+        _ parts: AgentParts,
+        reader: SwarmReader,
+        ports: PortCache,
+        version: String
+    ) -> AgentServer {
         let status = StatusReader(
-            settings: settings,
-            docker: docker,
+            settings: context.settings,
+            docker: context.docker,
             swarm: reader,
-            keeper: keeper,
+            keeper: context.table,
             ports: ports,
-            peers: peers,
-            storage: storage,
-            parts: parts,
-            space: space.keeper,
-            database: database.keeper,
-            writer: writer,
-            updates: updates.news,
-            images: images.store,
+            peers: context.peers,
+            storage: parts.storage,
+            parts: parts.all,
+            space: parts.space.keeper,
+            database: parts.database.keeper,
+            writer: parts.database.writer,
+            updates: parts.packageUpdates.news,
+            images: parts.imageUpdates.store,
             version: version
         )
-        let metrics = Metrics(keeper: keeper, peers: peers, parts: parts, version: version) {
+        let metrics = Metrics(keeper: context.table, peers: context.peers, parts: parts.all, version: version) {
             (try? await status.containers()) ?? []
         }
-        let api = AgentServer(
+        return AgentServer(
             status: status,
-            keeper: keeper,
-            journal: journal,
-            logs: LogSource(host: settings.host, docker: docker, peers: peers),
+            keeper: context.table,
+            journal: context.journal,
+            logs: LogSource(host: context.settings.host, docker: context.docker, peers: context.peers),
             metrics: metrics,
-            parts: parts
+            parts: parts.all
         )
+    }
+
+    /// The services that belong to no single system.
+    private static func watchers(_ context: AgentContext, _ parts: AgentParts) -> [any Service] {
+        let table = context.table
+        let journal = context.journal
         let outbox = HintSender.Outbox()
-        var services: [any Service] = [
-            TableRefresher(keeper: keeper),
+        return [
+            TableRefresher(keeper: table),
             FirewallWatch(journal: journal),
-            EventWatcher(docker: docker, keeper: keeper, outbox: outbox, journal: journal, logger: logger),
-            HintSender(peers: peers, outbox: outbox),
-            PeerWatch(
-                peers: peers,
-                suspects: suspects,
-                keeper: keeper,
-                refusal: QuickRefusal(),
-                known: fence.known,
-                routing: { await writer.hear($0, of: $1) },
-                lost: { peer in
-                    async let closed: Void = MonitorConnections(mount: fence.watch.mount).close(to: peer.address)
-                    await database.keeper.lose(peer)
-                    await closed
-                }
-            ),
-            TaskCare(
-                docker: docker,
-                peers: peers,
-                keeper: keeper,
-                suspects: suspects,
+            EventWatcher(
+                docker: context.docker,
+                keeper: table,
+                outbox: outbox,
                 journal: journal,
-                address: settings.address
+                logger: context.logger
+            ),
+            HintSender(peers: context.peers, outbox: outbox),
+            peerWatch(context, parts),
+            TaskCare(
+                docker: context.docker,
+                peers: context.peers,
+                keeper: table,
+                suspects: context.suspects,
+                journal: journal,
+                address: context.settings.address,
+                leader: context.leader
             ),
             AnchorKeeper(context: context),
             MemoryTrim(),
             LeaderCare(
                 journal: journal,
-                host: settings.host,
-                isLeader: { await keeper.isLeader(settings.address) },
-                nodes: { await keeper.lastReading()?.nodes.filter { !suspects.current.contains($0.address) } ?? [] },
-                pause: { try await keeper.doze(.seconds(20)) }
+                host: context.settings.host,
+                leader: context.leader,
+                nodes: {
+                    await table.lastReading()?.nodes.filter { !context.suspects.current.contains($0.address) } ?? []
+                },
+                pause: { try await table.doze(.seconds(20)) }
             ),
-            Listener(place: .socket(paths.socket), router: { api.router(isForPeers: false) }, logger: logger),
         ]
-        services += parts.flatMap(\.services)
+    }
+
+    private static func peerWatch(_ context: AgentContext, _ parts: AgentParts) -> PeerWatch {
+        PeerWatch(
+            peers: context.peers,
+            suspects: context.suspects,
+            keeper: context.table,
+            refusal: QuickRefusal(),
+            known: parts.fence.known,
+            routing: { news, host in await parts.database.writer.hear(news, of: host) },
+            lost: { peer in
+                async let closed: Void = MonitorConnections(mount: parts.fence.watch.mount).close(to: peer.address)
+                await parts.database.keeper.lose(peer)
+                await closed
+            }
+        )
+    }
+
+    /// The listeners for peers, for the console and for Prometheus.
+    private static func otherListeners(
+        _ context: AgentContext,
+        _ api: AgentServer,
+        tls: TLSChannelConfiguration?,
+        readers: TLSChannelConfiguration?
+    ) -> [any Service] {
+        let settings = context.settings
+        var listeners: [any Service] = []
         if let tls {
-            services.append(
-                Listener(
-                    place: .network(address: settings.address, port: settings.port, tls: tls),
-                    router: { api.router(isForPeers: true) },
-                    logger: logger
-                )
-            )
+            let place = Listener.Place.network(address: settings.address, port: settings.port, tls: tls)
+            listeners.append(Listener(place: place, router: { api.router(isForPeers: true) }, logger: context.logger))
         }
         if settings.console != nil {
             let place = Listener.Place.socket(ConsoleSystem.agentSocket, owner: ConsoleSystem.user)
-            services.append(Listener(place: place, router: { api.routerForConsole() }, logger: logger))
+            listeners.append(Listener(place: place, router: { api.routerForConsole() }, logger: context.logger))
         }
         if let readers {
             let place = Listener.Place.network(
@@ -154,17 +175,8 @@ struct AgentAssembly {
                 port: MonitoringSystem.metricsPort,
                 tls: readers
             )
-            services.append(Listener(place: place, router: { metrics.router() }, logger: logger))
+            listeners.append(Listener(place: place, router: { api.metrics.router() }, logger: context.logger))
         }
-        services.append(
-            Watchdog(
-                keeper: keeper,
-                client: AgentClient(socket: paths.socket, http: http, deadline: .seconds(10)),
-                environment: environment,
-                logger: logger
-            )
-        )
-        self.services = services
-        self.api = api
+        return listeners
     }
 }

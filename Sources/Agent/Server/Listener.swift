@@ -57,7 +57,11 @@ struct Listener: Service {
             return Application(
                 router: router(),
                 configuration: .init(address: .unixDomainSocket(path: path)),
-                onServerRunning: { _ in _ = try? HostFile.give(path, mode: "0600", owner: owner, group: "root") },
+                onServerRunning: { _ in
+                    Logger.agent.attempt("giving \(path) to its owner") {
+                        try HostFile.give(path, mode: "0600", owner: owner, group: "root")
+                    }
+                },
                 logger: quiet
             )
         case .network(let address, let port, let tls):

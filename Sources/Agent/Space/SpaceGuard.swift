@@ -174,7 +174,7 @@ extension SpaceGuard {
         var fills = disks.reduce(into: [:]) { $0[$1.path] = $1.space.used }
         fills[Self.files] = await dependencies.files()?.used
         // Without samples nothing is lost but a forecast; on a full disk they cannot be written.
-        try? await journal.note(fills: fills)
+        await Logger.agent.attempt("recording disk usage") { try await journal.note(fills: fills) }
         samples = (try? await journal.fills()) ?? samples
         try? await shelf.look()
     }

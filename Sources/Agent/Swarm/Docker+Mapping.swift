@@ -88,7 +88,7 @@ extension Docker.Service {
 extension Docker.Task {
     /// One that Swarm took from a lost host has not.
     var hasFailed: Bool {
-        status?.state == .failed || status?.state == .rejected && status?.error?.contains("no longer meets") != true
+        status?.state == .failed || status?.state == .rejected && cause != .constraintNoLongerMet
     }
 
     var problem: String? {

@@ -1,3 +1,4 @@
+internal import Logging
 internal import EngineTypes
 internal import Hosts
 internal import Planning
@@ -11,19 +12,24 @@ internal import Platform
 struct LeaderCare: Service {
     let journal: Journal
     let host: String
-    var isLeader: @Sendable () async -> Bool
+    var leader: LeaderTask
     /// Those whose agents answer.
     var nodes: @Sendable () async -> [HostStatus.Node]
-    var run: @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }
+    var run: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
     var pause: @Sendable () async throws -> Void = { try await Beat.wait(.seconds(20)) }
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            // What its Docker had to say of the leader before counts for nothing.
-            var looks = 0
-            while (try? await pause()) != nil {
-                looks = await isLeader() ? looks + 1 : 0
-                if looks > 3 { await pass() }
+            // Docker's complaints about the previous leader must not count.
+            var passesAsLeader = 0
+            await leader.run("checking Docker's dispatcher") {
+                try await pause()
+            } leading: {
+                passesAsLeader += 1
+                if passesAsLeader > 3 { await pass() }
+                await recall()
+            } following: {
+                passesAsLeader = 0
                 await recall()
             }
         }

@@ -1,3 +1,4 @@
+internal import Logging
 internal import FoundationEssentials
 internal import Systems
 
@@ -13,6 +14,6 @@ struct TableStore: Sendable {
     /// A disk that is full must not stop the edge: the table in memory is what counts.
     func write(_ table: RoutingTable) {
         guard let data = try? JSONEncoder().encode(table) else { return }
-        try? data.write(to: URL(filePath: path), options: .atomic)
+        Logger.agent.attempt("writing \(path)") { try data.write(to: URL(filePath: path), options: .atomic) }
     }
 }

@@ -1,3 +1,4 @@
+internal import Logging
 internal import AgentAPI
 internal import Engines
 internal import Estate
@@ -15,6 +16,7 @@ struct TaskCare: Service {
     let journal: Journal
     /// This host's own.
     let address: String
+    let leader: LeaderTask
     var clock = ContinuousClock()
 
     func run() async throws {
@@ -23,17 +25,21 @@ struct TaskCare: Service {
             var held = HeldTasks()
             var settled: Set<String> = []
             let start = clock.now
-            // All that decides stands in a reading, or makes the keeper ask for one.
-            while (try? await Beat.wait(for: keeper.heard, .seconds(5))) != nil {
-                guard let reading = await keeper.lastReading() else { continue }
-                let isLeader = await keeper.isLeader(address)
-                for id in stuck.next(reading.waiting, isLeader: isLeader, now: clock.now - start) {
+            await leader.run("restarting stuck tasks") {
+                try await Beat.wait(for: keeper.heard, .seconds(5))
+            } leading: {
+                guard let reading = await keeper.lastReading() else { return }
+                for id in stuck.next(reading.waiting, isLeader: true, now: clock.now - start) {
                     if let service = reading.view.services.first(where: { $0.id == id }) { await free(service) }
                 }
-                if isLeader { await settle(reading, &settled) }
-                for task in held.next(reading.held, isLeader: isLeader, now: clock.now - start) {
+                await settle(reading, &settled)
+                for task in held.next(reading.held, isLeader: true, now: clock.now - start) {
                     await release(task, reading)
                 }
+            } following: {
+                guard await keeper.lastReading() != nil else { return }
+                _ = stuck.next([], isLeader: false, now: clock.now - start)
+                _ = held.next([], isLeader: false, now: clock.now - start)
             }
         }
     }
@@ -47,7 +53,12 @@ struct TaskCare: Service {
             switch ending.verdict(docker: await dockerStart(at: host), now: Date()) {
             case .unknown: continue
             case .finished:
-                guard (try? await docker.setLabel(Labels.ended, to: ending.task.id, service: id)) != nil else {
+                guard
+                    await Logger.agent.attempt(
+                        "marking \(name) as ended",
+                        { try await docker.setLabel(Labels.ended, to: ending.task.id, service: id) }
+                    ) != nil
+                else {
                     continue
                 }
                 await journal.note(
@@ -56,7 +67,10 @@ struct TaskCare: Service {
                     detail: "with exit code 0; `restart: always` would restart it"
                 )
             case .stopped:
-                guard (try? await docker.startAgain(service: id)) != nil else { continue }
+                guard
+                    await Logger.agent.attempt("restarting \(name)", { try await docker.startAgain(service: id) })
+                        != nil
+                else { continue }
                 await journal.note(what: "restarted", subject: name, detail: "it ended with its host's Docker")
             }
             settled.insert(ending.task.id)

@@ -1,3 +1,4 @@
+internal import Logging
 internal import AsyncHTTPClient
 internal import Engines
 internal import FoundationEssentials
@@ -75,7 +76,7 @@ struct ConnectorKeeper: Service {
     let caddy: Wire
     let connector: Wire
     let journal: Journal
-    var run: @Sendable (Command) async -> CommandResult? = { try? await Shell.run($0) }
+    var run: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
     /// Only once `trivet apply` has brought the tunnel's token.
     var isWanted: @Sendable () -> Bool
     /// Whether another host is connected. The last connector stays: it may be the operator's own way in.

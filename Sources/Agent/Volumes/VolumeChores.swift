@@ -12,7 +12,7 @@ struct VolumeChores: Service {
     let journal: Journal
     let logger: Logger
     let full: NewsBoard<[FullVolume]>
-    let isLeader: @Sendable () async -> Bool
+    let leader: LeaderTask
     var now: @Sendable () -> Date = { Date() }
     var clock: any Clock<Duration> = ContinuousClock()
 
@@ -29,27 +29,31 @@ struct VolumeChores: Service {
     private func pause(_ duration: Duration) async -> Bool { (try? await clock.sleep(for: duration)) != nil }
 
     func pass() async {
-        guard let config = try? files.config(), config.engine == .ceph, await isLeader() else { return full.put([]) }
+        await leader.runOnce("maintaining volumes", leading: maintain, following: { full.put([]) })
+    }
+
+    private func maintain() async {
+        guard let config = try? files.config(), config.engine == .ceph else { return full.put([]) }
         var filled: [FullVolume] = []
-        await attempt("measuring volumes") {
+        await logger.attempt("measuring volumes") {
             let seen = try await files.measure(within: 60)
             filled += seen.compactMap { FullVolume($0.key, size: $0.value.size, quota: $0.value.quota) }
             try await setQuotas(config, seen)
         }
-        await attempt("measuring the registry") {
+        await logger.attempt("measuring the registry") {
             guard let registry = config.registry, let seen = try await files.measureRegistry(within: 60) else { return }
             filled += [FullVolume(nil, size: seen.files.size, quota: seen.files.quota)].compactMap(\.self)
             guard !Self.isKept(seen.files.quota, registry, of: seen.total) else { return }
             try await files.setRegistryQuota(bytes: registry.quota(of: seen.total))
         }
         full.put(filled.sorted { ($0.name ?? "") < ($1.name ?? "") })
-        await attempt("making snapshots") { try await makeSnapshots(config) }
+        await logger.attempt("making snapshots") { try await makeSnapshots(config) }
     }
 
     func empty() async {
         guard let config = try? files.config() else { return }
-        let isMine = if config.engine == .directory { true } else { await isLeader() }
-        if isMine { await attempt("purging the trash") { try await trash.purge() } }
+        let isMine = if config.engine == .directory { true } else { await leader.isLeader() }
+        if isMine { await logger.attempt("purging the trash") { try await trash.purge() } }
     }
 
     /// A quota that changed in the estate, or one that was not there yet when the volume was made.
@@ -93,14 +97,6 @@ struct VolumeChores: Service {
                     detail: VolumeKeeper.line(error)
                 )
             }
-        }
-    }
-
-    private func attempt(_ what: String, _ body: () async throws -> Void) async {
-        do {
-            try await body()
-        } catch {
-            logger.warning("a chore of the volumes failed", metadata: ["chore": "\(what)", "problem": "\(error)"])
         }
     }
 }

@@ -1,3 +1,4 @@
+internal import Logging
 internal import AgentAPI
 internal import Estate
 internal import FoundationEssentials
@@ -139,6 +140,8 @@ extension VolumeHandlers {
 extension Journal {
     /// What the agent did because somebody said so.
     func note(who: String, what: String, subject: String, detail: String = "") {
-        try? record(JournalNote(who: who, what: what, subject: subject, detail: detail))
+        Logger.agent.attempt("recording an event") {
+            try record(JournalNote(who: who, what: what, subject: subject, detail: detail))
+        }
     }
 }

@@ -140,7 +140,7 @@ actor VolumeKeeper {
         } catch {
             await journal.note(what: JournalEntry.What.volumeRefused, subject: name, detail: Self.line(error))
             // Whatever of it fails is done by the next reconciliation.
-            try? await letGo(name, id: id)
+            await Logger.agent.attempt("releasing the volume \(name)") { try await letGo(name, id: id) }
             throw error
         }
     }

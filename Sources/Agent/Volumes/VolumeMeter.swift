@@ -1,3 +1,4 @@
+internal import Logging
 internal import FoundationEssentials
 internal import Hosts
 internal import ServiceLifecycle
@@ -59,7 +60,7 @@ actor VolumeMeter: Service {
         history.note(sizes, at: now())
         guard history != before, let data = try? JSONEncoder().encode(history) else { return }
         // Without the history nothing is lost but a column of a listing.
-        try? HostFile.write(path, Array(data), mode: "0600")
+        Logger.agent.attempt("writing \(path)") { try HostFile.write(path, Array(data), mode: "0600") }
     }
 
     /// What was measured last, without measuring again.

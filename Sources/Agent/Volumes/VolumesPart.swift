@@ -38,7 +38,7 @@ struct VolumesPart: AgentPart {
             peers: peers
         )
         let trash = VolumeTrash(keeper: keeper, reader: reader, peers: peers, journal: journal)
-        let address = settings.address
+
         self.keeper = keeper
         self.files = files
         self.meter = meter
@@ -57,9 +57,14 @@ struct VolumesPart: AgentPart {
                 logger: logger,
                 pause: { try await table.doze(.seconds(10)) }
             ),
-            VolumeChores(files: files, trash: trash, journal: journal, logger: logger, full: full) {
-                await table.isLeader(address)
-            },
+            VolumeChores(
+                files: files,
+                trash: trash,
+                journal: journal,
+                logger: logger,
+                full: full,
+                leader: context.leader
+            ),
         ]
     }
 

@@ -43,7 +43,7 @@ package struct TrivetCommand: AsyncParsableCommand {
                 name: "On hosts",
                 subcommands: [
                     AgentCommand.self, RouterCommand.self, HostSessionCommand.self,
-                    VolumeStandInCommand.self, DatabaseChangesCommand.self,
+                    VolumeStandInCommand.self, DatabaseChangesCommand.self, HandOverLeadCommand.self,
                 ]
             ),
         ]

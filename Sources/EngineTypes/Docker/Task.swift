@@ -86,7 +86,7 @@ extension Docker {
             if let code = status?.container?.exitCode, code > 0, status?.state == .failed {
                 return "exit code \(code)"
             }
-            if status?.error?.hasPrefix("No such container") == true { return "its host or Docker was restarted" }
+            if cause == .containerGone { return "its host or Docker was restarted" }
             if status?.state == .failed || status?.state == .rejected { return status?.error ?? "it failed" }
             return [.shutdown, .remove].contains(desiredState) ? "it was stopped, or its host was lost" : nil
         }
@@ -99,4 +99,25 @@ extension [Docker.Task] {
         Dictionary(grouping: self) { "\($0.service ?? "") \($0.slot.map(String.init) ?? $0.node ?? "")" }
             .values.compactMap { $0.max { $0.created ?? "" < $1.created ?? "" } }.sorted { $0.id < $1.id }
     }
+}
+
+extension Docker.Task {
+    /// The errors of a task that Trivet tells apart. Docker reports them only as text, and this is the one place that reads it.
+    package enum Cause: String, CaseIterable, Sendable {
+        case unhealthy
+        case containerGone = "No such container"
+        case constraintNoLongerMet = "no longer meets"
+        case addressOutsideSubnet = "no configured subnet contains IP address"
+
+        package init?(error: String) {
+            guard let cause = Self.allCases.first(where: { $0.matches(error) }) else { return nil }
+            self = cause
+        }
+
+        private func matches(_ error: String) -> Bool {
+            self == .containerGone ? error.hasPrefix(rawValue) : error.contains(rawValue)
+        }
+    }
+
+    package var cause: Cause? { status?.error.flatMap(Cause.init(error:)) }
 }

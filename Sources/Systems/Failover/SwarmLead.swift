@@ -1,14 +1,16 @@
-internal import Estate
+import FoundationEssentials
 package import Planning
+import Estate
+package import EngineTypes
 
-/// Elections that are called, and not waited for. See docs/design/failover.md.
-package enum SwarmLead {
-    private static let file = ShellFile(PackageResources.lead_sh)
+/// Calls elections among the Swarm's managers, which would otherwise wait for 10 to 20 s. See docs/design/failover.md.
+package struct SwarmLead: Sendable {
     private static let path = "/etc/trivet/leave-lead"
 
     /// However Docker is stopped, by a reboot, an upgrade or by hand, it hands the lead over first.
     static let resources: [Resource] = [
-        .file(File(path, SealedText(file.script("leave") + "\n"))),
+        // systemd sets MAINPID only while Docker still runs.
+        .file(File(path, SealedText("[ -z \"${MAINPID:-}\" ] || exec \(HostPaths.binary) hand-over-lead\n"))),
         .file(
             File(
                 "/etc/systemd/system/docker.service.d/trivet-lead.conf",
@@ -17,12 +19,47 @@ package enum SwarmLead {
         ),
     ]
 
-    /// Prints the ID that ``elect(_:id:)`` needs, while there is a leader.
-    package static func identify(_ address: String) -> Command {
-        file.call("identify", ["\(address):2377"], shell: ["sh"], timeout: 10)
+    private let manager: String
+    private let run: @Sendable (Command) async throws -> CommandResult
+
+    /// - Parameter manager: the address and port of the manager that is to stand for election.
+    package init(manager: String, run: @escaping @Sendable (Command) async throws -> CommandResult) {
+        self.manager = manager
+        self.run = run
     }
 
-    package static func elect(_ address: String, id: String) -> Command {
-        file.call("elect", ["\(address):2377", id], shell: ["sh"], timeout: 5)
+    /// Returns the manager's ID in Raft, and checks that it accepts Raft's messages. This needs a leader.
+    package func identify() async throws -> UInt64 {
+        guard let id = Docker.SwarmKitCall.raftID(of: manager, in: try await send(.listNodes)) else {
+            throw Failure(.refused, "its list of nodes has another form")
+        }
+        _ = try await send(.send(.unreachable, to: id))
+        return id
+    }
+
+    package func callElection(raftID: UInt64) async throws { _ = try await send(.send(.timeoutNow, to: raftID)) }
+
+    /// The addresses of the managers that can take over from the leader. Fewer than two would have no quorum without it.
+    package static func successors(among nodes: [Docker.Node]) -> [String] {
+        let others = nodes.compactMap(\.manager).filter { $0.leader != true && $0.reachability == .reachable }
+        return others.count < 2 ? [] : others.compactMap(\.address)
+    }
+
+    private func send(_ call: Docker.SwarmKitCall) async throws -> [UInt8] {
+        let command = ShellFile(PackageResources.lead_sh).call(
+            "grpc",
+            ["https://\(manager)/\(call.method)"],
+            shell: ["sh"],
+            input: Data(call.body).base64EncodedString(),
+            timeout: 5
+        )
+        let result = try await run(command)
+        guard result.succeeded, let response = Data(base64Encoded: result.output) else {
+            throw Failure(
+                .refused,
+                result.errors.isEmpty ? "its response is not gRPC" : Failure.tail(result.errors, lines: 1)
+            )
+        }
+        return Array(response)
     }
 }

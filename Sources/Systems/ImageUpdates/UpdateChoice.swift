@@ -5,6 +5,24 @@ package import FoundationEssentials
 
 /// Which unit is updated next, and why the others wait. Pure.
 package struct UpdateChoice: Sendable {
+    /// In seconds.
+    package enum Timeouts {
+        static let retryOfOwnImage = 60.0
+        static let retry = 3600.0
+        /// Other people's images wait this long by default, so that a bad one can be withdrawn.
+        static let defaultWait = 3 * Periods.day
+        static let betweenUpdates = 3600.0
+        /// Two failed updates within this period stop the automatic ones.
+        static let failurePeriod = 12 * 3600.0
+        static let youngTask = 600.0
+        static let freshPush = 300.0
+        /// A backup counts for a little more than a day, because one night's backup may run later than the last.
+        package static let recentBackup = 26 * 3600.0
+    }
+
+    /// From 02:00 to 05:00, for services that stop during an update.
+    private static let nightWindow = DaySpan(from: 2 * 60, to: 5 * 60)
+
     package var memory: UpdateMemory
     package var now: Date
     /// Of the day, by the hosts' clocks.
@@ -24,13 +42,34 @@ package struct UpdateChoice: Sendable {
         minute = (Int(now.timeIntervalSince1970) + zone) / 60 % 1440
     }
 
-    /// What somebody asked for first, then own images, those without data, and what has waited longest.
-    package func next(among units: [UpdateUnit]) -> (unit: UpdateUnit, offer: UpdateMemory.Offer)? {
-        func rank(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer) -> (Int, Int, Int, Date, String) {
-            (offer.isAsked ? 0 : 1, unit.isOwn ? 0 : 1, unit.written.isEmpty ? 0 : 1, offer.since, unit.name)
+    package func candidates(among units: [UpdateUnit]) -> [UpdateCandidate] {
+        units.compactMap { unit in memory.offer(for: unit).map { UpdateCandidate(unit: unit, offer: $0) } }
+    }
+
+    package func next(among units: [UpdateUnit]) -> UpdateCandidate? {
+        candidates(among: units).filter { reason($0.unit, $0.offer) == nil }.min { $0.precedes($1) }
+    }
+
+    /// Whether an offer is to be announced or may begin. Only then is the estate's status worth reading.
+    package func needsStatus(for units: [UpdateUnit]) -> Bool {
+        candidates(among: units).contains { !$0.offer.isTold || delay($0.unit, $0.offer) == nil }
+    }
+
+    /// Whether the operator is probably waiting for one of the updates.
+    package func isAwaited(among units: [UpdateUnit]) -> Bool {
+        candidates(among: units).contains { candidate in
+            candidate.offer.isAsked
+                || candidate.unit.isOwn && now.timeIntervalSince(candidate.offer.since) < Timeouts.freshPush
         }
-        return units.compactMap { unit in memory.offer(for: unit).map { (unit: unit, offer: $0) } }
-            .filter { reason($0, $1) == nil }.min { rank($0.unit, $0.offer) < rank($1.unit, $1.offer) }
+    }
+
+    /// Notes the services of which a task has started recently.
+    package mutating func noteYoungTasks(in swarm: SwarmView) {
+        let tasks = swarm.tasks.filter { task in
+            task.isWanted && (0..<Timeouts.youngTask).contains(now.timeIntervalSince1970 - Double(task.since ?? 0))
+        }
+        let services = Set(tasks.map(\.service))
+        young = Set(swarm.services.filter { services.contains($0.id) }.map(\.name))
     }
 
     /// Nil when its turn may come now.
@@ -59,18 +98,19 @@ package struct UpdateChoice: Sendable {
         guard !offer.isAsked else { return busy }
         if unit.settings.policy != .auto { return "the stack has `update: notify`" }
         if let risk = risk(unit, offer) { return risk }
-        if isWithin(unit.isOwn ? 60 : 3600, offer.problemAt) { return offer.problem }
+        if isWithin(unit.isOwn ? Timeouts.retryOfOwnImage : Timeouts.retry, offer.problemAt) { return offer.problem }
         let left =
-            Double(unit.settings.rule.wait ?? (unit.isOwn ? 0 : 3 * Periods.day))
+            Double(unit.settings.rule.wait ?? (unit.isOwn ? 0 : Timeouts.defaultWait))
             - max(0, now.timeIntervalSince(offer.since))
         if left > 0 { return "its waiting time ends in \(Age.text(Int(clamping: left)))" }
-        let window = unit.settings.rule.window ?? (unit.stopsFirst ? DaySpan(from: 120, to: 300) : .whole)
+        let window = unit.settings.rule.window ?? (unit.stopsFirst ? Self.nightWindow : .whole)
         if !window.contains(minute) { return "its window is \(window)" }
         guard !unit.isOwn else { return busy }
-        if memory.refusals.count(where: { isWithin(12 * 3600, $0.failed) }) >= 2 {
+        if memory.refusals.count(where: { isWithin(Timeouts.failurePeriod, $0.failed) }) >= 2 {
             return "two updates have failed within 12 h"
         }
-        return isWithin(3600, memory.runs[unit.name]?.began) ? "the service was updated within the last hour" : busy
+        return isWithin(Timeouts.betweenUpdates, memory.runs[unit.name]?.began)
+            ? "the service was updated within the last hour" : busy
     }
 
     /// Why a person decides.

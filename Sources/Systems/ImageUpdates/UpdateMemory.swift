@@ -39,6 +39,11 @@ package struct UpdateMemory: Sendable, Equatable, Codable {
         package var failed: Date?
     }
 
+    package enum Topic: Sendable, Equatable, Codable {
+        case offered(unit: String)
+        case updated(unit: String)
+    }
+
     /// A line of a message that is yet to be sent.
     package struct Notice: Sendable, Equatable, Codable {
         package var text: String
@@ -46,6 +51,8 @@ package struct UpdateMemory: Sendable, Equatable, Codable {
         package var at: Date
         /// It does not wait for the morning.
         package var isUrgent = false
+        /// A newer notice with the same topic replaces this one.
+        package var topic: Topic?
     }
 
     package var offers: [String: Offer] = [:]
@@ -91,8 +98,10 @@ package struct UpdateMemory: Sendable, Equatable, Codable {
         }
     }
 
-    package mutating func tell(_ text: String, next: String, at now: Date, isUrgent: Bool = false) {
-        notices = notices.suffix(59) + [Notice(text: text, next: next, at: now, isUrgent: isUrgent)]
+    package mutating func tell(_ text: String, next: String, at now: Date, isUrgent: Bool = false, topic: Topic? = nil)
+    {
+        if let topic { notices.removeAll { $0.topic == topic } }
+        notices = notices.suffix(59) + [Notice(text: text, next: next, at: now, isUrgent: isUrgent, topic: topic)]
     }
 
     /// The notices to send now: those of the day before go together at 07:00.

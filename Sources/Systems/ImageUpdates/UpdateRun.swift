@@ -4,6 +4,13 @@ package import FoundationEssentials
 
 /// One update of one unit. Pure: what Swarm shows goes in, the next step comes out, so any leader can continue it.
 package struct UpdateRun: Sendable, Equatable, Codable {
+    /// The parts of the time that tasks get to start, in seconds.
+    private enum Timeouts {
+        static let base = 300.0
+        static let perJob = 1800.0
+        static let perTask = 15.0
+    }
+
     package enum Phase: String, Sendable, Codable { case updating, goingBack, over }
 
     /// What a stack's data can be put back to.
@@ -29,7 +36,7 @@ package struct UpdateRun: Sendable, Equatable, Codable {
             let limit = snapshot(at: now - 7 * 86_400)
             let own = names.filter { $0.hasPrefix("before-update-") && $0.count == limit.count && $0.hasSuffix("Z") }
                 .sorted(by: >)
-            return own.enumerated().filter { $0 >= 10 || $1 < limit }.map(\.element)
+            return own.enumerated().filter { position, name in position >= 10 || name < limit }.map(\.element)
         }
 
         private static func snapshot(at time: Date) -> String { "before-update-\(SnapshotRota.stamp(time))" }
@@ -96,7 +103,7 @@ package struct UpdateRun: Sendable, Equatable, Codable {
             if let task = (service.isJob ? new.newest : new).first(where: {
                 [.failed, .rejected].contains($0.status?.state)
             }) {
-                let words = task.status?.error?.contains("unhealthy") == true ? "its health check failed" : task.defeat
+                let words = task.cause == .unhealthy ? "its health check failed" : task.defeat
                 return .failed("\(name): \(words ?? "it failed")", isSure: task.status?.state == .failed)
             }
             if !service.mayEnd, new.count(where: \.isComplete) >= 3 {
@@ -133,11 +140,13 @@ package struct UpdateRun: Sendable, Equatable, Codable {
 
     /// Seconds after which tasks that still do not run count as failed.
     package func deadline(_ all: [Docker.Service]) -> Double {
-        all.filter { services.contains($0.spec.name) }.reduce(300) { sum, service in
+        all.filter { services.contains($0.spec.name) }.reduce(Timeouts.base) { sum, service in
             let pauses =
                 Double(service.spec.taskTemplate?.containerSpec?.health?.startPeriod ?? 0)
                 + Double(service.spec.update?.delay ?? 0)
-            return sum + (service.isJob ? 1800 : Double(service.tasks?.desired ?? 1) * (pauses / 1e9 + 15))
+            return sum
+                + (service.isJob
+                    ? Timeouts.perJob : Double(service.tasks?.desired ?? 1) * (pauses / 1e9 + Timeouts.perTask))
         }
     }
 
@@ -149,50 +158,4 @@ package struct UpdateRun: Sendable, Equatable, Codable {
 
 extension Docker.Service {
     fileprivate var isRolledBack: Bool { updateStatus?.state?.isRollback ?? false }
-}
-
-/// How runs end.
-extension UpdateMemory {
-    /// - Parameter isSure: without it the image is tried once more.
-    package mutating func fail(_ unit: String, because reason: String, isSure: Bool, known: [String], at now: Date?) {
-        guard var run = runs[unit] else { return }
-        if isSure || run.offer.wasTried { refuse(run.offer.image, in: run.stack, because: reason, failed: now) }
-        (run.phase, run.failure, run.known, run.outcome, run.isStranded) = (
-            .goingBack, String(reason.prefix(200)), known, nil, false
-        )
-        (run.offer.wasTried, run.offer.isAsked) = (true, false)
-        runs[unit] = run
-        if offers[unit]?.image ?? run.offer.image == run.offer.image { offers[unit] = run.offer }
-    }
-
-    /// - Parameter stranded: why the image before does not run either.
-    package mutating func end(
-        _ unit: String,
-        errors: Int = 0,
-        isChecked: Bool = true,
-        stranded: String? = nil,
-        now: Date
-    ) {
-        guard var run = runs[unit], run.phase != .over else { return }
-        let (change, refusal) = (run.offer.change, refusal(of: run.offer.image, in: run.stack))
-        if let stranded {
-            run.outcome = "\(change) failed, and the image before fails too: \(stranded.prefix(200))"
-            let next = run.mark == nil ? "trivet logs \(unit)" : "trivet update back \(unit) --with-data"
-            tell("\(unit) \(run.outcome ?? "")", next: next, at: now, isUrgent: true)
-        } else if let failure = run.failure {
-            run.outcome =
-                "\(change) was \(refusal == nil ? "interrupted" : "refused") (\(failure)); the image before runs"
-            if refusal?.failed != nil, refusal?.reason == failure {
-                tell("\(unit) \(run.outcome ?? "")", next: "trivet update \(unit)", at: now, isUrgent: run.isOwn)
-            }
-        } else {
-            let judged =
-                run.routes.isEmpty ? isChecked ? "" : ", judged by running only" : ", \(errors) failed requests"
-            run.outcome = change + judged
-            notices.removeAll { $0.text.hasPrefix("\(unit) was updated") }
-            tell("\(unit) was updated: \(change)\(judged)", next: run.offer.link ?? "trivet update \(unit)", at: now)
-        }
-        (run.phase, run.known, run.isStranded) = (.over, [], stranded != nil)
-        runs[unit] = run
-    }
 }

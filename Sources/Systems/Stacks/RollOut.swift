@@ -237,6 +237,6 @@ extension Docker.Service {
 extension SwarmListing.Task {
     /// Its host may still have the network that a removed stack of the same name had; the next task finds the new one.
     fileprivate var hasFailed: Bool {
-        hasEnded && !error.isEmpty && !error.contains("no configured subnet contains IP address")
+        hasEnded && !error.isEmpty && Docker.Task.Cause(error: error) != .addressOutsideSubnet
     }
 }

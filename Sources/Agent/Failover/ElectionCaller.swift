@@ -1,0 +1,46 @@
+import Planning
+import Systems
+import Logging
+
+/// Calls an election on this host's manager. It learns the manager's ID in Raft beforehand, because that needs a leader.
+actor ElectionCaller {
+    /// After this many failures in a row, `trivet status` reports the refusal and the attempts slow down.
+    private static let toleratedFailures = 5
+
+    private let lead: SwarmLead
+    private let logger: Logger
+    private var raftID: UInt64?
+    /// The node and the start of Docker that the ID belongs to.
+    private var identified: String?
+    private var failures = 0
+    /// The reason why no election can be called.
+    private(set) var refusal: String?
+
+    init(lead: SwarmLead, logger: Logger) {
+        self.lead = lead
+        self.logger = logger
+    }
+
+    var pause: Duration { .seconds(failures < Self.toleratedFailures ? 5 : 60) }
+
+    func prepare(for instance: String) async {
+        guard instance != identified else { return }
+        do {
+            raftID = try await lead.identify()
+            identified = instance
+            failures = 0
+            refusal = nil
+        } catch {
+            let failure = Failure.of(error, while: "the call")
+            logger.warning("elections cannot be called yet", metadata: ["cause": "\(failure)"])
+            guard failure.kind == .refused else { return }
+            failures += 1
+            if failures >= Self.toleratedFailures { refusal = failure.what }
+        }
+    }
+
+    func call() async throws {
+        guard let raftID else { throw Failure(.refused, refusal ?? "this manager's ID in Raft is not known yet") }
+        try await lead.callElection(raftID: raftID)
+    }
+}

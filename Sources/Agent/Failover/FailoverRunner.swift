@@ -1,0 +1,112 @@
+import Engines
+import AgentAPI
+import Estate
+import Platform
+import Logging
+import Systems
+import Planning
+import EngineTypes
+
+/// Performs the actions that ``Failover`` decides, and logs each one that fails.
+struct FailoverRunner: Sendable {
+    let settings: AgentSettings
+    let docker: Docker.Client
+    let peers: Peers
+    let suspects: Suspects
+    let elections: ElectionCaller
+    let journal: Journal
+    let logger: Logger
+    /// Has the agent read the Swarm again.
+    let refresh: @Sendable () async -> Void
+    var time = Stopwatch()
+
+    private static let nodeListInterval = Duration.milliseconds(100)
+
+    /// Runs until the task is cancelled.
+    func run(observing view: () async -> Failover.View) async {
+        let addresses = Dictionary(settings.peers.map { ($0.name, $0.address) }) { first, _ in first }
+        var failover = Failover(address: settings.address, peers: addresses)
+        let signal = suspects.gone.enrol().signal
+        var action = Failover.firstAction
+        while let event = try? await perform(action, wokenBy: signal) {
+            action = failover.next(after: event, seeing: await view(), now: time.now())
+            suspects.lost.put(failover.lost)
+        }
+    }
+
+    /// - Throws: only when the task is cancelled.
+    func perform(_ action: Failover.Action, wokenBy signal: WakeSignal) async throws -> Failover.Event {
+        try Task.checkCancellation()
+        switch action {
+        case .watch(let pause): try await Beat.wait(for: signal, pause)
+        case .sleep(let duration): try await time.sleep(duration)
+        case .askPeers: return .votes(await peers.without(suspects.current).ask(FenceAPI.silentHosts).map(\.value))
+        case .awaitNodes(let condition, let timeout): return .nodes(await nodes(meeting: condition, within: timeout))
+        case .callElection: await callElection()
+        case .closeConnections(let address):
+            await logger.run(Command("ss", ["--kill", "--tcp", "--numeric", "dst", address], timeout: 5))
+            await refresh()
+        case .mark(let nodes, let host): for node in nodes { await mark(node, of: host) }
+        case .unmark(let nodes):
+            for node in nodes {
+                await logger.attempt("removing the mark of node \(node)") {
+                    try await docker.setLabel(Labels.lost, to: nil, node: node)
+                }
+            }
+            await refresh()
+        }
+        return .done
+    }
+
+    private func callElection() async {
+        await logger.attempt("calling an election") {
+            try await elections.call()
+            await journal.note(what: "election called", subject: settings.host, detail: "the Swarm had no leader")
+        }
+    }
+
+    private func mark(_ node: String, of host: String) async {
+        await logger.attempt("marking \(host) as lost") {
+            try await docker.setLabel(Labels.lost, to: "yes", node: node)
+            await journal.note(
+                what: "host lost",
+                subject: host,
+                detail: "no other host hears its agent or its kernel, so its services move"
+            )
+        }
+    }
+
+    /// A request that waits for a lost leader hangs even after the election, so new requests start beside it.
+    private func nodes(meeting condition: Failover.NodeCondition, within timeout: Duration) async -> [Failover.Node]? {
+        let found = await answer(within: timeout / .seconds(1)) {
+            await withTaskGroup(of: [Failover.Node]?.self) { group -> [Failover.Node]? in
+                for request in 0..<Int((timeout / Self.nodeListInterval).rounded()) {
+                    group.addTask {
+                        guard (try? await time.sleep(Self.nodeListInterval * request)) != nil else { return nil }
+                        return try? await docker.nodes().map { Failover.Node($0.status(settings)) }
+                    }
+                }
+                defer { group.cancelAll() }
+                for await case let nodes? in group where condition.isMet(by: nodes, suspects: suspects.current) {
+                    return nodes
+                }
+                return nil
+            }
+        }
+        return found ?? nil
+    }
+}
+
+extension Failover.Node {
+    init(_ node: HostStatus.Node) {
+        self.init(
+            id: node.id,
+            name: node.name,
+            address: node.address,
+            isLeader: node.leader,
+            isReachableManager: node.manager && node.reachable,
+            state: node.state,
+            availability: node.availability
+        )
+    }
+}

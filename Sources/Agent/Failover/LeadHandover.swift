@@ -1,0 +1,25 @@
+import Engines
+import Systems
+import Hosts
+import Logging
+import EngineTypes
+
+/// Hands the lead of the Swarm to another manager before this host's Docker stops.
+package enum LeadHandover {
+    package static func run() async {
+        let docker = Docker.Client(deadline: .seconds(3))
+        guard let own = try? await docker.info().swarm?.nodeID else { return }
+        func nodesWhileLeading() async -> [Docker.Node]? {
+            let nodes = try? await docker.nodes()
+            return nodes?.contains { $0.id == own && $0.manager?.leader == true } == true ? nodes : nil
+        }
+        for successor in SwarmLead.successors(among: await nodesWhileLeading() ?? []) {
+            await Logger.agent.attempt("handing the lead to \(successor)") {
+                let lead = SwarmLead(manager: successor) { try await Shell.run($0) }
+                try await lead.callElection(raftID: lead.identify())
+                try await Task.sleep(for: .milliseconds(500))
+            }
+            if await nodesWhileLeading() == nil { return }
+        }
+    }
+}

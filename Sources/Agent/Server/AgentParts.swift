@@ -1,0 +1,44 @@
+import Systems
+
+/// The part of each system, connected to the parts that it needs.
+struct AgentParts {
+    let fence: Fence
+    let storage: StorageReader
+    let space: SpacePart
+    let database: DatabasePart
+    let packageUpdates: PackageUpdatesPart
+    let imageUpdates: ImageUpdatesPart
+    /// In the order in which they start. A new system adds its part here.
+    let all: [any AgentPart]
+
+    init(_ context: AgentContext) {
+        fence = Fence(context)
+        storage = fence.reader
+        let volumes = VolumesPart(context, gate: fence.gate)
+        space = SpacePart(context, storage: storage)
+        database = DatabasePart(context)
+        let writer = database.writer
+        packageUpdates = PackageUpdatesPart(context) {
+            await context.logger.attempt("moving the writer away") { try await writer.leave() }
+        }
+        let monitoring = MonitoringPart(context, storage: storage)
+        imageUpdates = ImageUpdatesPart(context, volumes: volumes.files)
+        all = [
+            AgentStops(host: context.settings.host),
+            EdgePart(context),
+            volumes,
+            FencePart(fence, volumes: volumes.keeper, routing: writer.news),
+            space,
+            database,
+            FailoverPart(context, neighbours: fence.neighbours, known: fence.known),
+            packageUpdates,
+            TunnelPart(context),
+            monitoring,
+            JobsPart(context, heartbeats: monitoring.heartbeats),
+            ConsolePart(context),
+            imageUpdates,
+            BalancePart(context: context, store: imageUpdates.store, volumes: volumes.files),
+            BackupsPart(context, volumes: volumes.files, isWriter: { await writer.writer == context.settings.host }),
+        ]
+    }
+}

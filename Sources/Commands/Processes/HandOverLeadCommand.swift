@@ -1,0 +1,14 @@
+import Agent
+import ArgumentParser
+
+/// `trivet hand-over-lead`, started by systemd before Docker stops.
+struct HandOverLeadCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "hand-over-lead",
+        abstract: "Hand the lead of the Swarm to another manager.",
+        discussion: "systemd runs it before Docker stops; there is no need to start it by hand.",
+        shouldDisplay: false
+    )
+
+    func run() async { await LeadHandover.run() }
+}

@@ -1,0 +1,159 @@
+import EngineTypes
+
+/// Decides what an agent does when a host is lost: it calls an election if the host led the Swarm, closes the connections to it, and marks its
+/// node so that services leave. Each step is harmless when it is wrong, and Swarm does the same later. See docs/design/failover.md.
+package struct Failover: Sendable {
+    private struct LostHost {
+        var name: String
+        var address: String
+    }
+
+    /// The steps after the verdict, in their order.
+    private enum Step {
+        case awaitingOtherElection, electing, awaitingLeader, closingConnections, awaitingRegistration, listingNodes
+    }
+
+    private enum State {
+        case watching
+        case voting(own: Neighbourhood, known: Set<String>)
+        case losing(LostHost, Step)
+        case checkingLeaderAfterReturn
+        case endingRound
+        case unmarking
+    }
+
+    private let address: String
+    private let peers: [String: String]
+    private var state = State.watching
+    private var pause = Timeouts.idlePause
+    private var gone: Set<String> = []
+    /// The time at which `gone` last changed.
+    private var changed = Duration.zero
+    /// The lost hosts that came back with that change.
+    private var returned: Set<String> = []
+    /// The names of the hosts that all other hosts miss too.
+    package private(set) var lost: Set<String> = []
+
+    package static let firstAction = Action.watch(Timeouts.idlePause)
+
+    /// - Parameters:
+    ///   - address: this host's private address.
+    ///   - peers: the addresses of all other hosts, by name.
+    package init(address: String, peers: [String: String]) {
+        self.address = address
+        self.peers = peers
+    }
+
+    /// - Parameter now: the time since the machine was created.
+    package mutating func next(after event: Event, seeing view: View, now: Duration) -> Action {
+        let listed: [Node]? = if case .nodes(let nodes) = event { nodes } else { nil }
+        let action: Action?
+        switch state {
+        case .watching: action = beginRound(view, now: now)
+        case .voting(let own, let known): action = count(event, own: own, known: known, view, now: now)
+        case .losing(let host, let step): action = advance(host, from: step, listed: listed, view)
+        case .checkingLeaderAfterReturn: action = listed == nil ? enter(.endingRound, .callElection) : nil
+        case .endingRound: action = nil
+        case .unmarking: action = enter(.watching, .watch(pause))
+        }
+        return action ?? endRound(view, now: now)
+    }
+
+    private mutating func beginRound(_ view: View, now: Duration) -> Action? {
+        let known = lost
+        if view.gone != gone {
+            gone = view.gone
+            changed = now
+            returned = known.subtracting(gone)
+        }
+        lost.formIntersection(gone)
+        pause = now - changed < Timeouts.alertPeriod ? Timeouts.alertPause : Timeouts.idlePause
+        guard gone.isSubset(of: known) else {
+            return enter(.voting(own: Neighbourhood(silent: gone, gone: gone), known: known), .askPeers)
+        }
+        // A manager that returns with a higher term unseats the leader, and cannot win itself. The others may not notice for 10 s.
+        guard !returned.isEmpty, now - changed < Timeouts.returnPeriod, let rank = rank(in: view, without: returned)
+        else { return nil }
+        let timeout = Timeouts.leaderAfterReturn + Timeouts.electionStagger * rank
+        return enter(.checkingLeaderAfterReturn, .awaitNodes(.hasLeader, within: timeout))
+    }
+
+    private mutating func count(_ event: Event, own: Neighbourhood, known: Set<String>, _ view: View, now: Duration)
+        -> Action?
+    {
+        guard case .votes(let votes) = event, let name = own.lost(others: votes, hosts: peers.count + 1, known: known),
+            let address = peers[name]
+        else {
+            if now - changed < Timeouts.votePeriod { pause = Timeouts.votePause }
+            return nil
+        }
+        lost.insert(name)
+        let host = LostHost(name: name, address: address)
+        guard let rank = rank(in: view) else {
+            return enter(.losing(host, .awaitingLeader), .sleep(Timeouts.workerDelay))
+        }
+        guard view.nodes.isLed(by: address) else { return closeConnections(to: host, view) }
+        // The first manager by name calls the election. It loses if another has the longer log, and then the next one calls.
+        guard rank > 0 else { return enter(.losing(host, .electing), .callElection) }
+        return enter(
+            .losing(host, .awaitingOtherElection),
+            .awaitNodes(.listed, within: Timeouts.electionStagger * rank)
+        )
+    }
+
+    private mutating func advance(_ host: LostHost, from step: Step, listed: [Node]?, _ view: View) -> Action? {
+        switch step {
+        case .awaitingOtherElection where listed == nil: enter(.losing(host, .electing), .callElection)
+        // Docker's sessions hang for 5 s if they end before there is a leader.
+        case .awaitingOtherElection, .electing:
+            enter(.losing(host, .awaitingLeader), .awaitNodes(.listed, within: Timeouts.newLeader))
+        case .awaitingLeader: closeConnections(to: host, view)
+        // Swarm may forget a task that finds no ready host.
+        case .closingConnections:
+            enter(.losing(host, .awaitingRegistration), .awaitNodes(.registered, within: Timeouts.nodeRegistration))
+        case .awaitingRegistration where listed == nil:
+            enter(.losing(host, .listingNodes), .awaitNodes(.listed, within: Timeouts.nodeList))
+        case .awaitingRegistration, .listingNodes: mark(host, among: listed ?? [], view)
+        }
+    }
+
+    private mutating func closeConnections(to host: LostHost, _ view: View) -> Action? {
+        guard view.gone.contains(host.name) else { return nil }
+        return enter(.losing(host, .closingConnections), .closeConnections(to: host.address))
+    }
+
+    private mutating func mark(_ host: LostHost, among nodes: [Node], _ view: View) -> Action? {
+        let own = nodes.filter { $0.address == host.address && $0.availability == .active && $0.state != .down }
+        guard nodes.isLed(by: address), view.gone.contains(host.name), !own.isEmpty else { return nil }
+        return enter(.endingRound, .mark(nodes: own.map(\.id), host: host.name))
+    }
+
+    /// The leader removes the marks of hosts that work again.
+    private mutating func endRound(_ view: View, now: Duration) -> Action {
+        let recovered = view.nodes.filter { node in
+            view.marked.contains(node.id) && node.state == .ready && !view.suspects.contains(node.address)
+                && (!view.withoutFiles.contains(node.name) || node.address == address)
+        }
+        guard now - changed > Timeouts.unmarkDelay, view.nodes.isLed(by: address), !recovered.isEmpty else {
+            return enter(.watching, .watch(pause))
+        }
+        return enter(.unmarking, .unmark(nodes: recovered.map(\.id)))
+    }
+
+    /// This host's position among the managers that answer; nil on a worker.
+    private func rank(in view: View, without excluded: Set<String> = []) -> Int? {
+        let managers = view.nodes.filter { node in
+            node.isReachableManager && !excluded.contains(node.name) && !view.suspects.contains(node.address)
+        }
+        return managers.firstIndex { $0.address == address }
+    }
+
+    private mutating func enter(_ next: State, _ action: Action) -> Action {
+        state = next
+        return action
+    }
+}
+
+extension [Failover.Node] {
+    fileprivate func isLed(by address: String) -> Bool { contains { $0.isLeader && $0.address == address } }
+}

@@ -1,0 +1,129 @@
+import Estate
+package import EngineTypes
+
+/// Decides the next action in one phase of an update: it changes the services, waits for their tasks, and watches the routes for errors.
+///
+/// Its times are monotonic and known only to the current leader. A new leader starts the trial again.
+package struct UpdateTrial: Sendable {
+    private enum Timeouts {
+        static let probeInterval = Duration.seconds(5)
+        static let probeIntervalAfterErrors = Duration.seconds(1)
+        /// Errors this soon after the last task has started still belong to the outage.
+        static let errorGrace = Duration.seconds(2)
+        /// The previous image is watched for this long, because it may not run on data that the new one has changed.
+        static let rollbackTrial = Duration.seconds(15)
+    }
+
+    package struct Observation: Sendable {
+        /// The services of the update.
+        package var services: [Docker.Service]
+        package var tasks: [Docker.Task]
+        /// An operator holds the estate's lock.
+        package var isLocked = false
+        /// A newer image of the operator's own is already waiting.
+        package var isOutdated = false
+
+        package init(services: [Docker.Service], tasks: [Docker.Task], isLocked: Bool = false, isOutdated: Bool = false)
+        {
+            self.services = services
+            self.tasks = tasks
+            self.isLocked = isLocked
+            self.isOutdated = isOutdated
+        }
+    }
+
+    package enum Action: Sendable, Equatable {
+        /// Nothing is to be done in this pass. The text, if there is one, replaces the progress that `trivet update` shows.
+        case wait(String?)
+        case write(service: String)
+        /// Request the routes, count their server errors over this period, and call ``UpdateTrial/counted(errors:_:_:now:)``.
+        case countErrors(within: Duration)
+        case conclude(Verdict)
+    }
+
+    package enum Verdict: Sendable, Equatable {
+        case passed(errors: Int, hasHealthCheck: Bool)
+        /// The new image has failed. Unless that is surely its own fault, it is tried once more later.
+        case rollBack(reason: String, isSure: Bool)
+        /// The previous image fails too.
+        case stranded(reason: String)
+        /// Somebody has deployed another image, or removed a service.
+        case overtaken
+    }
+
+    private let label: String
+    private let phase: UpdateRun.Phase
+    private let began: Duration
+    private var servingSince: Duration?
+    private var probed: Duration?
+    private var errors = 0
+    private var isDisturbed = false
+
+    package init(_ run: UpdateRun, now: Duration) {
+        label = run.label
+        phase = run.phase
+        began = now
+    }
+
+    package func belongs(to run: UpdateRun) -> Bool { label == run.label && phase == run.phase }
+
+    /// Notes that a host is silent or an operator is at work, so that a failure may not be the image's fault.
+    package mutating func noteDisturbance() { isDisturbed = true }
+
+    package mutating func next(_ run: UpdateRun, _ seen: Observation, now: Duration) -> Action {
+        switch run.next(services: seen.services, tasks: seen.tasks) {
+        case .overtaken: return .conclude(.overtaken)
+        case .failed(let reason, let isSure): return fail(reason, isSure: isSure)
+        case .write(let service): return phase == .updating && seen.isLocked ? .wait(nil) : .write(service: service)
+        case .wait(let progress):
+            let timeout = Duration.seconds(run.deadline(seen.services) + Double(run.trial))
+            return now - (servingSince ?? began) > timeout
+                ? fail("its tasks did not start in time", isSure: false) : .wait(progress)
+        case .serving:
+            let since = servingSince ?? now
+            servingSince = since
+            // The route of a paused service responds with 503, which says nothing about the image.
+            guard seen.tasks.contains(where: \.isServing), isProbeDue(now: now) else {
+                return watch(run, seen, now: now)
+            }
+            return .countErrors(within: now - since - Timeouts.errorGrace)
+        }
+    }
+
+    package mutating func counted(errors count: Int, _ run: UpdateRun, _ seen: Observation, now: Duration) -> Action {
+        errors = count
+        probed = now
+        guard run.isWorse(errors: count) else { return watch(run, seen, now: now) }
+        return fail("its routes answered with \(count) server errors", isSure: true)
+    }
+
+    private func isProbeDue(now: Duration) -> Bool {
+        guard let probed else { return true }
+        return now - probed > (errors > 0 ? Timeouts.probeIntervalAfterErrors : Timeouts.probeInterval)
+    }
+
+    private func watch(_ run: UpdateRun, _ seen: Observation, now: Duration) -> Action {
+        let length = length(of: run, seen)
+        // A newer push need not wait for this trial, unless there is data to go back to.
+        let hasData = run.mark?.databases.isEmpty == false || seen.services.contains { !$0.written.isEmpty }
+        let isCutShort = seen.isOutdated && errors == 0 && !hasData
+        guard isCutShort || now - (servingSince ?? now) >= length else {
+            let image = phase == .updating ? "new image" : "image before"
+            return .wait("the \(image) serves, and is watched for \(Age.text(Int(length.components.seconds)))")
+        }
+        let hasHealthCheck = seen.services.contains { $0.spec.taskTemplate?.containerSpec?.health != nil }
+        return .conclude(.passed(errors: errors, hasHealthCheck: hasHealthCheck))
+    }
+
+    private func length(of run: UpdateRun, _ seen: Observation) -> Duration {
+        if phase == .updating { return .seconds(run.trial) }
+        guard run.mark != nil, seen.tasks.contains(where: \.isServing) else { return .zero }
+        return min(Timeouts.rollbackTrial, .seconds(run.trial))
+    }
+
+    private func fail(_ reason: String, isSure: Bool) -> Action {
+        .conclude(
+            phase == .goingBack ? .stranded(reason: reason) : .rollBack(reason: reason, isSure: isSure && !isDisturbed)
+        )
+    }
+}

@@ -1,0 +1,112 @@
+import EngineTypes
+import FoundationEssentials
+import Testing
+
+@testable import Systems
+
+@Suite struct `The trial of an image update` {
+    private var run: UpdateRun
+
+    init() throws {
+        run = try UpdateTests.begun([UpdateTests.service()]).0
+        run.trial = 120
+    }
+
+    private func seen(_ image: String, _ states: String...) throws -> UpdateTrial.Observation {
+        try .init(
+            services: [UpdateTests.service("web", image)],
+            tasks: states.map { try UpdateTests.task("web", image, $0) }
+        )
+    }
+
+    @Test func `an image passes once it has served for the whole trial, with a probe every five seconds`() throws {
+        var trial = UpdateTrial(run, now: .zero)
+        let serving = try seen(UpdateTests.new, "running")
+        let watching = UpdateTrial.Action.wait("the new image serves, and is watched for 2 min")
+        #expect(trial.next(run, try seen(UpdateTests.old, "running"), now: .zero) == .write(service: "site_web"))
+        #expect(trial.next(run, serving, now: .seconds(10)) == .countErrors(within: .seconds(-2)))
+        #expect(trial.counted(errors: 0, run, serving, now: .seconds(10)) == watching)
+        #expect(trial.next(run, serving, now: .seconds(15)) == watching)
+        #expect(trial.next(run, serving, now: .seconds(129)) == .countErrors(within: .seconds(117)))
+        #expect(trial.counted(errors: 2, run, serving, now: .seconds(129)) == watching)
+        #expect(trial.next(run, serving, now: .seconds(130)) == .conclude(.passed(errors: 2, hasHealthCheck: false)))
+    }
+
+    @Test(arguments: [true, false])
+    func `server errors roll it back, and count against the image unless something else was wrong`(isDisturbed: Bool)
+        throws
+    {
+        var trial = UpdateTrial(run, now: .zero)
+        if isDisturbed { trial.noteDisturbance() }
+        let action = trial.counted(errors: 3, run, try seen(UpdateTests.new, "running"), now: .seconds(5))
+        #expect(
+            action == .conclude(.rollBack(reason: "its routes answered with 3 server errors", isSure: !isDisturbed))
+        )
+    }
+
+    @Test func `tasks that never start roll it back after the timeout`() throws {
+        var trial = UpdateTrial(run, now: .zero)
+        let pending = try seen(UpdateTests.new, "pending")
+        #expect(trial.next(run, pending, now: .seconds(435)) == .wait("site_web starts"))
+        #expect(
+            trial.next(run, pending, now: .seconds(436))
+                == .conclude(.rollBack(reason: "its tasks did not start in time", isSure: false))
+        )
+    }
+
+    @Test mutating func `an operator's lock delays an update, but not a rollback`() throws {
+        var locked = try seen(UpdateTests.old, "running")
+        locked.isLocked = true
+        var trial = UpdateTrial(run, now: .zero)
+        #expect(trial.next(run, locked, now: .zero) == .wait(nil))
+        run.phase = .goingBack
+        #expect(!trial.belongs(to: run))
+        trial = UpdateTrial(run, now: .zero)
+        locked.services = [try UpdateTests.service("web", UpdateTests.new)]
+        #expect(trial.next(run, locked, now: .zero) == .write(service: "site_web"))
+        #expect(
+            trial.next(run, try seen(UpdateTests.old, "failed", "failed", "failed"), now: .zero)
+                == .conclude(.stranded(reason: "it failed"))
+        )
+    }
+
+    @Test(arguments: [[], ["forum"]]) mutating func `a newer push ends the trial early only without data`(
+        databases: [String]
+    ) throws {
+        run.mark = .init(time: UpdateTests.now, volumes: [], databases: databases, hasSnapshots: true)
+        var outdated = try seen(UpdateTests.new, "running")
+        outdated.isOutdated = true
+        var trial = UpdateTrial(run, now: .zero)
+        let hasPassed =
+            trial.counted(errors: 0, run, outdated, now: .zero) == .conclude(.passed(errors: 0, hasHealthCheck: false))
+        #expect(hasPassed == databases.isEmpty)
+    }
+
+    @Test func `a verdict does not undo a rollback that the operator has asked for meanwhile`() throws {
+        var (run, memory) = try UpdateTests.begun([UpdateTests.service()])
+        memory.fail("site_web", because: "asked", isSure: true, known: [], at: nil)
+        memory.record(
+            .passed(errors: 0, hasHealthCheck: true),
+            on: run,
+            of: "site_web",
+            tasks: [],
+            now: UpdateTests.now
+        )
+        #expect(memory.runs["site_web"]?.phase == .goingBack)
+    }
+
+    @Test func `a notice replaces the one with its topic, whatever their texts are`() {
+        var memory = UpdateMemory()
+        memory.tell("first", next: "", at: UpdateTests.now, topic: .updated(unit: "a"))
+        memory.tell("other", next: "", at: UpdateTests.now, topic: .offered(unit: "a"))
+        memory.tell("second", next: "", at: UpdateTests.now, topic: .updated(unit: "a"))
+        #expect(memory.notices.map(\.text) == ["other", "second"])
+    }
+
+    @Test func `a jump of the clock is told from drift and from a long gap`() {
+        let watch = ClockWatch(date: UpdateTests.now, elapsed: .zero)
+        #expect(watch.jump(date: UpdateTests.now + 3660, elapsed: .seconds(60)) == 3600)
+        #expect(watch.jump(date: UpdateTests.now + 90, elapsed: .seconds(60)) == 0)
+        #expect(watch.jump(date: UpdateTests.now + 9000, elapsed: .seconds(1200)) == 0)
+    }
+}
