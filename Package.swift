@@ -84,8 +84,9 @@ let package = Package(
         module(
             "Commands",
             [
-                "Lab", "Import", "Agent", "Console", "Operations", "Router", "Trust", "AgentAPI", "Platform", "Systems",
-                "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", argumentParser,
+                "Lab", "Import", "Agent", "Console", "Operations", "Router", "Trust", "DataStores", "AgentAPI",
+                "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts",
+                argumentParser,
             ]
         ),
         module(
@@ -101,12 +102,11 @@ let package = Package(
         module(
             "Agent",
             [
-                "Router", "Systemd", "AgentAPI", "Platform", "Systems", "Hosts", "RouterProtocol", "Engines",
-                "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", "CSQLite", crypto, cryptoExtras, x509,
-                asn1, logging, lifecycle, httpClient, nioCore, nioPosix, nioTLS, nioSSL, hummingbird, hummingbirdCore,
-                hummingbirdTLS, httpTypes,
-            ],
-            files: ["Backups/placing.sh", "Backups/saving.sh", "Volumes/volumes.sh"]
+                "Router", "Systemd", "DataStores", "AgentAPI", "Platform", "Systems", "Hosts", "RouterProtocol",
+                "Engines", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", "CSQLite", crypto, cryptoExtras,
+                x509, asn1, logging, lifecycle, httpClient, nioCore, nioPosix, nioTLS, nioSSL, hummingbird,
+                hummingbirdCore, hummingbirdTLS, httpTypes,
+            ]
         ),
         module(
             "Console",
@@ -131,6 +131,11 @@ let package = Package(
         .systemLibrary(name: "CZlib", providers: [.apt(["zlib1g-dev"])]),
         module("Systemd"),
         module("Trust", ["Platform", "Systems", "Hosts", "Planning", "Estate", crypto, x509, asn1]),
+        module(
+            "DataStores",
+            ["Systems", "Engines", "Planning", "Estate", "Escaping"],
+            files: ["Volumes/placing.sh", "Volumes/saving.sh", "Volumes/volumes.sh"]
+        ),
         module("AgentAPI", ["Platform", "Systems", "Planning", "EngineTypes"]),
         module(
             "Platform",
@@ -198,8 +203,8 @@ let package = Package(
         tests(
             "Operations",
             [
-                "TestSupport", "AgentAPI", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate",
-                "EngineTypes", "Escaping",
+                "TestSupport", "DataStores", "AgentAPI", "Platform", "Systems", "Hosts", "Engines", "Planning",
+                "Estate", "EngineTypes", "Escaping",
             ]
         ),
         tests("Trust", ["Systems", "Planning", "Estate", crypto]),
@@ -207,9 +212,9 @@ let package = Package(
         tests(
             "Agent",
             [
-                "TestSupport", "Systemd", "AgentAPI", "Platform", "Systems", "Hosts", "RouterProtocol", "Engines",
-                "Planning", "Estate", "EngineTypes", "Timeouts", crypto, logging, lifecycle, httpClient, nioCore,
-                nioEmbedded, nioPosix, nioTLS,
+                "TestSupport", "Systemd", "DataStores", "AgentAPI", "Platform", "Systems", "Hosts", "RouterProtocol",
+                "Engines", "Planning", "Estate", "EngineTypes", "Timeouts", crypto, logging, lifecycle, httpClient,
+                nioCore, nioEmbedded, nioPosix, nioTLS,
             ],
             exclude: ["Golden"]
         ),

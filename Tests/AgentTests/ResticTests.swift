@@ -1,3 +1,4 @@
+import DataStores
 import Engines
 import Estate
 import Foundation

@@ -1,3 +1,4 @@
+import DataStores
 import Planning
 import Synchronization
 import Systems

@@ -1,3 +1,4 @@
+internal import DataStores
 internal import Estate
 internal import Hosts
 internal import Planning

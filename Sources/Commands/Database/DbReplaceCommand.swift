@@ -1,3 +1,4 @@
+import DataStores
 import ArgumentParser
 import Operations
 import Estate

@@ -1,3 +1,4 @@
+internal import DataStores
 internal import Operations
 internal import Engines
 internal import Estate

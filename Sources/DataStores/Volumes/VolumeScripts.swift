@@ -1,11 +1,11 @@
 internal import Estate
-internal import Planning
-internal import Systems
+package import Planning
+package import Systems
 
 /// Calls of the functions in `volumes.sh`.
-struct VolumeScripts: Sendable {
+package struct VolumeScripts: Sendable {
     /// Why a script ended without having done anything.
-    enum Refusal: Int32 {
+    package enum Refusal: Int32 {
         case noRoot = 81
         case otherFileSystem = 82
         case noVolumes = 83
@@ -15,16 +15,16 @@ struct VolumeScripts: Sendable {
     }
 
     let config: VolumeConfig
-    var file = ShellFile(PackageResources.volumes_sh)
+    let file: ShellFile
     var values: KeyValuePairs = ["file_system": CephNames.fileSystem]
 
-    func command(_ function: String, _ arguments: [String] = [], within seconds: Double) -> Command {
+    package func command(_ function: String, _ arguments: [String] = [], within seconds: Double) -> Command {
         call("arrive", [function] + arguments, through: [], seconds)
     }
 
     /// For quotas and snapshots. Containers share the host's mount, so that may neither lift nor remove them: this one may, is
     /// made for the script alone, in a namespace of its own, and ends with it.
-    func keeping(_ function: String, _ arguments: [String], within seconds: Double) -> Command {
+    package func keeping(_ function: String, _ arguments: [String], within seconds: Double) -> Command {
         guard config.engine == .ceph else { return command(function, arguments, within: seconds) }
         let alone = ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--"]
         return call("keep", [function] + arguments, through: alone, seconds)
@@ -34,4 +34,8 @@ struct VolumeScripts: Sendable {
         let arguments = [config.root, config.engine.rawValue] + words
         return file.call(entry, arguments, values: values, shell: through + ["sh", "-u"], timeout: seconds)
     }
+}
+
+extension VolumeScripts {
+    package init(config: VolumeConfig) { self.init(config: config, file: ShellFile(PackageResources.volumes_sh)) }
 }

@@ -1,8 +1,8 @@
 internal import Engines
 internal import Escaping
 internal import Estate
-internal import Planning
-internal import Systems
+package import Planning
+package import Systems
 
 /// Calls of the functions in `saving.sh`.
 extension VolumeScripts {
@@ -17,17 +17,17 @@ extension VolumeScripts {
         )
     }
 
-    func save(_ item: BackupItem, estate: String, host: String) -> Command {
+    package func save(_ item: BackupItem, estate: String, host: String) -> Command {
         // Another host's volume may have the same name and place.
         let arguments = [item.volume, item.volume == item.name ? estate : host, "\(item)"]
         return saving.keeping(config.engine == .ceph ? "save_snapshot" : "save_directory", arguments, within: 0)
     }
 
-    func saveRegistry(estate: String) -> Command {
+    package func saveRegistry(estate: String) -> Command {
         saving.command("save_registry", [estate, "\(BackupItem(.registry))"], within: 0)
     }
 
-    func restore(_ restore: BackupRestore) -> Command {
+    package func restore(_ restore: BackupRestore) -> Command {
         let path = (restore.path ?? "").splitBytes(at: "/")
         let arguments = [
             restore.item.volume, restore.snapshot.id, restore.snapshot.folder, restore.path ?? "", restore.into,
@@ -36,10 +36,10 @@ extension VolumeScripts {
         return saving.command("restore_volume", arguments, within: 0)
     }
 
-    func restoreRegistry(_ restore: BackupRestore) -> Command {
+    package func restoreRegistry(_ restore: BackupRestore) -> Command {
         let script = saving.command("restore_registry", [restore.snapshot.id, restore.snapshot.folder], within: 0)
         return Command("unshare", ["--mount", script.executable] + script.arguments, timeout: script.timeout)
     }
 
-    func prove(_ item: BackupItem) -> Command { saving.command("prove", [item.volume, "\(item)"], within: 0) }
+    package func prove(_ item: BackupItem) -> Command { saving.command("prove", [item.volume, "\(item)"], within: 0) }
 }

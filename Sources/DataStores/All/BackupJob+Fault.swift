@@ -6,7 +6,7 @@ internal import Systems
 /// them into the repository, from which `trivet restore --all` takes them.
 extension BackupJob {
     /// Says which of them leads out of its directory; nil when all are in order.
-    var fault: String? {
+    package var fault: String? {
         if let item, item.kind == .volume, ![item.volume, item.host ?? item.volume].allSatisfy(VolumeName.isValid) {
             return "`\(item.name)` cannot name a volume"
         }
