@@ -235,3 +235,24 @@ let package = Package(
         ),
     ]
 )
+
+// These files have their new places, but still call the terminal directly. They are compiled with the commands until they no longer do.
+let stillCommands = [
+    "Access/ChosenHost.swift", "Access/EstateClient.swift", "Access/LoadReport.swift", "Access/LocalTime.swift",
+    "Access/LongScript.swift", "Apply/ApplyRun.swift", "Backups/BackupClient.swift", "Database/DatabaseClient.swift",
+    "Database/DatabaseLoading.swift", "Edge/RouteVisitor.swift", "Hosts/HostRound.swift",
+    "ImageUpdates/DataRollback.swift", "ImageUpdates/UpdateClient.swift", "Images/Archive.swift",
+    "Images/ArchiveEntry.swift", "Images/BuildArguments.swift", "Images/BuildContext.swift", "Images/BuildSource.swift",
+    "Images/IgnoreRules.swift", "Images/ImageDelivery.swift", "Images/ImageHost.swift", "Images/ImageLog.swift",
+    "Import/AddSource.swift", "Import/AddedStack.swift", "Import/OldLink.swift", "Import/SourceBoundary.swift",
+    "Import/StackLayout.swift", "Logs/LogReading.swift", "Recovery/RecoveredEstate.swift",
+    "Recovery/RecoverySource.swift", "Servers/ServerAccount+Hosts.swift", "Servers/ServerAccount.swift",
+    "Services/Inventory.swift", "Trust/NewMachine.swift", "Volumes/VolumeClient.swift", "Volumes/VolumeCopying.swift",
+]
+for target in package.targets {
+    if target.name == "Operations" { target.exclude = stillCommands }
+    if target.name == "Commands" {
+        target.path = "Sources"
+        target.sources = ["Commands", "Workspace"] + stillCommands.map { "Operations/\($0)" }
+    }
+}
