@@ -84,8 +84,8 @@ let package = Package(
         module(
             "Commands",
             [
-                "Lab", "Import", "Agent", "Console", "Operations", "Router", "Trust", "DataStores", "AgentAPI",
-                "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts",
+                "Lab", "Import", "Agent", "Console", "Operations", "Workspace", "Router", "Trust", "DataStores",
+                "AgentAPI", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping",
                 argumentParser,
             ]
         ),
@@ -116,7 +116,17 @@ let package = Package(
             ],
             files: ["Look/icon.svg", "Look/script.js", "Look/style.css"]
         ),
-        module("Operations", ["AgentAPI", "Platform", "Systems", "Engines", "Planning", "Estate", "Escaping"]),
+        module(
+            "Operations",
+            [
+                "Import", "Workspace", "Trust", "DataStores", "AgentAPI", "Platform", "Systems", "Hosts", "Engines",
+                "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts",
+            ]
+        ),
+        module(
+            "Workspace",
+            ["Trust", "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts"]
+        ),
         module(
             "Router",
             [
@@ -133,7 +143,7 @@ let package = Package(
         module("Trust", ["Platform", "Systems", "Hosts", "Planning", "Estate", crypto, x509, asn1]),
         module(
             "DataStores",
-            ["Systems", "Engines", "Planning", "Estate", "Escaping"],
+            ["AgentAPI", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping"],
             files: ["Volumes/placing.sh", "Volumes/saving.sh", "Volumes/volumes.sh"]
         ),
         module("AgentAPI", ["Platform", "Systems", "Planning", "EngineTypes"]),
@@ -203,8 +213,8 @@ let package = Package(
         tests(
             "Operations",
             [
-                "TestSupport", "DataStores", "AgentAPI", "Platform", "Systems", "Hosts", "Engines", "Planning",
-                "Estate", "EngineTypes", "Escaping",
+                "TestSupport", "Commands", "Import", "Workspace", "Trust", "DataStores", "AgentAPI", "Platform",
+                "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping",
             ]
         ),
         tests("Trust", ["Systems", "Planning", "Estate", crypto]),
@@ -224,8 +234,8 @@ let package = Package(
         tests(
             "Commands",
             [
-                "TestSupport", "Import", "Trust", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate",
-                "EngineTypes", "Escaping", argumentParser,
+                "TestSupport", "Import", "Operations", "Workspace", "Trust", "Platform", "Systems", "Hosts", "Engines",
+                "Planning", "Estate", "Escaping", argumentParser,
             ]
         ),
         .testTarget(
@@ -235,24 +245,3 @@ let package = Package(
         ),
     ]
 )
-
-// These files have their new places, but still call the terminal directly. They are compiled with the commands until they no longer do.
-let stillCommands = [
-    "Access/ChosenHost.swift", "Access/EstateClient.swift", "Access/LoadReport.swift", "Access/LocalTime.swift",
-    "Access/LongScript.swift", "Apply/ApplyRun.swift", "Backups/BackupClient.swift", "Database/DatabaseClient.swift",
-    "Database/DatabaseLoading.swift", "Edge/RouteVisitor.swift", "Hosts/HostRound.swift",
-    "ImageUpdates/DataRollback.swift", "ImageUpdates/UpdateClient.swift", "Images/Archive.swift",
-    "Images/ArchiveEntry.swift", "Images/BuildArguments.swift", "Images/BuildContext.swift", "Images/BuildSource.swift",
-    "Images/IgnoreRules.swift", "Images/ImageDelivery.swift", "Images/ImageHost.swift", "Images/ImageLog.swift",
-    "Import/AddSource.swift", "Import/AddedStack.swift", "Import/OldLink.swift", "Import/SourceBoundary.swift",
-    "Import/StackLayout.swift", "Logs/LogReading.swift", "Recovery/RecoveredEstate.swift",
-    "Recovery/RecoverySource.swift", "Servers/ServerAccount+Hosts.swift", "Servers/ServerAccount.swift",
-    "Services/Inventory.swift", "Trust/NewMachine.swift", "Volumes/VolumeClient.swift", "Volumes/VolumeCopying.swift",
-]
-for target in package.targets {
-    if target.name == "Operations" { target.exclude = stillCommands }
-    if target.name == "Commands" {
-        target.path = "Sources"
-        target.sources = ["Commands", "Workspace"] + stillCommands.map { "Operations/\($0)" }
-    }
-}

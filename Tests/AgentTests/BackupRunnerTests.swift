@@ -33,7 +33,7 @@ final class BackupRunnerTests: Sendable {
             host: "kestrel",
             settings: { BackupSettings(BackupSpec(target: .directory("/mnt")), estate: "tern") },
             logs: logs,
-            volumes: { VolumeConfig(engine: .directory) },
+            volumes: EmptyVolumes(),
             unit: unit
         )
     }

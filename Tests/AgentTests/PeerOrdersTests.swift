@@ -66,7 +66,7 @@ struct PeerOrdersTests {
     }
 
     private static func command(_ job: BackupJob) throws -> Command {
-        let runner = BackupRunner(host: "kestrel", settings: { nil }, volumes: { VolumeConfig(engine: .directory) })
+        let runner = BackupRunner(host: "kestrel", settings: { nil }, volumes: EmptyVolumes())
         return try runner.command(job, BackupSettings(BackupSpec(target: .directory("/mnt")), estate: "tern"))
     }
 
@@ -103,14 +103,14 @@ struct PeerOrdersTests {
                 host: "kestrel",
                 settings: { nil },
                 logs: "/nonexistent",
-                volumes: { VolumeConfig(engine: .directory) }
+                volumes: EmptyVolumes()
             ),
             dependencies: BackupKeeper.Dependencies(
                 leader: LeaderTask { false },
                 isWriter: { false },
-                isAlone: true,
+
                 services: { nil },
-                volumes: { nil },
+
                 others: { [] },
                 start: { _, _ in }
             )

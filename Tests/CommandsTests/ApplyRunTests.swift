@@ -1,7 +1,8 @@
+@testable import Commands
 import Planning
 import Testing
 
-@testable import Commands
+@testable import Operations
 
 struct ApplyRunTests {
     private static func plan(_ names: [String]) -> Plan {
@@ -22,8 +23,12 @@ struct ApplyRunTests {
 
     @Test func `what is done is what was agreed to, though the question was answered late`() {
         let agreed = Self.plan(["/etc/a"])
-        #expect(throws: Never.self) { try ApplyRun.compare(Self.plan(["/etc/a"]), with: agreed) }
-        let failure = #expect(throws: Failure.self) { try ApplyRun.compare(Self.plan(["/etc/b"]), with: agreed) }
+        #expect(throws: Never.self) {
+            try ApplyRun.compare(Self.plan(["/etc/a"]), with: agreed, asShownBy: TerminalDialogue())
+        }
+        let failure = #expect(throws: Failure.self) {
+            try ApplyRun.compare(Self.plan(["/etc/b"]), with: agreed, asShownBy: TerminalDialogue())
+        }
         #expect(failure?.kind == .refused && failure?.next?.contains("run the same command again") == true)
     }
 }

@@ -1,3 +1,4 @@
+@testable import Operations
 import Engines
 import FoundationEssentials
 import Systems
@@ -36,6 +37,6 @@ import Testing
             Restic.Snapshot(id: "1", time: Self.now - night * Self.day, paths: [], tags: ["db/forum"])
         }
         let all = nights + newest.values
-        #expect(RestoreCommand.everything(newest, among: all, every: 86400).map(\.item.rawValue) == restored)
+        #expect(BackupRestoring.everything(newest, among: all, every: 86400).map(\.item.rawValue) == restored)
     }
 }

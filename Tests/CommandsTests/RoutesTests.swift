@@ -1,3 +1,5 @@
+import Operations
+import Workspace
 import Estate
 import FoundationEssentials
 import Planning

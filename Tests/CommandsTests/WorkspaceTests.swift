@@ -1,3 +1,5 @@
+@testable import Operations
+@testable import Workspace
 import Estate
 import FoundationEssentials
 import Planning
@@ -31,7 +33,9 @@ import Testing
         defer { try? FileManager.default.removeItem(atPath: directory) }
         let text = "estate: try\nhosts: { box: { ssh: \"root@127.0.0.1:1\" } }\nnonsense: 1\n"
         try Data(text.utf8).write(to: URL(filePath: "\(directory)/trivet.yaml"))
-        let view = EstateView(workspace: try Workspace(named: "\(directory)/trivet.yaml"))
+        let view = EstateClient(
+            OperationContext(workspace: try Workspace(named: "\(directory)/trivet.yaml"), dialogue: TerminalDialogue())
+        )
         for question in [{ _ = try await view.status() }, { try await view.ask { _, _ in } }] {
             let failure = await #expect(throws: Failure.self) { try await question() }
             #expect(failure?.kind == .unreachable)
@@ -76,7 +80,7 @@ import Testing
     }
 
     @Test func `a first estate file whose name would be refused is not written`() {
-        #expect(EstateReader.read(InitCommand.template(name: "Bad Name"), file: "trivet.yaml").value == nil)
-        #expect(EstateReader.read(InitCommand.template(name: "good-name"), file: "trivet.yaml").value != nil)
+        #expect(EstateReader.read(EstateSetup.template(name: "Bad Name"), file: "trivet.yaml").value == nil)
+        #expect(EstateReader.read(EstateSetup.template(name: "good-name"), file: "trivet.yaml").value != nil)
     }
 }

@@ -1,3 +1,4 @@
+import Operations
 import FoundationEssentials
 import Planning
 import Platform

@@ -84,10 +84,12 @@ struct UpdateTests {
         var (unit, memory) = try Self.offered([service])
         #expect(try Self.reason(unit, memory, hours: 73) == "its window is 02:00-05:00")
         #expect(try Self.reason(unit, memory, hours: 75).contains("neither snapshots nor a backup"))
-        #expect(try Self.reason(unit, memory, hours: 75) { $0.restorable = ["volume/data"] } == "")
+        #expect(try Self.reason(unit, memory, hours: 75) { $0.restorable = [BackupItem(.volume, "data")] } == "")
         unit.settings.databases = ["site"]
         #expect(
-            try Self.reason(unit, memory, hours: 75) { $0.restorable = ["volume/data"] }.contains("the database site")
+            try Self.reason(unit, memory, hours: 75) { $0.restorable = [BackupItem(.volume, "data")] }.contains(
+                "the database site"
+            )
         )
         memory.offers["site_web"]?.old = ImageFacts(version: "16")
         memory.offers["site_web"]?.new = ImageFacts(version: "17.2")
@@ -185,7 +187,7 @@ struct UpdateTests {
         let names = [
             "before-update-2026-10-01T00-00-00Z", "before-update-2026-10-24T00-00-00Z", "before-update-1", "a",
         ]
-        #expect(UpdateRun.Mark.expired(among: names, now: Self.now) == [names[0]])
+        #expect(RestorePoint.expired(among: names, now: Self.now) == [names[0]])
     }
 
     @Test(arguments: [

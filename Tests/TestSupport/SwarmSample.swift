@@ -28,12 +28,14 @@ package struct SwarmSample: Sendable {
         replicas: Int? = 1,
         running: Int = 0,
         update: String? = nil,
-        volume: String? = nil
+        volume: String? = nil,
+        labels: [String: String] = [:]
     ) -> String {
         """
         {"ID":"\(name)","ServiceStatus":{"RunningTasks":\(running)},
         "UpdateStatus":\(update.map { #"{"State":"\#($0)","Message":"told so"}"# } ?? "null"),
-        "Spec":{"Name":"\(name)","Labels":{"com.docker.stack.namespace":"\(name.prefix { $0 != "_" })"},
+        "Spec":{"Name":"\(name)","Labels":{\(labels.map { #""\#($0.key)":"\#($0.value)","# }.joined())
+        "com.docker.stack.namespace":"\(name.prefix { $0 != "_" })"},
         "Mode":\(replicas.map { #"{"Replicated":{"Replicas":\#($0)}}"# } ?? #"{"Global":{}}"#),
         "TaskTemplate":{"ContainerSpec":{"Mounts":[\(volume.map { #"{"Source":"\#($0)"}"# } ?? "")]}}}}
         """

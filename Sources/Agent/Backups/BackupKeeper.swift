@@ -1,3 +1,4 @@
+internal import DataStores
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
@@ -13,14 +14,10 @@ actor BackupKeeper: Service {
     struct Dependencies: Sendable {
         var leader: LeaderTask
         var isWriter: @Sendable () async -> Bool
-        /// Whether the estate has one host.
-        var isAlone: Bool
+
         /// How many services run in the Swarm; nil where the host's Docker cannot tell.
         var services: @Sendable () async -> Int?
-        /// Volumes that this host can save.
-        ///
-        /// Nil while nobody can tell.
-        var volumes: @Sendable () async -> [String]?
+
         var others: @Sendable () async -> [(name: String, answer: HostBackups?)]
         var start: @Sendable (BackupJob, String) async -> Void
     }
@@ -35,7 +32,7 @@ actor BackupKeeper: Service {
     private var shelf: HostBackups.Shelf?
     private var place = ""
     private var offers: (at: ContinuousClock.Instant, items: [BackupItem])?
-    private var changes: Date?
+    private var inventories: [BackupItem.Kind: StoreInventory] = [:]
 
     init(runner: BackupRunner, dependencies: Dependencies) {
         self.runner = runner
@@ -79,7 +76,7 @@ actor BackupKeeper: Service {
             records: await runner.records(),
             wishes: wishes.map { HostBackups.Wish(item: $0, since: $1) },
             shelf: shelf,
-            changes: changes
+            changes: inventories[.database]?.changesSince
         )
     }
 
@@ -148,32 +145,20 @@ actor BackupKeeper: Service {
     private func offered() async -> [BackupItem] {
         guard let settings = runner.settings() else { return [] }
         if let offers, .now - offers.at < .seconds(300) { return offers.items }
-        // What cannot be listed now is there all the same.
-        func known(_ kinds: BackupItem.Kind...) -> [BackupItem] {
-            (offers?.items ?? []).filter { kinds.contains($0.kind) }
+        for store in AllStores.all {
+            // Data that cannot be listed right now still exists, so the last inventory stays.
+            if let inventory = await store.inventory(on: runner.storeHost, settings: settings) {
+                inventories[store.kind] = inventory
+            }
         }
-        var items: [BackupItem] = []
-        let databases = try? await Shell.run(BackupCommands.databases)
-        if let databases, databases.succeeded {
-            let begun = try? await Shell.run(BackupCommands.changes).lines.first
-            changes = begun.flatMap { Double($0.drop { $0 == " " }) }.map(Date.init(timeIntervalSince1970:))
-            items += [BackupItem(.users)] + databases.lines.map { BackupItem(.database, $0) }
-        } else if databases.map({ Int($0.status) }) != BackupCommands.Status.behind {
-            items += known(.users, .database)
-        }
-        let isAlone = dependencies.isAlone || (try? runner.volumes())?.engine == .ceph
-        let volumes = await dependencies.volumes()
-        items +=
-            volumes?.filter { !settings.without.contains($0) }.map { name in
-                BackupItem(.volume, isAlone ? name : "\(name)@\(runner.host)")
-            } ?? known(.volume)
+        var items = AllStores.all.flatMap { inventories[$0.kind]?.items ?? [] }
         if hasRegistry() { items.append(BackupItem(.registry)) }
         offers = (.now, items)
         return items
     }
 
     private func hasRegistry() -> Bool {
-        guard let config = try? runner.volumes() else { return false }
+        guard let config = try? runner.volumes.config() else { return false }
         return HostFile.exists(
             config.engine == .ceph ? "\(config.root)/registry/docker" : "/var/lib/docker-registry/docker"
         )

@@ -12,7 +12,9 @@ struct BackupRunner: Sendable {
     let host: String
     let settings: @Sendable () -> BackupSettings?
     var logs = "/var/lib/trivet/backups"
-    var volumes: @Sendable () throws -> VolumeConfig
+    var volumes: any LocalVolumes
+    /// Whether the estate has no other host.
+    var isAlone = false
     var unit: any BackupUnit = SystemdBackupUnit()
     /// A job has the lowest weight, so on a busy host it may need many seconds to write its first line. It counts as running meanwhile.
     private let newest = NewsBoard<Heading?>(nil)
@@ -125,36 +127,43 @@ struct BackupRunner: Sendable {
             let next = "`trivet backup list` shows all backups; `trivet restore … --as NAME` gives one another name"
             throw Planning.Failure(.invalid, fault, host: host, next: next)
         }
-        let estate = settings.estate
         switch job {
         case .tidy: return BackupCommands.tidy(settings)
         case .check(let part): return BackupCommands.check(part: part)
-        case .save(let item):
-            switch item.kind {
-            case .estate: return BackupCommands.saveEstate(estate)
-            case .users: return BackupCommands.saveUsers(estate: estate)
-            case .database: return BackupCommands.saveDatabase(item.name, estate: estate)
-            case .volume: return VolumeScripts(config: try volumes()).save(item, estate: estate, host: host)
-            case .registry: return VolumeScripts(config: try volumes()).saveRegistry(estate: estate)
-            case .certificates: return BackupCommands.saveCertificates(estate: estate)
-            }
-        case .prove(let item, let rows):
-            return item.kind == .database
-                ? BackupCommands.prove(database: item.name, rows: rows)
-                : VolumeScripts(config: try volumes()).prove(item)
-        case .restore(let restore):
-            switch restore.item.kind {
-            case .database: return BackupCommands.restoreDatabase(restore)
-            case .volume: return VolumeScripts(config: try volumes()).restore(restore)
-            case .registry: return VolumeScripts(config: try volumes()).restoreRegistry(restore)
-            case .certificates: return BackupCommands.restoreCertificates(restore)
-            case .users, .estate:
-                throw Planning.Failure(
-                    .invalid,
-                    "\(restore.item) is not restored on a host",
-                    next: "`trivet recover` restores a whole estate"
-                )
-            }
+        case .save(let item): return try saveCommand(for: item, estate: settings.estate)
+        case .prove(let item, let rows): return try store(of: item).testCommand(for: item, rows: rows, on: storeHost)
+        case .restore(let restore): return try restoreCommand(for: restore)
         }
+    }
+
+    var storeHost: StoreHost { StoreHost(name: host, isAlone: isAlone, volumes: volumes) }
+
+    private func saveCommand(for item: BackupItem, estate: String) throws -> Command {
+        switch item.kind {
+        case .estate: BackupCommands.saveEstate(estate)
+        case .users: BackupCommands.saveUsers(estate: estate)
+        case .registry: VolumeScripts(config: try volumes.config()).saveRegistry(estate: estate)
+        case .certificates: BackupCommands.saveCertificates(estate: estate)
+        default: try store(of: item).saveCommand(for: item, estate: estate, on: storeHost)
+        }
+    }
+
+    private func restoreCommand(for restore: BackupRestore) throws -> Command {
+        switch restore.item.kind {
+        case .registry: VolumeScripts(config: try volumes.config()).restoreRegistry(restore)
+        case .certificates: BackupCommands.restoreCertificates(restore)
+        default: try store(of: restore.item).restoreCommand(for: restore, on: storeHost)
+        }
+    }
+
+    private func store(of item: BackupItem) throws -> any DataStore {
+        guard let store = item.store else {
+            throw Planning.Failure(
+                .invalid,
+                "\(item) is not restored on a host",
+                next: "`trivet recover` restores a whole estate"
+            )
+        }
+        return store
     }
 }

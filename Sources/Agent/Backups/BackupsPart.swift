@@ -28,16 +28,16 @@ struct BackupsPart: AgentPart {
                     HostFile.text(BackupsSystem.settings).flatMap(BackupSettings.init)
                 }
             },
-            volumes: { try volumes.config() }
+            volumes: volumes,
+            isAlone: peers.all.isEmpty
         )
         let keeper = BackupKeeper(
             runner: runner,
             dependencies: BackupKeeper.Dependencies(
                 leader: context.leader,
                 isWriter: isWriter,
-                isAlone: peers.all.isEmpty,
                 services: { await table.lastReading()?.services.count },
-                volumes: { try? await volumes.list(within: 5) },
+
                 others: {
                     let answers = await peers.ask(BackupsAPI.host)
                     return answers.map { ($0.peer.name, $0.value) }

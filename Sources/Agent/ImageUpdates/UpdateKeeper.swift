@@ -152,7 +152,7 @@ struct UpdateKeeper: Service {
     /// Removes old snapshots and copies.
     private func tidy(now: Date) async throws {
         for (volume, names) in try await starter.volumes.snapshots(within: 60) {
-            for name in UpdateRun.Mark.expired(among: names, now: now) {
+            for name in RestorePoint.expired(among: names, now: now) {
                 try await starter.volumes.removeSnapshot(name, of: volume)
             }
         }

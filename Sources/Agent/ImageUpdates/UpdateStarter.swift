@@ -1,3 +1,4 @@
+internal import DataStores
 internal import Logging
 internal import AgentAPI
 internal import Engines
@@ -18,6 +19,9 @@ struct UpdateStarter: Sendable {
     let volumes: VolumeFiles
     let agent: AgentClient
 
+    private var storeHost: StoreHost {
+        StoreHost(name: context.settings.host, isAlone: context.peers.all.isEmpty, volumes: volumes)
+    }
     private var hasCeph: Bool { (try? volumes.config())?.engine == .ceph }
 
     /// - Returns: whether an update has begun, or waits for something that may pass any moment.
@@ -68,11 +72,11 @@ struct UpdateStarter: Sendable {
         for item in backups?.items ?? [] {
             guard let saved = backups?.saved(item),
                 choice.now.timeIntervalSince(saved) < UpdateChoice.Timeouts.recentBackup,
-                item.kind != .database || backups?.hosts.contains(where: { $0.hasChanges(since: saved) }) == true
+                item.store?.canReachLaterMoments(from: saved, on: backups?.hosts ?? []) == true
             else { continue }
-            choice.restorable.insert("\(item.kind.rawValue)/\(item.volume)")
+            choice.restorable.insert(BackupItem(item.kind, item.volume))
         }
-        if hasCeph { choice.restorable.formUnion(try volumes.config().volumes.keys.map { "volume/\($0)" }) }
+        choice.restorable.formUnion(try AllStores.all.flatMap { try $0.snapshotItems(on: storeHost) })
         choice.noteYoungTasks(in: await context.table.lastReading()?.view ?? SwarmView())
         return choice
     }
@@ -98,7 +102,7 @@ struct UpdateStarter: Sendable {
         run.probed = await errors.visit(run.routes)
         let baseline = await store.known?.errorBaseline(of: unit.name, now: run.began)
         run.errorsBefore = if let baseline { baseline } else { await errors.count(run.routes, within: 600) }
-        run.mark = try await mark(of: unit.settings)
+        run.mark = try await restorePoint(of: unit.settings)
         run.known = try await context.docker.tasks(filters: ["service": unit.services.map(\.id)]).map(\.id)
         // A pull takes minutes.
         guard try await store.units().contains(where: { $0.name == unit.name && $0.image == unit.image }), await isFree,
@@ -120,15 +124,14 @@ struct UpdateStarter: Sendable {
     }
 
     /// Of the whole stack: an application changes the files of its database's container too.
-    private func mark(of stack: StackUpdates) async throws -> UpdateRun.Mark? {
+    private func restorePoint(of stack: StackUpdates) async throws -> RestorePoint? {
         let services = try await context.docker.services(filters: ["label": ["\(Labels.stack)=\(stack.stack)"]])
-        let all = hasCeph ? Set(try await volumes.list(within: 20)) : Set(try volumes.config().volumes.keys)
-        let written = all.intersection(services.flatMap(\.written).compactMap(\.source)).sorted()
-        guard !written.isEmpty || !stack.databases.isEmpty else { return nil }
         let time = Date(timeIntervalSince1970: Date().timeIntervalSince1970.rounded(.up))
-        let mark = UpdateRun.Mark(time: time, volumes: written, databases: stack.databases, hasSnapshots: hasCeph)
-        for volume in written where hasCeph { try await volumes.makeSnapshot(mark.snapshot, of: volume) }
-        if !stack.databases.isEmpty { try await Task.sleep(for: .seconds(max(0, min(1, time.timeIntervalSinceNow)))) }
-        return mark
+        var point = RestorePoint(time: time, volumes: [], databases: [], hasSnapshots: false)
+        // Databases come last, because the snapshots are then made while they would wait for the next second.
+        for store in AllStores.all.reversed() {
+            try await store.capture(stack, services: services, in: &point, on: storeHost)
+        }
+        return AllStores.all.allSatisfy { $0.names(in: point).isEmpty } ? nil : point
     }
 }

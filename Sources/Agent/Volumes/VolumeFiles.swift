@@ -6,7 +6,7 @@ internal import Planning
 internal import Systems
 
 /// The directories of the volumes, changed through ``VolumeRunner`` alone.
-struct VolumeFiles: Sendable {
+struct VolumeFiles: LocalVolumes {
     struct Measure: Sendable, Equatable {
         var size: Int?
         var quota: Int?

@@ -30,38 +30,11 @@ struct ApplyCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("Timeout until the stack is healthy.", valueName: "seconds")) var timeout = 300
 
     func run() async throws {
-        let workspace = try estate.workspace()
-        let selection = try options.selection()
-        var intent = try await workspace.intent(selection)
-        var isAgreed = yes
-        if let (account, servers) = try await ServerAccount.missing(
-            in: workspace,
-            options.chosen(from: intent.estate),
-            selection
-        ) {
-            guard servers.plan.obstacles.isEmpty else { throw Failures(all: servers.plan.obstacles) }
-            Terminal.say(ServerAccount.words(servers))
-            // Where all is new there is nothing that a second plan could put at risk.
-            let isAllNew =
-                !takeOver && servers.plan.steps.count { $0.change.action == .create } == intent.estate.hosts.count
-            try Terminal.agree(
-                isAllNew ? "Order them, and apply the estate to them?" : "Order this?",
-                otherwise: "nothing was ordered",
-                isSaid: yes
-            )
-            try await account.provide(servers.orders)
-            isAgreed = yes || isAllNew
-        }
-        if intent.estate.cloud != nil { intent = try await workspace.intent(selection) }
-        intent.takesOver = takeOver
-        let final = intent
-        let hosts = try options.chosen(from: intent.estate)
-        try await Sessions.with(hosts, connector: workspace.connector) { [isAgreed] sessions in
-            try await ApplyRun(intent: final, sessions: sessions, yes: isAgreed, timeout: timeout).perform(
-                what: "trivet apply"
-            )
-        }
-        workspace.tellOfClosedDoors()
-        if selection.hasEstate, selection.has(StacksSystem.name) { workspace.forgetWhatRan() }
+        try await EstateChange(
+            estate.context(assumeYes: yes),
+            selection: options.selection(),
+            hostNames: options.hosts,
+            takesOver: takeOver
+        ).apply(timeout: timeout)
     }
 }

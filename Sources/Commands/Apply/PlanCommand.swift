@@ -1,3 +1,4 @@
+import Workspace
 import ArgumentParser
 import Operations
 import Estate
@@ -31,27 +32,20 @@ struct PlanCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let workspace = try estate.workspace()
-        var intent = try await workspace.intent(try options.selection())
-        let servers = try await ServerAccount.missing(
-            in: workspace,
-            options.chosen(from: intent.estate),
-            intent.selection
-        )?.servers
-        if intent.estate.cloud != nil { intent = try await workspace.intent(intent.selection) }
-        intent.takesOver = takeOver
-        let plan =
-            if let servers { servers.plan } else {
-                try await Sessions.with(options.chosen(from: intent.estate), connector: workspace.connector) {
-                    [intent] in try await Survey.make(intent, hosts: $0).plan
-                }
-            }
+        let change = try EstateChange(
+            estate.context(),
+            selection: options.selection(),
+            hostNames: options.hosts,
+            takesOver: takeOver
+        )
+        let preview = try await change.preview()
+        let plan = preview.plan
         switch format {
-        case .text where servers?.orders.isEmpty == true: break
-        case .text: print(servers.map(ServerAccount.words) ?? PlanText.render(plan, full: full))
+        case .text where preview.servers?.orders.isEmpty == true: break
+        case .text: print(preview.servers.map(change.dialogue.text(ofOrder:)) ?? PlanText.render(plan, full: full))
         case .json: try Listing.json(plan)
         }
-        workspace.tellOfClosedDoors()
+        change.workspace.tellOfClosedDoors()
         let problems = plan.unseen + plan.obstacles
         guard problems.isEmpty else { throw Failures(all: problems) }
         if exitCode, !plan.isEmpty { throw EndedWith(status: ExitCode.pending.rawValue) }

@@ -36,15 +36,6 @@ struct SelectionOptions: ParsableArguments {
         return selection
     }
 
-    /// The hosts to connect to.
-    func chosen(from estate: Estate) throws -> [Host] {
-        let strange = hosts.filter { estate.host(named: $0) == nil }
-        guard strange.isEmpty else {
-            throw Failure.unknown("the estate has no host", strange, among: estate.hosts.map(\.name))
-        }
-        return hosts.isEmpty ? estate.hosts : estate.hosts.filter { hosts.contains($0.name) }
-    }
-
     private func systems(_ words: [String]) throws -> Set<SystemName> {
         let names = words.flatMap { $0.split(separator: ",") }.map { SystemName(String($0)) }
         let strange = names.filter { !AllSystems.names.contains($0) }.map(\.rawValue)

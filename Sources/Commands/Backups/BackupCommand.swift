@@ -47,7 +47,7 @@ struct BackupStatusCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let backups = try await BackupView(estate).report()
+        let backups = try await BackupClient(estate.context()).report()
         switch format {
         case .json: try Listing.json(backups)
         case .text: print(BackupText.render(backups, now: Date()))
@@ -116,25 +116,7 @@ struct BackupRunCommand: AsyncParsableCommand {
     var what: [String] = []
 
     func run() async throws {
-        let view = try BackupView(estate)
-        // Has the hosts look again at what there is.
-        _ = try await view.wish([])
-        let known = try await view.report()
-        let items = what.isEmpty ? known.items : try what.flatMap { try view.find($0, among: known.items) }
-        let wishes = try await view.wish(items)
-        let saved = try await view.follow(known.hosts.map(\.host)) { follower, _ in try await follower.follow(wishes) }
-        let failures =
-            saved.records.compactMap { record in
-                record.problem.map {
-                    Failure(.refused, "\(record.job) failed", host: record.host, words: $0, next: "trivet backup")
-                }
-            }
-            + saved.gone.map {
-                Failure(.refused, "no host can save \($0) now", next: "`trivet status` tells what is wrong")
-            }
-        guard failures.isEmpty else { throw Failures(all: failures) }
-        let (read, added) = saved.records.reduce((0, 0)) { ($0.0 + ($1.read ?? 0), $0.1 + ($1.added ?? 0)) }
-        Terminal.say("\(saved.records.count) saved: \(ByteCount.text(read)) read, \(ByteCount.text(added)) of it new")
+        try await BackupClient(estate.context()).save(what)
     }
 }
 
@@ -162,9 +144,9 @@ struct BackupListCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let snapshots = try await BackupView(estate).snapshots()
+        let snapshots = try await BackupClient(estate.context()).snapshots()
         let items = Set(snapshots.flatMap(\.tags).compactMap(BackupItem.init)).sorted()
-        let meant = try what.map { try BackupView(estate).find($0, among: items).map(\.rawValue) }
+        let meant = try what.map { try BackupClient(estate.context()).find($0, among: items).map(\.rawValue) }
         let shown = snapshots.filter { snapshot in meant?.contains { snapshot.tags.contains($0) } ?? true }
         let rows = shown.map { Row(time: $0.time, what: $0.tags.joined(separator: " "), id: String($0.id.prefix(8))) }
         try Listing.print(rows, as: format)
@@ -189,17 +171,7 @@ struct BackupCheckCommand: AsyncParsableCommand {
     @Argument(help: "Databases and volumes.", completion: .estate(.databases, .volumes)) var what: [String] = []
 
     func run() async throws {
-        let view = try BackupView(estate)
-        let backups = try await view.report()
-        let known = backups.items.filter { [.database, .volume].contains($0.kind) }
-        for item in try what.flatMap({ try view.find($0, among: known) }) {
-            let record = try await view.perform(.prove(item, rows: backups.proof(of: item)?.rows))
-            try record.check()
-            Terminal.say("\(item): \(record.words.split(separator: "\n").last ?? "")")
-        }
-        guard what.isEmpty else { return }
-        try await view.perform(.check(part: Int.random(in: 0..<30))).check()
-        Terminal.say("the repository is whole, as far as it was read")
+        try await BackupClient(estate.context()).check(what)
     }
 }
 
@@ -222,42 +194,6 @@ struct BackupTidyCommand: AsyncParsableCommand {
     @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
 
     func run() async throws {
-        let view = try BackupView(estate)
-        let known = try view.workspace.estate()
-        let chosen = try await choose(view)
-        if let spec = known.backup, spec.appendOnly {
-            if case .rest = spec.target {
-                throw Failure(
-                    .refused,
-                    "a server that only adds removes nothing for anybody",
-                    next: "on its own machine: restic -r DIRECTORY forget --prune --keep-within 30d"
-                )
-            }
-            let (source, line) = (try await RecoverySource(spec, view.workspace), try await RecoveryLine())
-            try await view.admit(line)
-            try await source.tidy(BackupSettings(spec, estate: known.name), removing: chosen, line)
-        } else if !chosen.isEmpty {
-            try await view.run(Command(BackupsSystem.program, ["forget"] + chosen, timeout: 300))
-        }
-        // Where hosts may not remove anything they see for themselves that nothing is left.
-        try await view.perform(.tidy).check()
-        Terminal.say("done")
-    }
-
-    /// Their whole IDs, once somebody has agreed.
-    private func choose(_ view: BackupView) async throws -> [String] {
-        guard !ids.isEmpty else { return [] }
-        let all = try await view.snapshots()
-        let chosen = try ids.map { id in
-            guard id.count >= 8, let one = all.first(where: { $0.id.hasPrefix(id) }) else {
-                throw Failure(.invalid, "there is no backup `\(id)`", next: "`trivet backup list` shows all")
-            }
-            return one
-        }
-        for one in chosen { Terminal.say("  - \(one.tags.joined(separator: " ")) of \(LocalTime.text(one.time))") }
-        guard yes || Terminal.isInteractive && Terminal.confirm("Remove it for good?") else {
-            throw Failure(.declined, "nothing was removed", next: "add --yes where nobody can be asked")
-        }
-        return chosen.map(\.id)
+        try await BackupTidying(estate.context(assumeYes: yes), ids: ids).run()
     }
 }

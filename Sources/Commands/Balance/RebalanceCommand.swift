@@ -1,3 +1,4 @@
+internal import Operations
 internal import AgentAPI
 internal import ArgumentParser
 internal import Estate
@@ -25,8 +26,8 @@ struct RebalanceCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let workspace = try estate.workspace()
-        let plan: Balance.Plan = try await UpdateView.with(workspace) { try await $0.ask(BalanceAPI.plan) }
+        let rebalancer = Rebalancer(try estate.context(assumeYes: yes))
+        let plan = try await rebalancer.plan()
         if format == .json {
             try Listing.json(plan)
         } else {
@@ -34,24 +35,7 @@ struct RebalanceCommand: AsyncParsableCommand {
             for (service, why) in plan.stays.sorted(by: <) { print("\(service) stays: \(why)") }
         }
         guard !plan.moves.isEmpty, format == .text || yes else { return }
-        try Terminal.agree("Move them?", otherwise: "nothing was moved", isSaid: yes)
-        let known = try workspace.estate()
-        try await LockedChange(workspace: workspace, estate: known, subject: known.name).perform("trivet rebalance") {
-            sessions in
-            let view = UpdateView(hosts: sessions)
-            for move in plan.moves {
-                let now: Balance.Plan = try await view.ask(BalanceAPI.plan)
-                // A task that has just moved may still be ending.
-                if let why = now.stays[move.service], plan.moves.first(where: { $0.service == move.service }) == move {
-                    Terminal.say("\(move.service) stays: \(why)")
-                    continue
-                }
-                Terminal.say("\(move.service) moves from \(move.from)")
-                let failures: [Failure] = try await view.ask(BalanceAPI.move, move, within: 330)
-                if let failure = failures.first { throw failure }
-            }
-            return "The moves are done; `trivet rebalance` shows whether more would help."
-        }
+        try await rebalancer.perform(plan)
     }
 }
 

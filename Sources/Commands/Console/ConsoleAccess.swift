@@ -1,3 +1,6 @@
+import AgentAPI
+import Workspace
+import Operations
 import Escaping
 import Estate
 import FoundationEssentials
@@ -7,7 +10,9 @@ import Systems
 
 /// Who may open the console that hosts serve.
 struct ConsoleAccess {
-    let workspace: Workspace
+    let agents: EstateClient
+
+    private var workspace: Workspace { agents.workspace }
 
     func perform(_ command: ConsoleCommand) async throws {
         guard try workspace.estate().consoleName != nil else {
@@ -19,8 +24,7 @@ struct ConsoleAccess {
         }
         if let person = command.add {
             let role: ConsolePeople.Role = command.view ? .view : .operate
-            let body = try JSONEncoder().encode(["person": person, "role": role.rawValue])
-            let link = try await ask("POST", "/v1/console/invitations", String(decoding: body, as: UTF8.self))
+            let link = try await agents.send(ConsoleAPI.invite, ConsoleInvitation(person: person, role: role))
             print(link)
             Terminal.say("open it on \(person)'s device, once, within 15 minutes")
             let code = Command("qrencode", ["--type=UTF8", "--output=-"], input: link)
@@ -29,7 +33,7 @@ struct ConsoleAccess {
             }
         } else if let person = command.remove {
             let isKnown = try await known().contains { $0.person == person }
-            _ = try await ask("POST", "/v1/console/people/\(Escape.url(person))/remove")
+            try await agents.send(ConsoleAPI.removePerson.filling(person), NoContent())
             // Links are known by their seal alone: there may have been one.
             Terminal.say(
                 isKnown
@@ -42,20 +46,11 @@ struct ConsoleAccess {
     }
 
     private func known() async throws -> [KnownDevice] {
-        let people = try StatusCoding.decoder().decode(
-            ConsolePeople.self,
-            from: Data(try await ask("GET", "/v1/console/people").utf8)
-        )
+        let people = try await agents.send(ConsoleAPI.people, NoContent())
         return people.devices.values.filter { !$0.isRemoved }.sorted { ($0.person, $0.added) < ($1.person, $1.added) }
             .map {
                 KnownDevice(person: $0.person, role: $0.role, since: Date(timeIntervalSince1970: Double($0.added)))
             }
-    }
-
-    private func ask(_ method: String, _ path: String, _ body: String? = nil) async throws -> String {
-        try await Sessions.withAny(try workspace.estate().hosts, connector: workspace.connector, fallback: false) {
-            try await $0.agent(AgentRequest(method, path, body: body), within: 15)
-        }
     }
 }
 

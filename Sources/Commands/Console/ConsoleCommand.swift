@@ -1,3 +1,5 @@
+import Workspace
+import Operations
 import AgentAPI
 import ArgumentParser
 import Console
@@ -57,9 +59,9 @@ struct ConsoleCommand: AsyncParsableCommand {
     func run() async throws {
         // On a host, behind the edge: trivet-console.service.
         if let socket { return try await EdgeConsole.run(socket: socket, agent: ConsoleSystem.agentSocket, name: name) }
-        let workspace = try estate.workspace()
-        if add != nil || remove != nil || people { return try await ConsoleAccess(workspace: workspace).perform(self) }
-        let source = EstateSource(view: EstateView(workspace: workspace), workspace: workspace)
+        let agents = EstateClient(try estate.context())
+        if add != nil || remove != nil || people { return try await ConsoleAccess(agents: agents).perform(self) }
+        let source = EstateSource(view: agents, workspace: agents.workspace)
         do {
             try await LocalConsole.run(source: source, port: port) { link in Terminal.say("open \(link)") }
         } catch {
@@ -75,13 +77,13 @@ struct ConsoleCommand: AsyncParsableCommand {
 
 /// The estate over the operator's SSH.
 private struct EstateSource: ConsoleSource {
-    let view: EstateView
+    let view: EstateClient
     let workspace: Workspace
 
     func follow(_ hear: @escaping @Sendable (Snapshot) async -> Bool) async throws {
         let edge = try workspace.draft().edge
         let lab = LabStore().around(workspace.directory).flatMap { $0.system.kind == .prepared ? $0.network : nil }
-        try await view.snapshots { snapshot in
+        try await snapshots { snapshot in
             var snapshot = snapshot
             for route in snapshot.status.routes {
                 snapshot.sites[route.host] = lab?.site(route.host) ?? RouteReport.site(route.host, in: edge)
@@ -102,6 +104,18 @@ private struct EstateSource: ConsoleSource {
     }
 
     func command(_ words: [String]) -> Command? { own(words) }
+
+    /// All that the console shows, again and again over one session, until its host goes or nobody listens any more.
+    private func snapshots(_ hear: @escaping @Sendable (Snapshot) async -> Bool) async throws {
+        try await view.withAny(fallback: true) { session in
+            try await Snapshot.follow(
+                ask: { try await session.text(at: $0) },
+                // A host that is cut off knows the least.
+                whole: { $0.isPartial ? try await view.status() : $0 },
+                hear: hear
+            )
+        }
+    }
 
     private func own(_ words: [String]) -> Command {
         // Every command takes the estate; behind `--` stand names.

@@ -1,13 +1,8 @@
+internal import Operations
 internal import ArgumentParser
 internal import Estate
 internal import Import
 internal import Planning
-
-/// `USER@OLD[:PORT][:DATABASE]`
-private func parts(of source: String) -> (login: String, database: String?) {
-    guard let colon = source.lastIndex(of: ":"), Int(source[colon...].dropFirst()) == nil else { return (source, nil) }
-    return (String(source[..<colon]), String(source[colon...].dropFirst()))
-}
 
 /// `trivet db check`
 struct DbCheckCommand: AsyncParsableCommand {
@@ -30,20 +25,8 @@ struct DbCheckCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let (login, name) = parts(of: source)
-        let link = try await OldLink(login, estate.workspace())
-        let databases = try await link.read("only_databases").databases
-        guard databases.version != nil else {
-            throw Failure(
-                .refused,
-                "no MariaDB or MySQL answers root at \(login)",
-                next: "write its password into /root/.my.cnf there"
-            )
-        }
-        if let name, databases.sizes[name] == nil {
-            throw Failure.unknown("\(login) has no database", [name], among: databases.sizes.keys.sorted())
-        }
-        let findings = databases.findings(of: name.map { [$0] } ?? Array(databases.sizes.keys))
+        let old = OldDatabase(try estate.context(assumeYes: yes), source: source)
+        let findings = try await old.findings()
         if format == .json { try Listing.json(findings) }
         for finding in findings where format == .text {
             print(
@@ -62,15 +45,7 @@ struct DbCheckCommand: AsyncParsableCommand {
                     next: "trivet db check \(source) --fix"
                 )
             }
-            try Terminal.agree(
-                "Writes to each table wait while it is rebuilt. Run them at \(login)?",
-                otherwise: "nothing was changed",
-                isSaid: yes
-            )
-            try await link.run(
-                "set -- sql\n" + MovePlan().oldScript(of: "all", names: []),
-                input: statements.joined(separator: "\n")
-            )
+            try await old.run(statements)
         }
         Terminal.say("Nothing stands against a move.")
     }
@@ -99,21 +74,6 @@ struct DbFollowCommand: AsyncParsableCommand {
     @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
 
     func run() async throws {
-        guard case (let login, let name?) = parts(of: source) else {
-            throw Failure(.invalid, "`\(source)` names no database", next: "write \(source):DATABASE")
-        }
-        let view = try DbView(estate)
-        try view.database(name)
-        var link = try await OldLink(login, view.workspace)
-        (link.app, link.plan.databases, link.isBack) = ("db_\(name)", [name], back)
-        try Terminal.agree(
-            "Replace all of \(name) \(back ? "at \(login)" : "here")?",
-            otherwise: "nothing was changed",
-            isSaid: yes || stop
-        )
-        // Following must end when the old server is gone, too.
-        do { try await link.open(isSaid: yes, warns: !stop) } catch  where stop { Terminal.say("\(error)") }
-        try await link.perform(stop ? "stop_following" : "follow_alone")
-        if !stop { Terminal.say("\(name) follows until `trivet db follow \(source)\(back ? " --back" : "") --stop`.") }
+        try await OldDatabase(estate.context(assumeYes: yes), source: source).follow(back: back, stop: stop)
     }
 }

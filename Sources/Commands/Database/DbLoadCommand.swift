@@ -1,3 +1,5 @@
+import Workspace
+import Operations
 import ArgumentParser
 import Estate
 import FoundationEssentials
@@ -44,30 +46,18 @@ struct DbLoadCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let view = try DbView(estate)
-        try view.database(database)
-        let source = try await source(view)
-        let host = try view.server(try await view.status())
-        try Terminal.agree(
-            "Tables of the same names in \(database) are replaced. Load it?",
-            otherwise: "nothing was loaded",
-            // What is typed or piped in was meant.
-            isSaid: yes || file == nil && from == nil && !Terminal.isInteractive
-        )
-        let loading = DbLoading(view: view, database: database, host: host, client: client(view), source: source)
-        try await loading.run()
+        let client = try DatabaseClient(estate.context(assumeYes: yes))
+        try client.database(database)
+        let source = try await source(client)
+        // SQL that is piped in was meant to be loaded.
+        let isPiped = file == nil && from == nil && !Terminal.isInteractive
+        try await client.load(source, into: database, asRoot: root, isAgreed: isPiped)
     }
 
-    private func client(_ view: DbView) -> Command {
-        let login = root ? ["--no-defaults", "--socket=\(DatabaseNames.socket)"] : view.login(owning: database)
-        // Nothing that a dump says can make the client run a program or read a file of the host.
-        return Command("mariadb", login + ["--binary-mode", "--local-infile=0", "--max-allowed-packet=256M", database])
-    }
-
-    private func source(_ view: DbView) async throws -> DbLoading.Source {
+    private func source(_ client: DatabaseClient) async throws -> DatabaseLoading.Source {
         if let from {
             let server = try DatabaseSource(from)
-            return .server(server, password: try await password(of: server, view))
+            return .server(server, password: try await password(of: server, client))
         }
         guard let file else { return .file(STDIN_FILENO, total: nil, form: .plain, name: "standard input") }
         let descriptor = unsafe open(file, O_RDONLY | O_CLOEXEC)
@@ -77,9 +67,9 @@ struct DbLoadCommand: AsyncParsableCommand {
         return .file(descriptor, total: isFile ? status.st_size : nil, form: .init(file: file), name: file)
     }
 
-    private func password(of server: DatabaseSource, _ view: DbView) async throws -> Secret {
+    private func password(of server: DatabaseSource, _ client: DatabaseClient) async throws -> Secret {
         if let name = passwordSecret {
-            guard let secret = try await view.workspace.store.load()[name] else {
+            guard let secret = try await client.workspace.store.load()[name] else {
                 throw Failure(.invalid, "there is no secret \(name)", next: "trivet secret set \(name)")
             }
             return secret

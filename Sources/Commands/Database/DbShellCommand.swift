@@ -1,3 +1,5 @@
+import Workspace
+import Operations
 import ArgumentParser
 import Estate
 import Hosts
@@ -29,26 +31,26 @@ struct DbShellCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("From this host.", valueName: "name"), completion: .estate(.hosts)) var host: String?
 
     func run() async throws {
-        let view = try DbView(estate, looks: true)
-        let place = try await place(view)
-        let client = root ? ["--no-defaults", "--socket=\(DatabaseNames.socket)"] : try login(view)
-        let script = Command("mariadb", client + (database.map { [$0] } ?? [])).description
+        let client = try DatabaseClient(estate.context(), looks: true)
+        let place = try await place(client)
+        let login = root ? ["--no-defaults", "--socket=\(DatabaseNames.socket)"] : try login(client)
+        let script = Command("mariadb", login + (database.map { [$0] } ?? [])).description
         try Successor.become(
-            view.workspace.connector.command(for: place, script: "exec \(script)", terminal: Terminal.isInteractive)
+            client.workspace.connector.command(for: place, script: "exec \(script)", terminal: Terminal.isInteractive)
         )
     }
 
-    private func place(_ view: DbView) async throws -> Host {
-        if let host { return try view.estate.chosen(host) }
-        return try view.server(try await view.status())
+    private func place(_ client: DatabaseClient) async throws -> Host {
+        if let host { return try client.estate.chosen(host) }
+        return try client.server(try await client.status())
     }
 
-    private func login(_ view: DbView) throws -> [String] {
+    private func login(_ client: DatabaseClient) throws -> [String] {
         guard let database else { throw Failure(.invalid, "which database?", next: "trivet db shell NAME, or --root") }
-        try view.database(database)
-        guard let user else { return view.login(owning: database) }
-        guard view.spec.allUsers.contains(where: { $0.name == user }) else {
-            throw Failure.unknown("the databases have no user", [user], among: view.spec.allUsers.map(\.name))
+        try client.database(database)
+        guard let user else { return client.login(owning: database) }
+        guard client.spec.allUsers.contains(where: { $0.name == user }) else {
+            throw Failure.unknown("the databases have no user", [user], among: client.spec.allUsers.map(\.name))
         }
         return ["--defaults-extra-file=\(DatabaseNames.client(user))"]
     }
@@ -72,15 +74,15 @@ struct DbDumpCommand: AsyncParsableCommand {
     @Argument(help: "The database.", completion: .estate(.databases)) var database: String
 
     func run() async throws {
-        let view = try DbView(estate, looks: true)
-        let host = try view.server(try await view.status(), isReader: true)
-        if !view.spec.databases.contains(where: { $0.name == database }) {
+        let client = try DatabaseClient(estate.context(), looks: true)
+        let host = try client.server(try await client.status(), isReader: true)
+        if !client.spec.databases.contains(where: { $0.name == database }) {
             // A server has more than the estate names, such as what was restored.
-            if let refusal = Self.refusal(of: database, among: try await view.contents(on: host)) { throw refusal }
+            if let refusal = Self.refusal(of: database, among: try await client.contents(on: host)) { throw refusal }
         }
         let options = ["--no-defaults", "--socket=\(DatabaseNames.socket)"] + DatabaseLoad.dumping + [database]
         let script = Command("mariadb-dump", options).description
-        try Successor.become(view.workspace.connector.command(for: host, script: "exec \(script)"))
+        try Successor.become(client.workspace.connector.command(for: host, script: "exec \(script)"))
     }
 }
 
@@ -107,10 +109,10 @@ struct DbUsersCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let view = try DbView(estate, looks: true)
-        let contents = try await view.contents(on: try view.server(try await view.status(), isReader: true))
-        let kept = view.extra(contents).accounts
-        let named = view.spec.allUsers
+        let client = try DatabaseClient(estate.context(), looks: true)
+        let contents = try await client.contents(on: try client.server(try await client.status(), isReader: true))
+        let kept = client.extra(contents).accounts
+        let named = client.spec.allUsers
         let rows = contents.accounts
             .filter { account in kept.contains(account.id) || named.contains { $0.name == account.name } }
             .map { account in

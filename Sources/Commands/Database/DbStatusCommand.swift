@@ -1,3 +1,4 @@
+import Operations
 import ArgumentParser
 import Estate
 import FoundationEssentials
@@ -23,40 +24,13 @@ struct DbStatusCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let view = try DbView(estate, looks: true)
-        let status = try await view.status()
-        var report = DatabaseReport(estate: view.estate.name, status: status)
-        if let server = try? view.server(status, isReader: true) {
-            do {
-                try await view.complete(&report, on: server)
-            } catch {
-                report.unlisted = "\(server.name) did not list its databases: \(Failure.of(error).what)"
-            }
-        }
+        let client = try DatabaseClient(estate.context(), looks: true)
+        let report = try await client.report()
         switch format {
         case .json: try Listing.json(report)
         case .text: print(DatabaseText.render(report))
         }
         if !report.problems.isEmpty { throw EndedWith(status: ExitCode.failed.rawValue) }
-    }
-}
-
-/// All that `trivet db status` shows.
-struct DatabaseReport: Sendable, Encodable {
-    var estate: String
-    var status: DatabaseStatus
-    var databases: [String] = []
-    /// There, and not in the estate file.
-    var keptDatabases: [String] = []
-    var keptUsers: [String] = []
-    /// Tables that are not replicated.
-    var alone: [String] = []
-    /// Why nothing is known of these.
-    var unlisted: String?
-
-    /// A silent host is a problem of the estate, and here of the databases.
-    var problems: [String] {
-        status.members.filter { $0.state == nil }.map { "\($0.host) does not answer" } + status.problems
     }
 }
 

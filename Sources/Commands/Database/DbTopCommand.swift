@@ -1,3 +1,4 @@
+import Operations
 import ArgumentParser
 import Estate
 import FoundationEssentials
@@ -31,21 +32,21 @@ struct DbTopCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let view = try DbView(estate, looks: true)
-        let hosts = EstateView(workspace: view.workspace)
+        let client = try DatabaseClient(estate.context(), looks: true)
+        let hosts = EstateClient(client.context)
         guard format == .text, !once, LiveTable.isPossible else {
-            let found = try await hosts.get(Self.path, as: EstateSessions.self)
+            let found = try await hosts.get(DatabaseAPI.estateSessions)
             switch format {
-            case .text: print(SessionsText.render(found, of: view.estate.name, all: all).joined(separator: "\n"))
+            case .text: print(SessionsText.render(found, of: client.estate.name, all: all).joined(separator: "\n"))
             case .json: try Listing.json(SessionsText.shown(found, all: all))
             }
             return
         }
-        let (name, all, table) = (view.estate.name, all, LiveTable())
+        let (name, all, table) = (client.estate.name, all, LiveTable())
         while true {
             // When its host goes, another one is asked.
             do {
-                try await hosts.watch(Self.path, as: EstateSessions.self, every: .seconds(every)) { found in
+                try await hosts.watch(DatabaseAPI.estateSessions, every: .seconds(every)) { found in
                     table.show(SessionsText.render(found, of: name, all: all))
                 }
             } catch let failure as Failure where failure.kind != .invalid {
@@ -54,8 +55,6 @@ struct DbTopCommand: AsyncParsableCommand {
             }
         }
     }
-
-    private static let path = "/v1/estate/database/sessions"
 }
 
 /// The sessions as people read them.

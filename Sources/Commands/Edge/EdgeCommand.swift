@@ -30,23 +30,7 @@ struct EdgeCommand: AsyncParsableCommand {
         @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
 
         func run() async throws {
-            let workspace = try estate.workspace()
-            guard try workspace.estate().edge.cloudflare != nil else {
-                throw Failure(.invalid, "the estate has no tunnel", next: "docs/way-in.md says how to get one")
-            }
-            try await Authority.rotateTunnel(workspace.store, by: 1)
-            let intent = try await workspace.intent(Selection(only: [TunnelSystem.name]))
-            do {
-                try await Sessions.with(intent.estate.hosts, connector: workspace.connector) { sessions in
-                    try await ApplyRun(intent: intent, sessions: sessions, yes: yes, timeout: 300).perform(
-                        what: "trivet edge rotate"
-                    )
-                }
-            } catch let failure as Failure where failure.kind == .declined {
-                try await Authority.rotateTunnel(workspace.store, by: -1)
-                throw failure
-            }
-            Terminal.say("Keep secrets.yaml.age in your version control.")
+            try await TunnelRotation(estate.context(assumeYes: yes)).run()
         }
     }
 }

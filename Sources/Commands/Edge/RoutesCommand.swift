@@ -1,3 +1,6 @@
+import Workspace
+import AgentAPI
+import Operations
 import ArgumentParser
 import Engines
 import Estate
@@ -32,18 +35,19 @@ struct RoutesCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let workspace = try estate.workspace()
+        let context = try estate.context()
+        let workspace = context.workspace
         let spec = try workspace.draft()
         let visitor = try await RouteVisitor.make(for: spec, in: workspace, root: root)
-        let view = EstateView(workspace: workspace)
-        async let edges = Self.edges(view)
-        let routes = try await view.status().routes.filter { name == nil || $0.host == name?.lowercased() }
+        let client = EstateClient(context)
+        async let edges = Self.edges(client)
+        let routes = try await client.status().routes.filter { name == nil || $0.host == name?.lowercased() }
         guard name == nil || !routes.isEmpty else {
             throw Failure(.invalid, "no route is called \(name ?? "")", next: "`trivet routes` lists them all")
         }
         let looks = await visitor.looks(at: routes.map(\.host), of: spec)
         let tunnels =
-            spec.edge.cloudflare == nil ? [] : try await view.get("/v1/estate/tunnel", as: [TunnelStatus].self)
+            spec.edge.cloudflare == nil ? [] : try await client.get(TunnelAPI.estate)
         let known = try await edges
         let reports = routes.map { RouteReport($0, of: spec, edges: known, tunnels: tunnels, look: looks[$0.host]) }
         switch format {
@@ -54,9 +58,9 @@ struct RoutesCommand: AsyncParsableCommand {
     }
 
     /// The first agents did not tell of their edges.
-    private static func edges(_ view: EstateView) async throws -> [EdgeStatus] {
+    private static func edges(_ client: EstateClient) async throws -> [EdgeStatus] {
         do {
-            return try await view.get("/v1/estate/edge", as: [EdgeStatus].self)
+            return try await client.get(EdgeAPI.estate)
         } catch let failure as Failure where failure.kind == .refused {
             Terminal.say("the hosts do not tell of certificates: `trivet apply` brings them this version of Trivet")
             return []

@@ -1,3 +1,4 @@
+import Operations
 import ArgumentParser
 import Escaping
 import Estate
@@ -25,79 +26,6 @@ struct InitCommand: AsyncParsableCommand {
         String?
 
     func run() async throws {
-        let directory = try place()
-        let file = "\(directory)/trivet.yaml"
-        if estate.file == nil, !HostFile.exists(file) {
-            let text = Self.template(name: name ?? defaultName(directory))
-            let faults = EstateReader.read(text, file: "trivet.yaml").faults
-            guard faults.isEmpty else { throw InvalidEstate(faults: faults) }
-            try write(text, to: file)
-            made("trivet.yaml, to be edited")
-        }
-        let workspace = try Workspace(named: estate.file ?? file)
-        let key = OperatorKey()
-        if try await key.create() {
-            made("your key \(key.path): keep a copy elsewhere, without it the secrets are lost")
-        }
-        let named =
-            EstateReader.read(try workspace.text(), file: workspace.file).value?.name ?? name ?? defaultName(directory)
-        if try await Authority.create(estate: named, directory: workspace.directory, store: workspace.store) {
-            made("authority.pem and its key among the secrets (secrets.yaml.age)")
-        }
-        let known = KnownHosts(directory: workspace.directory)
-        if !HostFile.exists(known.path) {
-            try write("", to: known.path)
-            made("known_hosts, empty: `trivet trust` pins your servers' SSH keys in it")
-        }
-        if let token = (try? workspace.estate())?.cloud?.token {
-            return Terminal.say("next: `trivet secret set \(token.name)`, `trivet plan`, `trivet apply`")
-        }
-        Terminal.say("next: edit \(workspace.file), then `trivet trust`, `trivet check`, `trivet plan`, `trivet apply`")
-    }
-
-    private func place() throws -> String {
-        guard let file = estate.file else {
-            return ProcessInfo.processInfo.environment["TRIVET_ESTATE"].map { HostFile.parent(of: $0) }
-                ?? FileManager.default.currentDirectoryPath
-        }
-        return try Workspace(named: file).directory
-    }
-
-    private func defaultName(_ directory: String) -> String {
-        let last = directory.splitBytes(at: "/").last ?? "my-estate"
-        let plain = last.lowercased().filter { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") }
-        return plain.first?.isLetter ?? false ? plain : "my-estate"
-    }
-
-    private func made(_ what: String) { Terminal.say("made \(what)") }
-
-    private func write(_ text: String, to path: String) throws {
-        do { try Data(text.utf8).write(to: URL(filePath: path), options: .atomic) } catch {
-            throw Failure(.failed, "writing \(path) failed", words: "\(error)")
-        }
-    }
-
-    static func template(name: String) -> String {
-        """
-        # What your servers are to be. `trivet check` finds its faults, `trivet plan` shows what would change,
-        # `trivet apply` does it. Every key: docs/estate.md
-        estate: \(name)
-
-        hosts:
-          box: local                    # this very machine; for servers of yours take lines like these instead:
-          # kestrel: { ssh: root@203.0.113.11, address: 10.0.0.2 }
-          # merlin:  { ssh: root@203.0.113.12, address: 10.0.0.3 }
-          # osprey:  { ssh: root@203.0.113.13, address: 10.0.0.4 }
-
-        # network:
-        #   private: 10.0.0.0/24        # hosts talk to each other here, and only here
-        #   admin: [198.51.100.7]       # outside addresses that may reach SSH
-
-        # stacks:
-        #   site:
-        #     compose: stacks/site.yaml
-        #     routes: { www.example.org: web:80 }   # host name → service:port
-
-        """
+        try await EstateSetup(namedFile: estate.file, name: name, dialogue: TerminalDialogue()).run()
     }
 }

@@ -1,3 +1,5 @@
+import Operations
+import Workspace
 import ArgumentParser
 import Escaping
 import Estate

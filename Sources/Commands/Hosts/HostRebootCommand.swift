@@ -1,3 +1,4 @@
+import Operations
 import ArgumentParser
 import Estate
 import Platform
@@ -33,19 +34,6 @@ struct HostRebootCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let workspace = try estate.workspace()
-        let estate = try workspace.estate()
-        let chosen = all ? estate.hosts.map(\.name) : try names.map { try estate.chosen($0).name }
-        HostRound.warn(of: estate.hosts)
-        let isAlone = estate.hosts.count == 1
-        // Scripts reboot it without being asked.
-        try Terminal.agree(
-            "Reboot it?",
-            otherwise: "nothing was done",
-            isSaid: force || !isAlone || !Terminal.isInteractive
-        )
-        let status = try? await EstateView(workspace: workspace).status()
-        let round = HostRound(workspace: workspace, force: force, timeout: .seconds(timeout))
-        try await round.run(status.map { HostReboot.order(chosen, in: $0) } ?? chosen, status: status)
+        try await HostRound(estate.context(), force: force, timeout: .seconds(timeout)).reboot(names)
     }
 }

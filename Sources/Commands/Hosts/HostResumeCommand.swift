@@ -20,14 +20,6 @@ struct HostResumeCommand: AsyncParsableCommand {
     @OptionGroup var choice: HostChoice
 
     func run() async throws {
-        let name = choice.name
-        let hasCeph = try choice.estate.workspace().estate().storage.engine == .ceph
-        try await choice.change("trivet host resume") { sessions in
-            let drainer = try await HostDrainer.find(name, among: sessions)
-            let isRebooting = try await drainer.isRebooting()
-            guard drainer.isDrained || isRebooting else { return "\(name) was not drained: it takes services." }
-            try await drainer.resume(hasCeph: hasCeph)
-            return "\(name) takes services again. What runs on other hosts stays there until its next update."
-        }
+        try await HostAvailability(choice.estate.context(), name: choice.name).resume()
     }
 }

@@ -37,43 +37,8 @@ struct HostUpgradeCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let workspace = try estate.workspace()
-        let hosts = try workspace.estate().hosts
-        let chosen = try all ? hosts : names.map { try HostChange(workspace: workspace, name: $0).host }
-        let status = try? await EstateView(workspace: workspace).status()
-        let begun = Quorum(hosts: status?.hosts ?? []).rebooting
-        let waiting = try await Self.look(chosen, begun: begun, workspace)
-        let behind = chosen.map(\.name).filter { begun.contains($0) || waiting[$0]?.isComplete == false }
-        guard !behind.isEmpty else { return Terminal.say("Nothing waits: the newest packages are installed and run.") }
-        Terminal.say(Self.table(behind, waiting))
-        HostRound.warn(of: hosts)
-        try Terminal.agree("Upgrade, one host after the other?", otherwise: "nothing was done", isSaid: yes)
-        let round = HostRound(
-            workspace: workspace,
-            upgrades: true,
-            force: force,
-            timeout: .seconds(timeout)
-        )
-        try await round.run(status.map { HostReboot.order(behind, in: $0) } ?? behind, status: status)
-    }
-
-    /// What waits on each host. One that is just being rebooted need not answer.
-    private static func look(_ hosts: [Host], begun: [String], _ workspace: Workspace) async throws -> [String:
-        PackageUpdates]
-    {
-        Terminal.say("reading Debian's package lists")
-        return try await Sessions.with(hosts, connector: workspace.connector) { sessions in
-            let (updates, failures) = await sessions.each { host in
-                let lists = try await sessions.run(PackageUpdates.refresh, on: host)
-                guard lists.succeeded else {
-                    throw Failure(.refused, "reading Debian's package lists failed", words: Failure.tail(lists.errors))
-                }
-                return PackageUpdates(try await sessions.run(PackageUpdates.look, on: host))
-            }
-            let left = (sessions.failures + failures).filter { !begun.contains($0.host ?? "") }
-            guard left.isEmpty else { throw Failures(all: left) }
-            return updates
-        }
+        try await HostRound(estate.context(assumeYes: yes), upgrades: true, force: force, timeout: .seconds(timeout))
+            .upgrade(names, describe: Self.table)
     }
 
     /// A row for each new version, with the hosts that lack it.

@@ -1,3 +1,4 @@
+import Operations
 import ArgumentParser
 import Estate
 import Hosts
@@ -25,60 +26,6 @@ struct HostWipeCommand: AsyncParsableCommand {
     @Option(help: "The disk's serial number, in place of being asked.") var serial: String?
 
     func run() async throws {
-        let workspace = try estate.workspace()
-        let host = try chosen(from: try workspace.estate())
-        try await Sessions.with([host], connector: workspace.connector) { sessions in
-            guard let session = sessions.open.first else { throw Failures(all: sessions.failures) }
-            try await session.lock(LockHolder(who: Operator.name, what: "trivet host wipe"))
-            let look = try await CephObservation(disks: [disk], on: host.name, of: sessions)
-            let serial = try await session.run(DiskWipe.serial(of: disk))
-            let portrait = try DiskWipe.judge(disk, of: look.host, serial: serial).mapError { $0.on(name) }.get()
-            try confirm(portrait)
-            let wiped = try await session.run(DiskWipe.wipe(disk))
-            guard wiped.succeeded else {
-                throw Failure(.refused, "wiping \(disk) failed", host: name, words: Failure.tail(wiped.errors))
-            }
-            Terminal.say("\(disk) of \(name) is empty.")
-        }
-    }
-
-    private func chosen(from estate: Estate) throws -> Host {
-        let host = try estate.chosen(name)
-        guard host.disks.contains(disk) else {
-            throw Failure(
-                .invalid,
-                "the estate does not give \(disk) to Ceph",
-                host: name,
-                next: host.disks.isEmpty
-                    ? "write it under hosts.\(name).disks" : "one of: \(host.disks.joined(separator: ", "))"
-            )
-        }
-        return host
-    }
-
-    private func confirm(_ portrait: DiskWipe.Portrait) throws {
-        let contents = portrait.contents.isEmpty ? ["nothing"] : portrait.contents
-        Terminal.say("\(disk) of \(name), \(ByteCount.text(portrait.bytes)), holds:")
-        for thing in contents { Terminal.say("    \(thing)") }
-        let wanted = portrait.mark.text
-        let given = try serial ?? ask(portrait.mark)
-        guard given == wanted else {
-            throw Failure(.declined, "that is not the disk's; nothing was wiped", host: name)
-        }
-    }
-
-    private func ask(_ mark: DiskWipe.Mark) throws -> String {
-        guard Terminal.isInteractive else {
-            throw Failure(.declined, "nothing was wiped: without a terminal nobody can be asked", next: "add --serial")
-        }
-        switch mark {
-        case .serial(let serial):
-            Terminal.write("All of it will be lost. Type the disk's serial number, \(serial), to wipe it: ")
-        case .size(let bytes):
-            Terminal.write(
-                "All of it will be lost. It has no serial number: type its size in bytes, \(bytes), to wipe it: "
-            )
-        }
-        return readLine() ?? ""
+        try await DiskWiper(estate.context(), name: name, disk: disk, serial: serial).run()
     }
 }

@@ -1,3 +1,5 @@
+internal import Workspace
+internal import Operations
 internal import ArgumentParser
 internal import Estate
 internal import FoundationEssentials
@@ -47,9 +49,9 @@ struct UpdateCommand: AsyncParsableCommand {
         }
 
         func run() async throws {
-            let units = try await UpdateView.with(estate.workspace()) { view in
-                var units = try await view.units(name, checks: check || now)
-                for index in units.indices where now { units[index] = try await take(units[index], view) }
+            let units = try await UpdateClient.with(estate.context(assumeYes: yes)) { client in
+                var units = try await client.units(name, checks: check || now)
+                for index in units.indices where now { units[index] = try await client.take(units[index]) }
                 return units
             }
             guard !units.isEmpty || format == .json else {
@@ -60,41 +62,6 @@ struct UpdateCommand: AsyncParsableCommand {
             try Listing.print(units, as: format)
             let remarks = units.flatMap(\.remarks)
             if format == .text, !remarks.isEmpty { print("\n" + remarks.joined(separator: "\n")) }
-        }
-
-        private func take(_ unit: UpdateStatus, _ view: UpdateView) async throws -> UpdateStatus {
-            if unit.state == .unknown {
-                throw Failure(
-                    .unreachable,
-                    "\(unit.name): \(unit.reason ?? "")",
-                    next: "trivet update \(unit.name) --check"
-                )
-            }
-            guard let new = unit.new else { return unit }
-            Terminal.say("\(unit.name): \(new.change)")
-            if unit.state != .updating {
-                if let caution = unit.state == .refused ? unit.reason : new.caution {
-                    Terminal.say("  ! \(caution)")
-                    try Terminal.agree(
-                        "Update it all the same?",
-                        otherwise: "\(unit.name) was not updated",
-                        isSaid: yes
-                    )
-                }
-                try await view.order(.now, unit.name, image: new.image)
-            }
-            let after = try await view.follow(unit.name)
-            guard after.image != new.image else { return after }
-            let isTried = after.last?.to == new.image
-            let isStranded = isTried && after.last?.isStranded == true && after.last?.mark != nil
-            throw Failure(
-                .failed,
-                "\(unit.name) was not updated",
-                words: isTried ? after.last?.outcome : after.reason,
-                next: isStranded
-                    ? "trivet update back \(unit.name) --with-data"
-                    : "trivet \(isTried ? "logs" : "update") \(unit.name)"
-            )
         }
     }
 
@@ -108,15 +75,7 @@ struct UpdateCommand: AsyncParsableCommand {
         @Argument(help: "The service, such as site_web.", completion: .estate(.services)) var name: String
 
         func run() async throws {
-            try await UpdateView.with(estate.workspace()) { view in
-                let unit = try await view.unit(name, otherwise: "no image that waits") {
-                    $0.new != nil && $0.state != .updating
-                }
-                try await view.order(.skip, unit.name, image: unit.new?.image ?? "")
-                Terminal.say(
-                    "\(unit.name) skips \(unit.new?.change ?? ""); `trivet update \(unit.name) --now` takes it after all"
-                )
-            }
+            try await UpdateClient.with(estate.context()) { try await $0.skip(name) }
         }
     }
 
@@ -139,18 +98,8 @@ struct UpdateCommand: AsyncParsableCommand {
         @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
 
         func run() async throws {
-            try await UpdateView.with(estate.workspace()) { view in
-                let unit = try await view.unit(name, otherwise: "had no update since its image was deployed") {
-                    $0.last != nil
-                }
-                guard let last = unit.last else { return }
-                if withData, let mark = last.mark {
-                    return try await DataUndo(option: estate, view: view, unit: unit, last: last, mark: mark).run(
-                        isSaid: yes
-                    )
-                }
-                try await view.goBack(unit.name, from: last)
-                Terminal.say("\(unit.name) runs the image that it had before \(LocalTime.text(last.began))")
+            try await UpdateClient.with(estate.context(assumeYes: yes)) {
+                try await $0.rollBack(name, withData: withData)
             }
         }
     }

@@ -1,3 +1,4 @@
+import Operations
 import ArgumentParser
 import Estate
 import FoundationEssentials
@@ -51,49 +52,21 @@ struct ImageBuildCommand: AsyncParsableCommand {
     @Option(help: "How to print what was pushed: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let workspace = try self.estate.workspace()
-        let estate = try workspace.estate()
-        let (source, image) = try request(in: estate, files: workspace.guardedFiles)
-        let values = try BuildArguments(arguments, environment: ProcessInfo.processInfo.environment)
-        let own = workspace.beside.map { "\(workspace.directory)/\($0)" } + [OperatorKey().path]
-        let context = try source.context(neverSending: own)
-        let builder = try await ImageHost.find(host, for: workspace, isBuilder: true)
-        tell(context, to: builder.host)
-        let secrets = estate.registries.isEmpty ? [:] : try await workspace.store.load()
-        let login = Logins.configuration(estate.registries, secrets: secrets)?.reveal()
-        let delivery = ImageDelivery(workspace: workspace, host: builder, image: image)
-        let build = ImageScript.Build(image: image.name, file: source.name, options: values.options + options)
-        try await delivery.build(build, from: source.entries(login: login) + values.entries + context.entries)
-        try delivery.tell(as: format)
-    }
-
-    /// - Throws: all that is wrong with what was typed.
-    private func request(in estate: Estate, files: GuardedFiles) throws -> (BuildSource, OwnImage) {
-        let source = Result { try BuildSource(directory, file: file, files: files) }
-        let image = Result {
-            guard let name = try tag ?? source.map(\.imageName).get() else {
-                throw Failure(.invalid, "the directory has no name for the image", next: "say it: --tag NAME")
-            }
-            return try OwnImage(named: name, in: estate)
-        }
-        if tag != nil, case .failure(let first) = source, case .failure(let second) = image {
-            throw Failures(all: [first, second].map { Failure.of($0) })
-        }
-        return (try source.get(), try image.get())
+        let build = ImageBuild(
+            try estate.context(),
+            directory: directory,
+            tag: tag,
+            file: file,
+            arguments: arguments,
+            options: options,
+            host: host
+        )
+        try await build.run().show(as: format, in: build.workspace)
     }
 
     /// As `docker build` takes them.
     private var options: [String] {
         (target.map { ["--target", $0] } ?? [])
             + (pull ? ["--pull"] : []) + (noCache ? ["--no-cache"] : [])
-    }
-
-    private func tell(_ context: BuildContext, to host: Host) {
-        if !context.own.isEmpty {
-            Terminal.say("left out, as the estate's own: \(context.own.joined(separator: ", "))")
-        }
-        let isLarge = context.size > 100 << 20
-        let hint = isLarge ? ", with \(context.largest); what the image does not need may stand in .dockerignore" : ""
-        Terminal.say("sending \(directory) to \(host.name): \(ByteCount.text(context.size))\(hint)")
     }
 }

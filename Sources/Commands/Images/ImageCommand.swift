@@ -1,3 +1,5 @@
+import Workspace
+import Operations
 import ArgumentParser
 import Estate
 import Hosts
@@ -21,13 +23,7 @@ struct ImageCommand: AsyncParsableCommand {
         @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
         func run() async throws {
-            let workspace = try self.estate.workspace()
-            let estate = try workspace.estate()
-            guard let registry = estate.registry else { throw Failure.noRegistry }
-            let hosts = estate.hosts.filter { RegistrySystem.runs(on: $0, of: estate) }
-            let images = try await Sessions.withAny(hosts, connector: workspace.connector, fallback: true) { session in
-                try await RegistryListing.images(in: registry) { try await session.run($0) }
-            }
+            let images = try await EstateRegistry(estate.context()).images()
             if images.isEmpty {
                 Terminal.say("the registry is empty; `trivet image build DIRECTORY` brings an image there")
             }
@@ -39,4 +35,15 @@ struct ImageCommand: AsyncParsableCommand {
 extension RegistryListing.Image: Listable {
     static var columns: [String] { ["IMAGE", "TAG", "SIZE", "DIGEST"] }
     var cells: [String] { [name, tag, bytes.map(ByteCount.text) ?? "–", String(digest.prefix(19))] }
+}
+
+extension PushedImage {
+    /// Prints what to write into a Compose file, and the next command.
+    func show(as format: OutputFormat, in workspace: Workspace) throws {
+        guard format == .text else { return try Listing.json(self) }
+        Terminal.say("pushed from \(host). In a Compose file:")
+        print("image: \(image)")
+        let stacks = (try? workspace.check(secrets: nil))?.stacks ?? []
+        Terminal.say("next: \(Self.next(image, stacks: stacks))")
+    }
 }

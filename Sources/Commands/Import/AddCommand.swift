@@ -1,3 +1,5 @@
+import Workspace
+import Operations
 import Import
 import ArgumentParser
 import Escaping
@@ -57,69 +59,24 @@ struct AddCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let workspace = try estate.workspace()
-        let (estate, secrets) = (try workspace.estate(), try await workspace.store.load())
-        let source = try AddSource(source, allowing: allowedPaths, for: workspace)
-        let compose = try await source.composeFile()
-        let name = try checked(name ?? Self.name(of: compose), in: estate)
-        let given = values.reduce(into: [String: String]()) {
-            $0[String($1.prefix { $0 != "=" })] = String($1.drop { $0 != "=" }.dropFirst())
-        }
-        func addition(asking: Bool) -> StackAddition {
-            let answers = StackAddition.Answers(values: given, routes: routes) { asking ? Self.ask($0) : "" }
-            return StackAddition(name: name, compose: compose, to: estate, from: source.files, answers: answers)
-        }
-        try await source.download { _ = addition(asking: false) }
-        let made = addition(asking: !yes && Terminal.isInteractive)
-        let added = try AddedStack(made, from: source, into: workspace, secrets: secrets)
-        try confirm(added.grants)
-        try await added.write()
+        let adder = StackAdder(
+            try estate.context(assumeYes: yes),
+            name: name,
+            routes: routes,
+            values: values,
+            allowedPaths: allowedPaths
+        )
+        let added = try await adder.add(source, asking: Self.ask)
         let files = (added.layout.files.keys + added.layout.directories.keys.map { "\($0)/" }).sorted()
         let report = Report(
-            stack: name,
+            stack: added.spec.name,
             files: files,
             secrets: added.secrets.keys.sorted(),
             routes: added.spec.routes,
             notes: added.remarks,
             privileges: added.grants
         )
-        if format == .json { try Listing.json(report) } else { tell(report, added.spec, workspace) }
-    }
-
-    /// `gitea` of `gitea.yaml` and of `gitea/docker-compose.yml`.
-    static func name(of compose: String) -> String {
-        let usual = [
-            "compose", "docker-compose", "stack", "docker-stack", "docker", "deploy", "main", "master", "head", "",
-        ]
-        let names = compose.lowercased().splitBytes(at: "/").map {
-            Paths.slug(String($0.prefix { $0 != "." }.prefix(30)))
-        }
-        return names.last { !usual.contains($0) } ?? "app"
-    }
-
-    private func checked(_ name: String, in estate: Estate) throws -> String {
-        guard Names.isStack(name) else {
-            throw Failure(
-                .invalid,
-                "`\(name)` cannot name a stack",
-                next: "give `--name` lower-case letters, digits and dashes, at most 40"
-            )
-        }
-        guard estate.stack(named: name) == nil else {
-            throw Failure(.invalid, "the estate has a stack \(name) already", next: "`--name OTHER` adds a second one")
-        }
-        return name
-    }
-
-    private func confirm(_ grants: [AddedStack.Grant]) throws {
-        guard !grants.isEmpty else { return }
-        Terminal.say("The stack asks for these privileges:")
-        for grant in grants { Terminal.say("  ! \(grant.service): \(grant.privilege)".visible) }
-        try Terminal.agree(
-            "Do you trust its author and its images with them?",
-            otherwise: "nothing was added",
-            isSaid: yes
-        )
+        if format == .json { try Listing.json(report) } else { tell(report, added.spec, adder.workspace) }
     }
 
     private static func ask(_ question: StackAddition.Question) -> String {

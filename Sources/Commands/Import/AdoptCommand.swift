@@ -1,3 +1,4 @@
+internal import Operations
 internal import ArgumentParser
 internal import Escaping
 internal import Estate
@@ -26,32 +27,9 @@ struct AdoptCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let workspace = try estate.workspace()
-        _ = try await workspace.intent()
-        let link = try await OldLink(login, workspace)
-        Terminal.say("reading \(login), and the sizes of its directories")
-        let adoption = try await Adoption(
-            link.read("everything"),
-            login: login,
-            estate: link.estate,
-            text: workspace.text(),
-            source: workspace.files,
-            secrets: workspace.store.load()
-        )
-        try await write(adoption, into: workspace)
+        let adoption = try await ServerAdopter(estate.context()).adopt(login)
         try Listing.print(adoption.entries, as: format)
         Terminal.say("next: read MOVING.md, `trivet apply`, then `trivet move NAME` for each")
-    }
-
-    /// The estate file comes last: until then the same command can be run again.
-    private func write(_ adoption: Adoption, into workspace: Workspace) async throws {
-        let stacks = ConfinedDirectory(workspace.absolute("stacks"))
-        for (path, text) in adoption.files { try stacks.write(text, to: Paths.rest(of: path, behind: "stacks")) }
-        if !adoption.secrets.isEmpty {
-            try await workspace.store.update { $0.merge(adoption.secrets) { old, _ in old } }
-        }
-        try ConfinedDirectory(workspace.directory).write(adoption.report, to: "MOVING.md")
-        try workspace.write(adoption.estateText)
     }
 }
 

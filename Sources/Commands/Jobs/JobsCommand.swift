@@ -32,8 +32,8 @@ struct JobsCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let view = EstateView(workspace: try estate.workspace())
-        var jobs = try await view.get("/v1/estate/jobs", as: [JobStatus].self)
+        let client = EstateClient(try estate.context())
+        var jobs = try await client.get(JobsAPI.estate)
         if let name {
             guard var job = jobs.first(where: { $0.name == name }) else {
                 throw Failure.unknown(
@@ -43,7 +43,7 @@ struct JobsCommand: AsyncParsableCommand {
                     listing: "write it below `jobs:`, then `trivet apply`"
                 )
             }
-            if runs { job.runs = [try await perform(name, view.workspace)] }
+            if runs { job.runs = [try await JobStarter(client.context).run(name)] }
             if format == .json { try Listing.json(job) } else { print(job.story) }
             jobs = [job]
         } else if jobs.isEmpty, format == .text {
@@ -52,28 +52,6 @@ struct JobsCommand: AsyncParsableCommand {
             try Listing.print(jobs, as: format)
         }
         if jobs.contains(where: { $0.runs.first?.state == .failed }) { throw EndedWith(status: 1) }
-    }
-
-    private func perform(_ name: String, _ workspace: Workspace) async throws -> JobRun {
-        try await Sessions.with(try workspace.draft().hosts, connector: workspace.connector) { sessions in
-            guard let manager = SwarmState.manager(among: sessions, seen: await SwarmState.read(sessions)) else {
-                throw Failure(.unreachable, "no Swarm manager with a quorum can be seen", next: "trivet status")
-            }
-            var run = try await sessions.ask(
-                JobsAPI.run.filling(name),
-                of: [manager]
-            )
-            if run.state == .running { Terminal.say("\(name) runs, and goes on if you stop waiting") }
-            while run.state == .running {
-                try await Task.sleep(for: .seconds(1))
-                let jobs = try await sessions.ask(JobsAPI.estate)
-                guard let now = jobs.flatMap(\.runs).first(where: { $0.job == name && $0.id == run.id }) else {
-                    throw Failure(.failed, "the run of \(name) was removed", next: "trivet jobs \(name)")
-                }
-                run = now
-            }
-            return run
-        }
     }
 }
 

@@ -1,3 +1,4 @@
+import Operations
 import AgentAPI
 import ArgumentParser
 import Platform
@@ -50,12 +51,10 @@ struct LogsCommand: AsyncParsableCommand {
 
     func run() async throws {
         let range = try WrittenTime.range(tail: tail, since: since, until: until)
-        let reading = LogReading(
-            view: EstateView(workspace: try estate.workspace()),
-            names: names,
-            reader: LogReader(range),
-            printer: LogPrinter(format: format, hasTimes: timestamps)
-        )
+        let printer = LogPrinter(format: format, hasTimes: timestamps)
+        let reading = LogReading(try estate.context(), names: names, reader: LogReader(range)) {
+            await printer.show($0)
+        }
         try await reading.past(isFollowed: follow)
         if follow { try await reading.follow() }
     }

@@ -1,3 +1,4 @@
+import Operations
 import FoundationEssentials
 import Glibc
 import Planning

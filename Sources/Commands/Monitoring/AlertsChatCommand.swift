@@ -1,3 +1,4 @@
+import Operations
 import ArgumentParser
 import Engines
 import Estate
@@ -24,36 +25,12 @@ struct AlertsChatCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        guard let token = try await estate.workspace().store.load()[secret] else {
-            throw Failure(.invalid, "the secret `\(secret)` was never set", next: "trivet secret set \(secret)")
-        }
-        let bot = Telegram.Client(token: token.reveal(), address: api)
-        do {
-            var chats = try await bot.chats(patience: 0)
-            if chats.isEmpty { Terminal.say("nobody has written to the bot yet: write it any message now …") }
-            for _ in 0..<4 where chats.isEmpty { chats = try await bot.chats(patience: 30) }
-            guard let newest = chats.last else {
-                throw Failure(.failed, "nobody wrote to the bot", next: "write it a message, then `trivet alerts chat`")
-            }
-            try Listing.print(chats, as: format)
-            Terminal.say(
-                "write into the estate file: notify: { telegram: { chat: \(newest.id), token: !secret \(secret) } }"
-            )
-        } catch Telegram.Failure.unreachable(let words) {
-            throw Failure(
-                .unreachable,
-                "Telegram cannot be reached at \(api)",
-                words: words,
-                next: "see that the address is right and that this machine reaches it"
-            )
-        } catch let refusal as Telegram.Failure {
-            throw Failure(
-                .failed,
-                "Telegram does not say who wrote to the bot",
-                words: refusal.description,
-                next: "see that the token is the one of @BotFather: `trivet secret set \(secret)`"
-            )
-        }
+        let chats = try await AlertsClient(estate.context()).chats(ofBot: secret, at: api)
+        try Listing.print(chats, as: format)
+        guard let newest = chats.last else { return }
+        Terminal.say(
+            "write into the estate file: notify: { telegram: { chat: \(newest.id), token: !secret \(secret) } }"
+        )
     }
 }
 

@@ -1,3 +1,5 @@
+import AgentAPI
+import Operations
 import ArgumentParser
 import Engines
 import Estate
@@ -44,8 +46,8 @@ struct AlertsListCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let view = EstateView(workspace: try estate.workspace())
-        let report = try await view.get("/v1/estate/alerts", as: AlertsReport.self)
+        let client = EstateClient(try estate.context())
+        let report = try await client.get(MonitoringAPI.alerts)
         switch format {
         case .json: try Listing.json(report)
         case .text: print(AlertsText.render(report, now: Date()))
@@ -114,18 +116,7 @@ struct AlertsSilenceCommand: AsyncParsableCommand {
         guard let seconds = Periods.seconds(length), seconds >= 60 else {
             throw Failure(.invalid, "`\(length)` is no time of a minute or more", next: "write it as in `--for 2h`")
         }
-        let orders = try AlertsOrders(estate)
-        guard let label = SilenceOrder.label(of: what, in: try orders.workspace.estate()) else {
-            throw Failure(
-                .invalid,
-                "the estate has no host, alert or watch called `\(what)`",
-                next: "docs/monitoring.md lists the alerts; `trivet alerts list --format json` names those that fire"
-            )
-        }
-        let order = SilenceOrder(label: label, what: what, seconds: seconds, why: why, who: Operator.name)
-        let body = String(decoding: try StatusCoding.encoder().encode(order), as: UTF8.self)
-        try await orders.send("/v1/alerts/silences", body: body)
-        Terminal.say("nobody is told of \(what) for \(Age.text(seconds))")
+        try await AlertsClient(estate.context()).silence(what, for: seconds, because: why)
     }
 }
 
@@ -143,14 +134,7 @@ struct AlertsUnsilenceCommand: AsyncParsableCommand {
     @Argument(help: "What was silenced, or the silence's ID.") var what: String
 
     func run() async throws {
-        let view = EstateView(workspace: try estate.workspace())
-        let known = try await view.get("/v1/estate/alerts", as: AlertsReport.self).silences
-        let meant = known.filter { $0.what == what || $0.id == what }
-        guard !meant.isEmpty else {
-            throw Failure(.invalid, "\(what) is not silenced", next: "`trivet alerts` lists the silences")
-        }
-        for silence in meant { try await AlertsOrders(estate).send("/v1/alerts/silences/\(silence.id)/end") }
-        Terminal.say("\(what) is told of again")
+        try await AlertsClient(estate.context()).unsilence(what)
     }
 }
 
@@ -170,55 +154,6 @@ struct AlertsTestCommand: AsyncParsableCommand {
     @OptionGroup var estate: EstateOption
 
     func run() async throws {
-        let orders = try AlertsOrders(estate)
-        guard let notify = try orders.workspace.estate().monitoring?.notify else {
-            throw Failure(
-                .invalid,
-                "nobody is told of alerts",
-                next: "write `notify:` into \(orders.workspace.file) as docs/monitoring.md shows, then `trivet apply`"
-            )
-        }
-        try await orders.send("/v1/alerts/test")
-        if let telegram = notify.telegram, let token = try? await orders.workspace.store.load()[telegram.token.name] {
-            let bot = Telegram.Client(token: token.reveal(), address: telegram.api ?? Telegram.address)
-            do { try await bot.greet(telegram.chat) } catch let refusal as Telegram.Failure {
-                if let failure = Self.failure(refusal, chat: telegram.chat) { throw failure }
-            }
-        }
-        Terminal.say("a message is on its way; `trivet alerts` says so when it does not get through")
-    }
-
-    /// Nil when Telegram cannot be reached from here: the hosts send the messages.
-    static func failure(_ refusal: Telegram.Failure, chat: Int) -> Failure? {
-        switch refusal {
-        case .unreachable: nil
-        case .moved(let number, let words):
-            Failure(
-                .invalid,
-                "the Telegram group \(chat) has another number now, and gets no alerts",
-                words: words,
-                next: "write `chat: \(number)` below `notify: telegram:` in the estate file, then `trivet apply`"
-            )
-        case .refused(let words):
-            Failure(
-                .refused,
-                "Telegram takes no messages for the chat \(chat)",
-                words: words,
-                next: "`trivet alerts chat` shows the chats that the bot knows, `trivet secret set` changes its token"
-            )
-        }
-    }
-}
-
-/// Orders to any agent that answers: all Alertmanagers know within a second.
-private struct AlertsOrders {
-    let workspace: Workspace
-
-    init(_ estate: EstateOption) throws { workspace = try estate.workspace() }
-
-    func send(_ path: String, body: String? = nil) async throws {
-        _ = try await Sessions.withAny(try workspace.estate().hosts, connector: workspace.connector, fallback: false) {
-            try await $0.agent(AgentRequest("POST", path, body: body), within: 15)
-        }
+        try await AlertsClient(estate.context()).sendTest()
     }
 }

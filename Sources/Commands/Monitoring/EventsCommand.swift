@@ -1,3 +1,5 @@
+import AgentAPI
+import Operations
 import ArgumentParser
 import FoundationEssentials
 import Systems
@@ -25,13 +27,11 @@ struct EventsCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let view = EstateView(workspace: try estate.workspace())
-        let found = try await view.get("/v1/estate/events?limit=\(limit)", as: EstateEvents.self)
+        let client = EstateClient(try estate.context())
+        let found = try await client.get(JournalAPI.estateEvents.query("limit", limit))
         // Agents of older versions give one where none is wanted.
         try Listing.print(Array(found.events.sorted { $0.time < $1.time }.suffix(limit)), as: format)
-        for (host, why) in found.missing.sorted(by: { $0.key < $1.key }) {
-            Terminal.say("\(host) does not answer: \(why)")
-        }
+        TerminalDialogue().reportSilent(found.missing)
     }
 }
 

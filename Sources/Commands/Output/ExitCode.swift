@@ -1,3 +1,4 @@
+import Workspace
 import ArgumentParser
 import Estate
 import Planning
@@ -14,7 +15,9 @@ enum ExitCode: Int32 {
     case declined = 4
 
     /// Says on standard error what went wrong, and with which code to end.
-    static func report(_ error: any Error) -> Int32 {
+    ///
+    /// - Returns: nil for an error that is not Trivet's own.
+    static func report(_ error: any Error) -> Int32? {
         switch error {
         case let failure as Failure:
             Terminal.say("trivet: \(failure)")
@@ -34,7 +37,7 @@ enum ExitCode: Int32 {
         case let end as EndedWith:
             return end.status
         default:
-            return reportUsage(error)
+            return nil
         }
     }
 
@@ -45,26 +48,6 @@ enum ExitCode: Int32 {
         case .unreachable, .refused, .timeout, .locked, .interrupted, .failed: .failed
         }
     }
-
-    /// Help is data; a wrong word on the command line is talk.
-    private static func reportUsage(_ error: any Error) -> Int32 {
-        let text = HelpText.fitted(
-            TrivetCommand.fullMessage(for: error, columns: HelpText.unbroken),
-            to: StandardOutput.size.columns
-        )
-        let status = TrivetCommand.exitCode(for: error)
-        if status == .success {
-            if !text.isEmpty { print(text) }
-            return 0
-        }
-        if !text.isEmpty { Terminal.say(text) }
-        return status == .validationFailure ? ExitCode.usage.rawValue : ExitCode.failed.rawValue
-    }
-}
-
-/// Faults in what the operator wrote.
-struct InvalidEstate: Error {
-    var faults: [Fault]
 }
 
 /// Ends with another program's status and says nothing.

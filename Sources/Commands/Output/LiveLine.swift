@@ -1,8 +1,9 @@
+import Operations
 import Planning
 import Synchronization
 
 /// How far long work is, for people: on a terminal one line that is redrawn, else a line every ten seconds.
-final class LiveLine: Sendable {
+final class LiveLine: ProgressLine {
     private struct State {
         var said = ContinuousClock.now
         var isThere = false

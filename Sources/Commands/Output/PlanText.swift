@@ -10,24 +10,7 @@ enum PlanText {
             text += systems(plan.steps.filter { $0.host == place }, full: full) + "\n"
         }
         for warning in plan.warnings ?? [] { text += Paint.yellow("! \(warning)") + "\n\n" }
-        return text + summary(plan)
-    }
-
-    static func summary(_ plan: Plan) -> String {
-        guard !plan.isEmpty else {
-            return plan.unseen.isEmpty
-                ? "Nothing to do: the hosts match the estate."
-                : "Nothing to do, but a part could not be planned."
-        }
-        func count(_ actions: Set<Change.Action>) -> Int {
-            plan.steps.filter { actions.contains($0.change.action) }.count
-        }
-        let words = [
-            (count([.create]), "to create"), (count([.change]), "to change"), (count([.restart]), "to restart"),
-            (count([.reload]), "to reload"),
-            (count([.remove]), "to remove"),
-        ]
-        return "Plan: " + words.filter { $0.0 > 0 }.map { "\($0.0) \($0.1)" }.joined(separator: ", ") + "."
+        return text + plan.summary
     }
 
     private static func systems(_ steps: [Plan.Step], full: Bool) -> String {

@@ -23,7 +23,7 @@ enum StandardOutput {
     /// Ends the process when not all of the text arrives: what is left of it must not pass for the whole.
     static func write(_ text: String) {
         let code = Terminal.write(text, to: STDOUT_FILENO)
-        if code != 0 { exit(ExitCode.report(failure(code))) }
+        if code != 0 { exit(ExitCode.report(failure(code)) ?? ExitCode.failed.rawValue) }
     }
 
     /// - Parameter code: the system's number for why a write failed.

@@ -42,15 +42,13 @@ enum Terminal {
         }
     }
 
-    /// Asks whether to go on, where that was not said already.
-    ///
-    /// - Parameter outcome: what is true when nobody agrees: `nothing was removed`.
-    static func agree(_ question: String, otherwise outcome: String, isSaid: Bool) throws {
-        guard !isSaid else { return }
-        guard isInteractive else {
-            throw Failure(.declined, "\(outcome): without a terminal nobody can be asked", next: "add --yes")
+    /// Reads an answer without showing it. Without a terminal it reads a line of standard input.
+    static func askSecret(_ question: String) throws -> String {
+        guard isInteractive else { return readLine() ?? "" }
+        guard let typed = unsafe getpass(question) else {
+            throw Failure(.declined, "nothing was done")
         }
-        guard confirm(question) else { throw Failure(.declined, outcome) }
+        return unsafe String(cString: typed)
     }
 
     /// Asks until the answer is a yes or a no; without one it is a no.

@@ -63,9 +63,24 @@ package struct TrivetCommand: AsyncParsableCommand {
                 try command.run()
             }
         } catch {
-            Glibc.exit(ExitCode.report(error))
+            Glibc.exit(ExitCode.report(error) ?? reportUsage(error))
         }
         Glibc.exit(0)
+    }
+
+    /// Help is data; a wrong word on the command line is talk.
+    private static func reportUsage(_ error: any Error) -> Int32 {
+        let text = HelpText.fitted(
+            fullMessage(for: error, columns: HelpText.unbroken),
+            to: StandardOutput.size.columns
+        )
+        let status = exitCode(for: error)
+        if status == .success {
+            if !text.isEmpty { print(text) }
+            return 0
+        }
+        if !text.isEmpty { Terminal.say(text) }
+        return status == .validationFailure ? ExitCode.usage.rawValue : ExitCode.failed.rawValue
     }
 
     /// - Throws: ``Failure`` with what was meant, where a command is misspelt.
@@ -76,8 +91,4 @@ package struct TrivetCommand: AsyncParsableCommand {
             throw error
         }
     }
-}
-
-package enum Version {
-    package static let current = "0.1.0"
 }

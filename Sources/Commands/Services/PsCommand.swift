@@ -1,3 +1,4 @@
+import Operations
 import EngineTypes
 import Escaping
 import Estate
@@ -33,17 +34,15 @@ struct PsCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let found = try await EstateView(workspace: try estate.workspace()).ask { inventory, _ in inventory }
+        let found = try await EstateClient(try estate.context()).ask { inventory, _ in inventory }
         try found.check(names)
         let rows = found.containers.filter { row in
             (all || row.state == .running) && (names.isEmpty || names.contains(where: row.matches))
         }
         try Listing.print(rows, as: format)
-        for (host, why) in found.missing.sorted(by: { $0.key < $1.key }) {
-            Terminal.say("\(host) does not answer: \(why)")
-        }
+        TerminalDialogue().reportSilent(found.missing)
         let troubles = found.troubles(of: names)
-        try troubles.explain(isEmpty: rows.isEmpty)
+        try troubles.explain(isEmpty: rows.isEmpty, to: TerminalDialogue())
         if rows.isEmpty, troubles.isEmpty, found.missing.isEmpty {
             Terminal.say(all ? "no host has such a container" : "nothing runs; `trivet ps --all` lists what has ended")
         }
@@ -57,14 +56,6 @@ extension ContainerStatus: Listable {
         return [host, shortName, String(id.prefix(12)), shortImage, health?.name ?? state.name, age]
     }
 
-    var shortName: String { Self.short(name) }
-
-    /// Swarm adds the task's long identifier to a container's name; nobody reads it.
-    static func short(_ name: String) -> String {
-        let parts = name.split(separator: ".")
-        return parts.count == 3 && parts[2].count == 25 ? "\(parts[0]).\(parts[1])" : name
-    }
-
     /// Without its registry and its digest.
     private var shortImage: String {
         let name = image.bytes(before: "@")
@@ -72,10 +63,5 @@ extension ContainerStatus: Listable {
         let isRegistry =
             registry.count < name.count && (registry.contains { ".:".contains($0) } || registry == "localhost")
         return isRegistry ? name.trimmingBytePrefix("\(registry)/") : name
-    }
-
-    func matches(_ word: String) -> Bool {
-        guard !word.isEmpty else { return false }
-        return [stack, service, owner, host, name, shortName].contains(word) || (word.count >= 6 && id.hasPrefix(word))
     }
 }

@@ -89,8 +89,6 @@ struct ServiceCommand: AsyncParsableCommand {
         @Argument(help: "The host's name in the estate file.", completion: .estate(.hosts)) var host: String
 
         func run() async throws {
-            // A misspelt name is known before anything is asked.
-            _ = try HostChange(workspace: try choice.estate.workspace(), name: host)
             try await choice.perform(.move(to: host), "move")
         }
     }
@@ -103,13 +101,11 @@ struct ServiceChoice: ParsableArguments {
     @Option(help: ArgumentHelp("Timeout until its tasks run as asked.", valueName: "seconds")) var timeout = 300
 
     func perform(_ change: ServiceChange, _ verb: String) async throws {
-        let workspace = try estate.workspace()
-        let (name, timeout) = (name, Duration.seconds(timeout))
-        let interrupts = Interrupts(isWatching: true)
-        let locked = LockedChange(workspace: workspace, estate: try workspace.estate(), subject: name)
-        try await locked.perform("trivet service \(verb)") { sessions in
-            let changer = try await ServiceChanger.find(among: LastingSessions(sessions)) { Terminal.say($0) }
-            return change.outcome(try await changer.perform(change, on: name, within: timeout) { interrupts.stopping })
-        }
+        try await ServiceControl(estate.context()).perform(
+            change,
+            on: name,
+            by: "trivet service \(verb)",
+            timeout: .seconds(timeout)
+        )
     }
 }

@@ -1,3 +1,5 @@
+import Workspace
+import Operations
 import EngineTypes
 import ArgumentParser
 import Estate
@@ -25,13 +27,13 @@ struct StatusCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let workspace = try estate.workspace()
-        let status = try await EstateView(workspace: workspace).status()
+        let context = try estate.context()
+        let status = try await EstateClient(context).status()
         switch format {
         case .json: try Listing.json(status)
-        case .text: print(StatusText.render(status, closed: workspace.closedDoors()))
+        case .text: print(StatusText.render(status, closed: context.workspace.closedDoors()))
         }
-        for line in await ServerAccount.advice(on: status, in: workspace) { Terminal.say("note: \(line)") }
+        for line in await ServerAccount.advice(on: status, in: context) { Terminal.say("note: \(line)") }
         if !status.verdict.well { throw EndedWith(status: ExitCode.failed.rawValue) }
     }
 }
@@ -125,14 +127,4 @@ extension ServiceStatus {
 extension RouteStatus: Listable {
     static let columns = ["ROUTE", "SERVICE", "UPSTREAMS"]
     var cells: [String] { [host, service, problem ?? "\(upstreams)"] }
-}
-
-/// Amounts as people read them.
-enum Sizes {
-    static func share(_ memory: Amount?) -> String {
-        guard let memory, memory.total > 0 else { return "-" }
-        return "\(gibibytes(memory.used))/\(gibibytes(memory.total)) GiB"
-    }
-
-    private static func gibibytes(_ bytes: Int) -> String { "\(Double(bytes / 1_048_576 * 10 / 1024) / 10)" }
 }

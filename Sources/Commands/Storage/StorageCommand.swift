@@ -1,3 +1,6 @@
+import Workspace
+import AgentAPI
+import Operations
 import ArgumentParser
 import Estate
 import FoundationEssentials
@@ -23,8 +26,9 @@ struct StorageCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let workspace = try estate.workspace()
-        let report = try await EstateView(workspace: workspace).get("/v1/estate/storage", as: StorageReport.self)
+        let context = try estate.context()
+        let workspace = context.workspace
+        let report = try await EstateClient(context).get(StorageAPI.estate)
         switch format {
         case .json: try Listing.json(report)
         case .text: print(StorageText.render(report, estate: try workspace.draft().name))

@@ -1,3 +1,4 @@
+import Workspace
 import ArgumentParser
 import Operations
 import Estate
@@ -56,38 +57,7 @@ struct AuthorityCommand: AsyncParsableCommand {
         @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
 
         func run() async throws {
-            let workspace = try estate.workspace()
-            // What was changed beside the estate is on all hosts before the next step changes more.
-            try await apply(workspace, "first, the hosts are brought to what the estate says now")
-            var step: AuthorityRenewal.Step
-            repeat {
-                let authority = try Authority(directory: workspace.directory, secrets: try await workspace.store.load())
-                step = authority.renewal.step
-                let name = try workspace.estate().name
-                try await authority.perform(step, estate: name, directory: workspace.directory, store: workspace.store)
-                if let title = Self.title(step) { try await apply(workspace, title) }
-            } while step != .finish
-            Terminal.say("The authority is replaced. Keep authority.pem and secrets.yaml.age in your version control.")
-        }
-
-        private static func title(_ step: AuthorityRenewal.Step) -> String? {
-            switch step {
-            case .trustNext: "1 of 3: hosts trust the next authority too"
-            case .signByNext: "2 of 3: services get certificates of the next authority"
-            case .distrustOld: "3 of 3: hosts trust the old authority no more"
-            case .finish: nil
-            }
-        }
-
-        /// All but the stacks, which have no certificates of it.
-        private func apply(_ workspace: Workspace, _ title: String) async throws {
-            Terminal.say(title)
-            let intent = try await workspace.intent(Selection(skip: [StacksSystem.name, TunnelSystem.name]))
-            try await Sessions.with(intent.estate.hosts, connector: workspace.connector) { sessions in
-                try await ApplyRun(intent: intent, sessions: sessions, yes: yes, timeout: 300).perform(
-                    what: "trivet authority renew"
-                )
-            }
+            try await AuthorityRenewer(estate.context(assumeYes: yes)).run()
         }
     }
 }

@@ -1,3 +1,4 @@
+import Operations
 import ArgumentParser
 import Estate
 import FoundationEssentials
@@ -21,14 +22,14 @@ struct VolumeListCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let all = try await VolumeView(estate).all()
+        let all = try await VolumeClient(estate.context()).all()
         if removed {
             try Listing.print(all.removed, as: format)
         } else {
             try Listing.print(all.volumes, as: format)
         }
         if format == .text { Self.explain(all) }
-        Terminal.missing(all.missing)
+        TerminalDialogue().reportSilent(all.missing)
     }
 
     private static func explain(_ all: EstateVolumes) {
@@ -43,7 +44,7 @@ extension VolumeStatus: Listable {
     static let columns = ["VOLUME", "HOST", "SIZE", "GROWTH", "QUOTA", "USED BY"]
 
     var cells: [String] {
-        let running = users.filter(\.isRunning).map { "\($0.host): \(VolumeText.short($0.container))" }
+        let running = users.filter(\.isRunning).map { "\($0.host): \(ContainerStatus.short($0.container))" }
         return [
             name, host ?? (holders.isEmpty ? "-" : holders.joined(separator: ", ")), VolumeText.size(size),
             VolumeText.growth(growth), VolumeText.quota(self),
@@ -69,11 +70,5 @@ enum VolumeText {
     static func quota(_ volume: VolumeStatus) -> String {
         guard let quota = volume.quota else { return "-" }
         return ByteCount.text(quota) + (volume.enforced ? "" : ", not enforced")
-    }
-
-    /// Without the task's long identifier, as `trivet ps` shows it.
-    static func short(_ name: String) -> String {
-        let parts = name.split(separator: ".")
-        return parts.count == 3 && parts[2].count == 25 ? "\(parts[0]).\(parts[1])" : name
     }
 }

@@ -1,3 +1,5 @@
+import AgentAPI
+import Operations
 import Estate
 import ArgumentParser
 import Planning
@@ -23,9 +25,13 @@ struct VolumeQuotaCommand: AsyncParsableCommand {
         guard let bytes = size == "none" ? 0 : ByteCount.parse(size) else {
             throw Failure(.invalid, "`\(size)` is not a size", next: "trivet volume quota \(name) 20G")
         }
-        let view = try VolumeView(estate)
-        let volume = try await view.find(name, host: nil)
-        try await view.order("quota", VolumeOrder(volume: name, who: Operator.name, quota: bytes), on: volume.host)
+        let client = try VolumeClient(estate.context())
+        let volume = try await client.find(name, host: nil)
+        try await client.order(
+            VolumesAPI.quota,
+            VolumeOrder(volume: name, who: client.dialogue.operatorName, quota: bytes),
+            on: volume.host
+        )
         Terminal.say(bytes == 0 ? "\(name) has no quota any more" : "\(name) may grow to \(ByteCount.text(bytes))")
     }
 }

@@ -1,3 +1,4 @@
+import DataStores
 import ArgumentParser
 import Operations
 import Estate
@@ -32,55 +33,12 @@ struct VolumeReplaceCommand: AsyncParsableCommand {
     var timeout = 300
 
     func run() async throws {
-        let view = try VolumeView(estate)
-        var replacing = try VolumeReplacing(view: view, name: name, other: other, host: host)
-        replacing.timeout = .seconds(timeout)
-        Terminal.say("  ~ \(replacing.plan)")
-        try Terminal.agree("Replace it?", otherwise: "nothing was replaced", isSaid: yes)
-        try await replacing.run()
-    }
-}
-
-struct VolumeReplacing: Replacing {
-    let view: VolumeView
-    let name: String
-    let other: String
-    /// Where they lie; nil where no other has any of the name.
-    let host: String?
-    let aside: String
-    /// For each service.
-    var timeout = Duration.seconds(300)
-
-    init(view: VolumeView, name: String, other: String, host: String? = nil, now: Date = Date()) throws {
-        guard name != other else { throw Failure(.invalid, "\(name) cannot take its own place") }
-        self.view = view
-        self.name = name
-        self.other = other
-        self.host = host
-        aside = LocalTime.replaced(name, at: now)
-    }
-
-    var plan: String {
-        "\(name): its files make way for those of \(other), and stay in \(aside); services that use it are stopped meanwhile"
-    }
-
-    func run() async throws {
-        let found = try await view.find(other, host: host)
-        // What is stopped is to run again.
-        let interrupts = Interrupts()
-        let locked = LockedChange(workspace: view.workspace, estate: try view.workspace.estate(), subject: name)
-        try await locked.perform("trivet volume replace") { sessions in
-            let replacer = VolumeReplacer(
-                name,
-                by: found,
-                keeping: aside,
-                who: Operator.name,
-                hosts: LastingSessions(sessions),
-                timeout: timeout,
-                stopping: { interrupts.stopping },
-                report: { Terminal.say($0) }
-            )
-            return try await replacer.run()
-        }
+        try await DataReplacer(
+            estate.context(assumeYes: yes),
+            store: VolumeStore(),
+            name: name,
+            other: other,
+            host: host
+        ).confirmAndRun(timeout: .seconds(timeout))
     }
 }

@@ -1,3 +1,4 @@
+import Operations
 import ArgumentParser
 import Estate
 import Systems
@@ -23,7 +24,7 @@ struct VolumeShowCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let volume = try await VolumeView(estate).find(name, host: host)
+        let volume = try await VolumeClient(estate.context()).find(name, host: host)
         switch format {
         case .json: try Listing.json(volume)
         case .text: print(Listing.table(Self.rows(volume)))

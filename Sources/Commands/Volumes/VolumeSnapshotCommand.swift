@@ -1,3 +1,5 @@
+import AgentAPI
+import Operations
 import ArgumentParser
 import Planning
 import Systems
@@ -26,15 +28,15 @@ struct VolumeSnapshotCommand: AsyncParsableCommand {
         guard snapshot == nil || remove == nil else {
             throw Failure(.invalid, "--as and --remove do not go together")
         }
-        let view = try VolumeView(estate)
-        let volume = try await view.find(name, host: nil)
+        let client = try VolumeClient(estate.context())
+        let volume = try await client.find(name, host: nil)
         let order = VolumeOrder(
             volume: name,
-            who: Operator.name,
+            who: client.dialogue.operatorName,
             snapshot: remove ?? snapshot,
             isRemoval: remove != nil
         )
-        let reply = try await view.order("snapshot", order, on: volume.host)
+        let reply = try await client.order(VolumesAPI.snapshot, order, on: volume.host)
         let made = reply.snapshots?.first ?? ""
         Terminal.say(remove == nil ? "\(made) lies in \(reply.path ?? "")" : "\(made) is gone")
     }
@@ -64,7 +66,7 @@ struct VolumeSnapshotsCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let reply = try await VolumeView(estate).snapshots(of: name)
+        let reply = try await VolumeClient(estate.context()).snapshots(of: name)
         let rows = (reply.snapshots ?? []).map { Row(name: $0, path: "\(reply.path ?? "")/\($0)") }
         try Listing.print(rows, as: format)
     }

@@ -30,7 +30,7 @@ struct BackupsPage: Page {
         let proof = backups.proof(of: item).map {
             $0.problem == nil ? Words.good(Words.ago($0.began, now)) : Words.bad("failed")
         }
-        let actions = (([.database, .volume].contains(item.kind) ? [.restore] : []) + [ConsoleAction.save]).filter {
+        let actions = ((item.kind.isData ? [.restore] : []) + [ConsoleAction.save]).filter {
             $0.isPossible(item.rawValue, "", snapshot)
         }
         return """

@@ -32,8 +32,16 @@ package enum Labels {
     package static let updates = "trivet.updates"
     /// On a service of which a task moves for balance: the constraint that was added, or its own number of replicas.
     package static let balancing = "trivet.moving"
-    /// On a service that is paused while its data is put back.
-    package static let undoing = "trivet.undoing"
+    /// Marks a service that is paused for an exchange of its data. The value is a ``HoldReason``.
+    package static let held = "trivet.undoing"
     /// `auto`, `notify` or `off`.
     package static let update = "trivet.update"
+}
+
+/// Why Trivet has paused a service by itself.
+package enum HoldReason: String, Sendable {
+    /// An update is being rolled back. The data may be of two moments, so only that rollback or the operator resumes the service.
+    case rollback = ""
+    /// One volume is being replaced. `trivet apply` resumes the service too.
+    case replacement
 }

@@ -126,7 +126,8 @@ extension Stack: HostResource {
 
 extension Docker.Service {
     fileprivate func observed(in stack: String) -> Stack.Observed.Service {
-        let paused = spec.labels?[Labels.paused].flatMap { Int($0) }
+        let isLeftOver = spec.labels?[Labels.held].flatMap(HoldReason.init) == .replacement
+        let paused = isLeftOver ? nil : spec.labels?[Labels.paused].flatMap { Int($0) }
         var observed = Stack.Observed.Service(
             name: spec.name.hasPrefix("\(stack)_") ? String(spec.name.dropFirst(stack.count + 1)) : spec.name,
             image: spec.taskTemplate?.containerSpec?.image ?? "",

@@ -14,6 +14,12 @@ extension Sessions: HostAccess {
         try await opened(host).agent(request, within: seconds)
     }
 
+    package func stream(_ request: AgentRequest, on host: String, chunk: @escaping @Sendable (String) async -> Void)
+        async throws
+    {
+        try await opened(host).stream(request, chunk: chunk)
+    }
+
     package func observe(_ resources: [Resource], on host: String) async throws -> [Observation] {
         try await opened(host).observe(resources)
     }

@@ -58,9 +58,12 @@ final class LoadReport: Sendable {
     private let total: Int?
     private let start = ContinuousClock.now
     private let state = Mutex(State())
-    let line = LiveLine()
+    let line: any ProgressLine
 
-    init(total: Int?) { self.total = total }
+    init(total: Int?, line: any ProgressLine) {
+        self.total = total
+        self.line = line
+    }
 
     var words: String { state.withLock { $0.words.joined(separator: "\n") } }
 

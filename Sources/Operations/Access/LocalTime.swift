@@ -1,9 +1,9 @@
-import FoundationEssentials
+package import FoundationEssentials
 import Glibc
 
-enum LocalTime {
+package enum LocalTime {
     /// `2026-12-20 14:03:27`, by this machine's clock.
-    static func text(_ date: Date) -> String {
+    package static func text(_ date: Date) -> String {
         var (seconds, parts) = (time_t(date.timeIntervalSince1970), unsafe tm())
         _ = unsafe localtime_r(&seconds, &parts)
         let day = unsafe [parts.tm_mon + 1, parts.tm_mday].map(padded)
@@ -22,7 +22,7 @@ enum LocalTime {
     /// By this machine's clock.
     ///
     /// - Parameter numbers: year, month, day, hour, minute and, where wanted, second.
-    static func date(_ numbers: [Int32]) -> Date? {
+    package static func date(_ numbers: [Int32]) -> Date? {
         guard numbers.count >= 5 else { return nil }
         var parts = unsafe tm()
         unsafe parts.tm_year = numbers[0] - 1900

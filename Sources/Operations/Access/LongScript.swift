@@ -1,16 +1,16 @@
-internal import Hosts
-internal import Planning
-internal import Synchronization
+import Hosts
+import Planning
+import Synchronization
 
-/// A command that takes minutes: its newest line is shown while it runs, and its last ones when it fails.
-enum LongScript {
-    static func follow(_ command: Command, _ what: String, next: String) async throws {
-        let line = LiveLine()
+extension Workflow {
+    /// Runs a program that takes minutes. Its newest line is shown while it runs, and its last lines when it fails.
+    func runLongScript(_ command: Command, _ what: String, next: String) async throws {
+        let line = dialogue.makeProgressLine()
         let last = Mutex<[String]>([])
-        Terminal.say(what)
-        let status = try await Shell.follow(command) { text in
+        say(what)
+        let status = try await programs.follow(command) { text in
             last.withLock { $0 = $0.suffix(11) + [text] }
-            line.show("  \(Terminal.visible(String(text.prefix(100)), isTerminal: true))")
+            line.show("  \(text.prefix(100).visible)")
         }
         line.finish()
         guard status == 0 else {

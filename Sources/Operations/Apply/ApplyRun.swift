@@ -1,4 +1,5 @@
-import Operations
+import Workspace
+import AgentAPI
 import Estate
 import FoundationEssentials
 import Hosts
@@ -6,56 +7,58 @@ import Planning
 import Systems
 
 /// The way of every change: look, show, ask, lock, perform, follow, note. A question that nobody answers locks no host.
-struct ApplyRun: Sendable {
+struct ApplyRun: Workflow {
     enum Confirmation: Sendable {
         case yes
         /// The name of a host of which something is lost for good.
         case name(String)
     }
 
+    let context: OperationContext
     var intent: Design
-    var sessions: Sessions
-    var yes: Bool
+    var sessions: any OpenHosts
     /// Seconds.
     var timeout: Int
+    /// Whether the plan is complete without the hosts that cannot be reached.
+    var needsOnlyOneHost = false
     var confirmation = Confirmation.yes
     /// Throws when the plan is not what was meant.
     var review: @Sendable (Plan) throws -> Void = { _ in }
 
     func perform(what: String) async throws {
-        if yes { try await lock(what) }
+        if dialogue.assumeYes { try await lock(sessions, for: what) }
         var survey = try await look()
-        Terminal.say(PlanText.render(survey.plan, full: false))
+        say(dialogue.text(of: survey.plan, full: false))
         guard survey.plan.obstacles.isEmpty else { throw Failures(all: survey.plan.obstacles + survey.plan.unseen) }
         guard !survey.plan.isEmpty else {
             guard survey.plan.unseen.isEmpty else { throw Failures(all: survey.plan.unseen) }
             return
         }
-        for failure in survey.plan.unseen { Terminal.say("left out: \(failure)\n") }
-        if !yes {
+        for failure in survey.plan.unseen { say("left out: \(failure)\n") }
+        if !dialogue.assumeYes {
             try ask()
-            try await lock(what)
+            try await lock(sessions, for: what)
             let agreed = survey.plan
             survey = try await look()
-            try Self.compare(survey.plan, with: agreed)
+            try Self.compare(survey.plan, with: agreed, asShownBy: dialogue)
         }
         let failures = await execute(survey)
         await note(survey, what: what, failures: failures)
         guard failures.isEmpty, survey.plan.unseen.isEmpty else { throw Failures(all: failures + survey.plan.unseen) }
-        Terminal.say("Done.")
+        say("Done.")
     }
 
     private func look() async throws -> Survey {
         var intent = intent
         for index in intent.stacks.indices { intent.stacks[index].timeout = timeout }
-        let survey = try await Survey.make(intent, hosts: sessions, patience: .seconds(60))
+        let survey = try await Survey.make(intent, hosts: hosts, patience: .seconds(60))
         try review(survey.plan)
         return survey
     }
 
     /// Others may have changed the hosts while the question stood there.
-    static func compare(_ plan: Plan, with agreed: Plan) throws {
-        guard PlanText.render(plan, full: true) != PlanText.render(agreed, full: true) || !plan.obstacles.isEmpty
+    static func compare(_ plan: Plan, with agreed: Plan, asShownBy dialogue: any Dialogue) throws {
+        guard dialogue.text(of: plan, full: true) != dialogue.text(of: agreed, full: true) || !plan.obstacles.isEmpty
         else { return }
         throw Failure(
             .refused,
@@ -64,68 +67,69 @@ struct ApplyRun: Sendable {
         )
     }
 
-    /// In the order of the estate, so that of two changes one gets all hosts.
-    private func lock(_ what: String) async throws {
-        let holder = LockHolder(who: Operator.name, what: what)
-        for session in sessions.open { try await session.lock(holder) }
+    private var hosts: any HostAccess {
+        needsOnlyOneHost && !sessions.reachable.isEmpty ? ReachableHosts(hosts: sessions) : sessions
     }
 
     private func ask() throws {
-        guard !yes else { return }
-        guard Terminal.isInteractive else {
+        guard !dialogue.assumeYes else { return }
+        guard dialogue.isInteractive else {
             throw Failure(.declined, "nothing was changed: without a terminal nobody can be asked", next: "add --yes")
         }
         let isAgreed =
             switch confirmation {
-            case .yes: Terminal.confirm("Apply this plan?")
-            case .name(let name): Terminal.ask("Type the host's name, \(name), to apply this plan:") == name
+            case .yes: dialogue.confirm("Apply this plan?")
+            case .name(let name): dialogue.ask("Type the host's name, \(name), to apply this plan:") == name
             }
         guard isAgreed else { throw Failure(.declined, "nothing was changed") }
     }
 
     private func execute(_ survey: Survey) async -> [Failure] {
-        let view = ProgressView(hosts: intent.estate.hosts.map(\.name))
-        let interrupts = Interrupts()
-        return await withTaskGroup(of: Void.self) { group in
-            group.addTask { await view.tick() }
-            let follower = await DeploymentFollower.begin(survey.plan, of: LastingSessions(sessions))
-            var failures = await Execution(survey, hosts: sessions, stopping: { interrupts.stopping }) { progress in
-                await view.show(progress)
-            }.run()
-            if failures.isEmpty, !interrupts.stopping {
-                interrupts.watch()
-                failures = await follower.follow(
-                    intent.estate.stacks,
-                    timeout: .seconds(timeout),
-                    stopping: { interrupts.stopping }
-                ) { line in
-                    await view.show(.note(host: nil, line))
-                }
-            }
-            group.cancelAll()
-            await view.finish()
-            return failures
+        let interrupts = dialogue.catchInterrupts()
+        return await dialogue.showProgress(on: intent.estate.hosts.map(\.name)) { show in
+            let lasting = needsOnlyOneHost ? ReachableHosts(hosts: sessions.reconnecting) : sessions.reconnecting
+            let follower = await DeploymentFollower.begin(survey.plan, of: lasting)
+            let failures = await Execution(survey, hosts: hosts, stopping: { interrupts.stopping }) { await show($0) }
+                .run()
+            guard failures.isEmpty, !interrupts.stopping else { return failures }
+            interrupts.watch()
+            return await follower.follow(
+                intent.estate.stacks,
+                timeout: .seconds(timeout),
+                stopping: { interrupts.stopping }
+            ) { line in await show(.note(host: nil, line)) }
         }
     }
 
     /// Into the journal of each host what changed there, and of one host what changed for the whole estate.
     /// A host whose agent does not run yet has no journal to write to.
     private func note(_ survey: Survey, what: String, failures: [Failure]) async {
-        let speaker = sessions.open.first?.host.name
+        let speaker = sessions.reachable.first
         let estate = intent.estate.name
         _ = await sessions.each { name in
             var part = survey.plan
             part.steps.removeAll { $0.host != name && !($0.host == nil && name == speaker) }
             guard !part.isEmpty else { return }
             let failed = failures.filter { $0.host == name || ($0.host == nil && name == speaker) }.count
-            let detail = PlanText.summary(part) + (failed == 0 ? "" : " \(failed) failed.")
-            let note = JournalNote(who: Operator.name, what: what, subject: estate, detail: detail)
-            let data = try StatusCoding.encoder().encode(note)
-            _ = try await sessions.agent(
-                AgentRequest("POST", "/v1/events", body: String(decoding: data, as: UTF8.self)),
-                on: name,
-                within: 5
-            )
+            let detail = part.summary + (failed == 0 ? "" : " \(failed) failed.")
+            let note = JournalNote(who: dialogue.operatorName, what: what, subject: estate, detail: detail)
+            try await sessions.ask(JournalAPI.record, note, of: [name], within: 5)
+        }
+    }
+}
+
+/// Hosts whose unreachable members are not reported as failures.
+private struct ReachableHosts: HostsThroughOthers {
+    let hosts: any HostAccess
+    var failures: [Failure] { [] }
+}
+
+extension Workflow {
+    /// Applies a part of the estate to all hosts, as one step of a larger workflow.
+    func apply(_ selection: Selection, for command: String) async throws {
+        let intent = try await workspace.intent(selection)
+        try await connections.withAll(intent.estate.hosts) { hosts in
+            try await ApplyRun(context: context, intent: intent, sessions: hosts, timeout: 300).perform(what: command)
         }
     }
 }

@@ -1,22 +1,21 @@
-import Operations
-import Engines
+import Workspace
+import AgentAPI
+package import Engines
 import Estate
 import FoundationEssentials
 import Hosts
 import Planning
-import Systems
+package import Systems
 import Trust
 
 /// Backups as the agents see them, and orders to them.
-struct BackupView: Sendable {
-    let workspace: Workspace
+package struct BackupClient: Workflow {
+    package let context: OperationContext
 
-    init(_ estate: EstateOption) throws { self.init(try estate.workspace()) }
+    package init(_ context: OperationContext) { self.context = context }
 
-    init(_ workspace: Workspace) { self.workspace = workspace }
-
-    func report() async throws -> EstateBackups {
-        let report = try await EstateView(workspace: workspace).get("/v1/estate/backups", as: EstateBackups.self)
+    package func report() async throws -> EstateBackups {
+        let report = try await agents.get(BackupsAPI.estate)
         guard report.settings != nil else { throw try missing() }
         return report
     }
@@ -31,15 +30,25 @@ struct BackupView: Sendable {
         )
     }
 
-    func find(_ text: String, among items: [BackupItem]) throws -> [BackupItem] {
+    package func find(_ text: String, among items: [BackupItem]) throws -> [BackupItem] {
         let found = BackupItem.named(text, among: items)
         guard found.isEmpty else { return found }
         throw Failure(.invalid, "nothing called `\(text)` is saved", next: "`trivet backup` lists what is")
     }
 
     func wish(_ items: [BackupItem]) async throws -> [HostBackups.Wish] {
-        let body = String(decoding: try StatusCoding.encoder().encode(items), as: UTF8.self)
-        return try await ask(AgentRequest("POST", "/v1/estate/backups/wishes", body: body), hosts: hosts())
+        try await agents.send(BackupsAPI.request, items, to: hosts(), within: 30)
+    }
+
+    /// Has the hosts restore these, each on a host that can.
+    ///
+    /// - Parameter skipsPresent: whether data that already exists under the new name counts as restored.
+    func restore(_ restores: [BackupRestore], skipsPresent: Bool) async throws {
+        let hosts = try await report().hosts
+        let first = try workspace.estate().hosts.first?.name
+        try await follow(hosts.map(\.host)) { follower, report in
+            try await Restorer(follower, isAll: skipsPresent, report: report).run(restores, on: hosts, first: first)
+        }
     }
 
     /// Has the host do it that has the least to do besides, and waits for its end.
@@ -56,22 +65,22 @@ struct BackupView: Sendable {
         _ names: [String],
         _ body: @Sendable (BackupFollower, @escaping Reporter) async throws -> Value
     ) async throws -> Value {
-        let (interrupts, line) = (Interrupts(isWatching: true), LiveLine())
+        let (interrupts, line) = (dialogue.catchInterrupts(isWatching: true), dialogue.makeProgressLine())
         defer { line.finish() }
         let chosen = try hosts().filter { names.contains($0.name) }
-        return try await Sessions.with(chosen, connector: workspace.connector) { sessions in
-            let follower = BackupFollower(LastingSessions(sessions), stopping: { interrupts.stopping }) {
+        return try await connections.withAll(chosen) { sessions in
+            let follower = BackupFollower(sessions.reconnecting, time: time, stopping: { interrupts.stopping }) {
                 line.show($0)
             }
             return try await body(follower) { text in
                 line.finish()
-                Terminal.say(text)
+                say(text)
             }
         }
     }
 
     /// All that the repository has, the newest first.
-    func snapshots() async throws -> [Restic.Snapshot] {
+    package func snapshots() async throws -> [Restic.Snapshot] {
         do {
             let list = Command(BackupsSystem.program, ["snapshots", "--json", "--no-lock"], timeout: 120)
             return try Restic.Snapshot.list(try await run(list).output)
@@ -92,13 +101,13 @@ struct BackupView: Sendable {
     @discardableResult
     func run(_ command: Command) async throws -> CommandResult {
         let target = try workspace.draft().backup.map { "\($0.target)" } ?? ""
-        return try await Sessions.withAny(hosts(), connector: workspace.connector, fallback: false) { session in
+        return try await connections.withAny(hosts(), fallback: false) { session in
             let result = try await session.run(command)
             guard !result.succeeded else { return result }
             throw Failure(
                 .refused,
                 "the repository \(target) refused it",
-                host: session.host.name,
+                host: session.name,
                 words: Restic.words(Failure.tail(result.errors.isEmpty ? result.output : result.errors, lines: 4)),
                 next: "`trivet backup init` makes the repository, and may be run again"
             )
@@ -106,11 +115,4 @@ struct BackupView: Sendable {
     }
 
     private func hosts() throws -> [Host] { try workspace.draft().hosts }
-
-    private func ask<Value: Decodable & Sendable>(_ request: AgentRequest, hosts: [Host]) async throws -> Value {
-        let text = try await Sessions.withAny(hosts, connector: workspace.connector, fallback: false) { session in
-            try await session.agent(request, within: 30)
-        }
-        return try StatusCoding.decoder().decode(Value.self, from: Data(text.utf8))
-    }
 }

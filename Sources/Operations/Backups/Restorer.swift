@@ -1,3 +1,4 @@
+import DataStores
 import Engines
 import Estate
 import FoundationEssentials
@@ -67,7 +68,7 @@ package struct Restorer: Sendable {
     }
 
     private static func taken(_ restore: BackupRestore, on host: String) -> Failure {
-        let verb = restore.item.kind == .database ? "db" : "volume"
+        let verb = (restore.item.store ?? VolumeStore()).command
         let table = restore.table.map { " --table \($0)" } ?? ""
         let replace = "`trivet \(verb) replace \(restore.item.volume) \(restore.into)\(table)` puts it into place"
         return Failure(
@@ -96,17 +97,8 @@ private final class RestoreQueue: Sendable {
     func next(for host: HostBackups, isFirst: Bool) -> BackupRestore? {
         all.withLock { all in
             let index = all.firstIndex { restore in
-                switch restore.item.kind {
-                // Who has a member of the database offers its users.
-                case .database:
-                    host.offers.contains(BackupItem(.users))
-                        && (restore.until == nil || host.hasChanges(since: restore.snapshot.time))
-                // That of a host which is no more goes to any.
-                case .volume:
-                    restore.item.host.map { $0 == host.host || !hosts.contains($0) } ?? true
-                case .registry, .certificates: isFirst
-                case .estate, .users: false
-                }
+                restore.item.store?.canRun(restore, on: host, among: hosts)
+                    ?? (isFirst && [.registry, .certificates].contains(restore.item.kind))
             }
             return index.map { all.remove(at: $0) }
         }

@@ -1,53 +1,39 @@
-import Operations
-import Estate
+import Workspace
+import DataStores
+package import Estate
 import FoundationEssentials
 import Hosts
 import Planning
 import Platform
-import Systems
+package import Systems
 
 /// The estate's databases as its agents and one server see them.
-struct DbView: Sendable {
-    let workspace: Workspace
-    let estate: Estate
-    let spec: DatabaseSpec
+package struct DatabaseClient: Workflow {
+    package let context: OperationContext
+    package let estate: Estate
+    package let spec: DatabaseSpec
 
     /// - Parameter looks: whether nothing is changed; then the rest of the estate file may have faults.
-    init(_ option: EstateOption, looks: Bool = false) throws {
-        workspace = try option.workspace()
-        estate = try looks ? workspace.draft() : workspace.estate()
-        guard let spec = estate.database else {
-            throw Failure(
-                .invalid,
-                "the estate has no databases",
-                next: "write `database:` in the estate file, see docs/estate.md"
-            )
-        }
-        self.spec = spec
+    package init(_ context: OperationContext, looks: Bool = false) throws {
+        self.context = context
+        estate = try looks ? context.workspace.draft() : context.workspace.estate()
+        spec = try MariaDBStore.spec(of: estate)
     }
 
     var members: [Host] { DatabaseSystem.members(of: estate, spec) }
 
-    func status() async throws -> DatabaseStatus {
-        let status = try await EstateView(workspace: workspace).status()
-        guard let database = status.database else {
-            throw Failure(.failed, "the hosts do not know of a database yet", next: "trivet apply")
-        }
-        return database
+    package func status() async throws -> DatabaseStatus {
+        try MariaDBStore.status(in: await agents.status())
     }
 
     /// A host whose member answers.
     ///
     /// - Parameter isReader: rather not the first, which the routers write to by default.
-    func server(_ status: DatabaseStatus, isReader: Bool = false) throws -> Host {
-        let synced = status.members.filter { $0.state?.isSynced == true }
-        guard let member = isReader ? synced.last : synced.first, let host = estate.host(named: member.host) else {
-            throw Failure(.refused, "no member of the database can be used now", next: "trivet db status")
-        }
-        return host
+    package func server(_ status: DatabaseStatus, isReader: Bool = false) throws -> Host {
+        try MariaDBStore.server(status, of: estate, isReader: isReader)
     }
 
-    func contents(on host: Host) async throws -> DatabaseContents {
+    package func contents(on host: Host) async throws -> DatabaseContents {
         let result = try await run(DatabaseObservation.contents, on: host)
         guard let contents = DatabaseObservation.contents(result) else {
             throw Failure(.refused, "MariaDB does not answer", host: host.name, words: Failure.tail(result.errors))
@@ -55,8 +41,21 @@ struct DbView: Sendable {
         return contents
     }
 
+    package func report() async throws -> DatabaseReport {
+        let status = try await status()
+        var report = DatabaseReport(estate: estate.name, status: status)
+        if let server = try? server(status, isReader: true) {
+            do {
+                try await complete(&report, on: server)
+            } catch {
+                report.unlisted = "\(server.name) did not list its databases: \(Failure.of(error).what)"
+            }
+        }
+        return report
+    }
+
     /// Adds what a server lists; one that is busy does not hold up what is known already.
-    func complete(_ report: inout DatabaseReport, on server: Host) async throws {
+    private func complete(_ report: inout DatabaseReport, on server: Host) async throws {
         let late: @Sendable () -> Failure = { Failure(.timeout, "no answer within 5 s") }
         let contents = try await withDeadline(seconds: 5, { try await self.contents(on: server) }, onExpiry: late)
         let own = Set(spec.databases.map(\.name))
@@ -72,7 +71,7 @@ struct DbView: Sendable {
     }
 
     func run(_ command: Command, on host: Host) async throws -> CommandResult {
-        try await Sessions.withAny([host], connector: workspace.connector, fallback: false) { session in
+        try await connections.withAny([host], fallback: false) { session in
             try await session.run(command)
         }
     }
@@ -82,15 +81,14 @@ struct DbView: Sendable {
     /// - Parameter what: the command, as another operator is told of it.
     func drive(_ what: String, _ body: @Sendable (DatabaseWork) async throws -> Void) async throws {
         let goal = DatabaseGoal(cluster: DatabaseSystem.cluster(of: estate, spec), databases: [], accounts: [])
-        try await Sessions.with(estate.hosts, connector: workspace.connector) { sessions in
-            let holder = LockHolder(who: Operator.name, what: what)
-            for session in sessions.open { try await session.lock(holder) }
+        try await connections.withAll(estate.hosts) { sessions in
+            try await lock(sessions, for: what)
             try await body(DatabaseWork(goal, sessions))
         }
     }
 
     /// What a server has and the estate does not name.
-    func extra(_ contents: DatabaseContents) -> (databases: [String], accounts: [String]) {
+    package func extra(_ contents: DatabaseContents) -> (databases: [String], accounts: [String]) {
         let own = [DatabaseGoal.Account("trivet_watch", at: "%", login: .socket)]
         let users = spec.allUsers.map { DatabaseGoal.Account($0.name, at: "%", login: .socket) }
         let goal = DatabaseGoal(
@@ -102,12 +100,12 @@ struct DbView: Sendable {
     }
 
     /// How MariaDB's client logs in through the router as the user that a database belongs to.
-    func login(owning database: String) -> [String] {
+    package func login(owning database: String) -> [String] {
         let owner = spec.databases.first { $0.name == database }?.owner.name ?? database
         return ["--defaults-extra-file=\(DatabaseNames.client(owner))"]
     }
 
-    func database(_ name: String) throws {
+    package func database(_ name: String) throws {
         guard spec.databases.contains(where: { $0.name == name }) else {
             throw Failure.unknown("the estate has no database", [name], among: spec.databases.map(\.name))
         }

@@ -1,18 +1,19 @@
-import Estate
+import Workspace
+package import Estate
 import Hosts
 import Planning
 import Synchronization
-import Systems
+package import Systems
 
 /// SQL on its way into a database.
-struct DbLoading: Sendable {
-    enum Source: Sendable {
+package struct DatabaseLoading: Workflow {
+    package enum Source: Sendable {
         /// A descriptor that is open, its length where it has one, and what people call it.
         case file(Int32, total: Int?, form: DatabaseLoad.Form, name: String)
         case server(DatabaseSource, password: Secret)
     }
 
-    let view: DbView
+    package let context: OperationContext
     let database: String
     /// Where MariaDB's client runs.
     let host: Host
@@ -20,18 +21,18 @@ struct DbLoading: Sendable {
     let source: Source
 
     func run() async throws {
-        let interrupts = Interrupts()
+        let interrupts = dialogue.catchInterrupts()
         let report: LoadReport
         let script: String
         let pieces: @Sendable () async -> [UInt8]?
         switch source {
         case .file(let descriptor, let total, let form, _):
-            report = LoadReport(total: total)
+            report = LoadReport(total: total, line: dialogue.makeProgressLine())
             script = DatabaseLoad.script(form, into: client)
             let input = LoadInput(descriptor: descriptor, end: form == .plain ? DatabaseLoad.mark : "")
             pieces = { await input.next(report, stopping: { interrupts.stopping }) }
         case .server(let server, let password):
-            report = LoadReport(total: nil)
+            report = LoadReport(total: nil, line: dialogue.makeProgressLine())
             script = DatabaseLoad.script(from: server, into: client)
             let line = Mutex<[UInt8]?>(Array("\(password.reveal())\n".utf8))
             pieces = {
@@ -41,14 +42,14 @@ struct DbLoading: Sendable {
                 return nil
             }
         }
-        let command = view.workspace.connector.command(for: host, script: script)
-        let status = try await Shell.feed(command, pieces: pieces) { report.read($0) }
+        let command = workspace.connector.command(for: host, script: script)
+        let status = try await programs.feed(command, pieces: pieces) { report.read($0) }
         report.line.finish()
         guard !interrupts.stopping else {
             throw Failure(.interrupted, "stopped as you asked, after \(report.summary)", next: Self.again)
         }
         guard status == 0 else { throw failure(status, report) }
-        Terminal.say("\(database) has all of \(name): \(report.summary)")
+        say("\(database) has all of \(name): \(report.summary)")
     }
 
     private var name: String {
@@ -106,5 +107,26 @@ struct DbLoading: Sendable {
                 next: "\(Self.again); if you trust the dump, with --root it is read as MariaDB's root"
             )
         }
+    }
+}
+
+extension DatabaseClient {
+    package func load(_ source: DatabaseLoading.Source, into database: String, asRoot: Bool, isAgreed: Bool)
+        async throws
+    {
+        let host = try server(try await status())
+        try dialogue.agree(
+            "Tables of the same names in \(database) are replaced. Load it?",
+            otherwise: "nothing was loaded",
+            unless: isAgreed
+        )
+        let login = asRoot ? ["--no-defaults", "--socket=\(DatabaseNames.socket)"] : login(owning: database)
+        // Nothing in a dump can make the client run a program or read a file of the host.
+        let client = Command(
+            "mariadb",
+            login + ["--binary-mode", "--local-infile=0", "--max-allowed-packet=256M", database]
+        )
+        try await DatabaseLoading(context: context, database: database, host: host, client: client, source: source)
+            .run()
     }
 }

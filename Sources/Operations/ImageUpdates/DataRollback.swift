@@ -1,191 +1,175 @@
-internal import DataStores
-internal import Operations
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import Systems
+import Workspace
+import EngineTypes
+import Planning
+import Estate
+import Systems
+import DataStores
 
-/// Puts a stack's data back to the mark of an update. All names come from the mark, so a second run finds what the first has done.
-struct DataUndo: Sendable {
-    let option: EstateOption
-    let view: UpdateView
+/// Rolls an update back together with its stack's data. All names derive from the restore point, so a second run finds what the first has done.
+struct DataRollback: Workflow {
+    private struct Step: Sendable {
+        var store: any DataStore
+        var work: ItemRollback
+        /// Nil unless the data comes from a backup.
+        var restore: BackupRestore?
+
+        var name: String { work.replacement.name }
+    }
+
+    let context: OperationContext
     let unit: UpdateStatus
     let last: UpdateStatus.Last
-    let mark: UpdateRun.Mark
+    let point: RestorePoint
 
-    private func named(_ name: String, _ word: String) -> String {
-        "\(name)_\(word)_\(SnapshotRota.stamp(mark.time).filter(\.isNumber))"
-    }
+    private var backups: BackupClient { BackupClient(context) }
+    private var allNames: [String] { AllStores.all.flatMap { $0.names(in: point) } }
 
-    private func replacement(_ name: String) -> DatabaseReplacement {
-        DatabaseReplacement(database: name, other: named(name, "before"), aside: named(name, "after"))
-    }
-
-    func run(isSaid: Bool) async throws {
-        let (workspace, files) = (try option.workspace(), try VolumeView(option))
+    func run(on hosts: any HostAccess) async throws {
         let design = try await workspace.intent()
-        let present = try await files.all().volumes.map(\.name)
-        let volumes = mark.volumes.filter { !present.contains(named($0, "after")) || !present.contains($0) }
-        let server = mark.databases.isEmpty ? "" : try await DbView(option).server(DbView(option).status()).name
-        var databases: [String] = []
-        for name in mark.databases where try await query(replacement(name).look, on: server).last != "1" {
-            databases.append(name)
-        }
-        let restores = try await restores(
-            databases.map { BackupItem(.database, $0) }
-                + (mark.hasSnapshots ? [] : volumes.map { BackupItem(.volume, $0) })
-        )
-        let stacks =
-            [unit.stack]
-            + design.stacks.filter { $0.databases(in: design.estate).contains(where: mark.databases.contains) }.map(
-                \.name
-            )
-        let users = try await ServiceChanger.find(among: view.hosts) { _ in }.users(of: mark.volumes, stacks: stacks)
-
-        Terminal.say("  ~ \(unit.name): the image that it had before \(LocalTime.text(mark.time))")
-        for name in databases {
-            Terminal.say("  ~ database \(name): as it was then; \(try await changedTables(name, on: server))")
-        }
-        for name in volumes where present.contains(name) {
-            let time = restores.first { $0.item.kind == .volume && $0.item.volume == name }?.snapshot.time
-            let words = try await changedFiles(files.find(name, host: nil), since: time ?? mark.time)
-            Terminal.say(
-                "  ~ volume \(name): \(time.map { "its backup of \(LocalTime.text($0))" } ?? "as it was then"); \(words)"
-            )
-        }
-        Terminal.say("  - stopped meanwhile: \(users.joined(separator: ", "))")
-        try Terminal.agree("Go back, without what was written since?", otherwise: "nothing was changed", isSaid: isSaid)
-
-        try await copy(mark.hasSnapshots ? volumes.filter(present.contains) : [], restores, design.estate)
-        let locked = LockedChange(workspace: workspace, estate: design.estate, subject: unit.name)
-        try await locked.perform("trivet update back --with-data") { [databases] sessions in
-            let changer = try await ServiceChanger.find(among: LastingSessions(sessions)) { Terminal.say($0) }
-            Terminal.say("the services stop; should this be cut off, the same command finishes it")
-            try await changer.hold(users)
-            try await view.goBack(unit.name, from: last)
-            try await exchange(databases, on: server, volumes, changer, users)
-            try await changer.release(users)
-            let kept = (mark.databases + mark.volumes).map { named($0, "after") }.joined(separator: ", ")
+        let access = try storeAccess(through: hosts)
+        let steps = try await withBackups(remainingSteps(access))
+        let users = try await users(in: design, access)
+        say("  ~ \(unit.name): the image that it had before \(LocalTime.text(point.time))")
+        for step in steps where step.work.isInPlace { say("  ~ \(try await describe(step, access))") }
+        say("  - stopped meanwhile: \(users.joined(separator: ", "))")
+        try dialogue.agree("Go back, without what was written since?", otherwise: "nothing was changed")
+        try await copy(steps, on: hosts)
+        try await change(unit.name, by: "trivet update back --with-data") { locked in
+            let access = try storeAccess(through: locked.reconnecting)
+            try await checkUnchanged(steps, users: users, design, access)
+            try await swap(steps, holding: ServiceHold(names: users, reason: .rollback, access: access), access)
+            let kept = allNames.map { replacement(of: $0).aside }.joined(separator: ", ")
             return "\(unit.name) runs the image before, on its data of then; the newer data is in \(kept)"
         }
     }
 
-    /// Beside what is there, while all runs.
-    private func copy(_ volumes: [String], _ restores: [BackupRestore], _ estate: Estate) async throws {
-        for name in volumes {
-            guard let host = view.hosts.reachable.first else { break }
-            Terminal.say("copying \(name) from its snapshot")
-            let copying = mark.copying(name, to: named(name, "before"))
-            _ = try await view.hosts.run(
-                copying,
+    private func replacement(of name: String) -> Replacement {
+        let stamp = SnapshotRota.stamp(point.time).filter(\.isNumber)
+        return Replacement(name: name, other: "\(name)_before_\(stamp)", aside: "\(name)_after_\(stamp)")
+    }
+
+    private func remainingSteps(_ access: StoreAccess) async throws -> [Step] {
+        var steps: [Step] = []
+        for store in AllStores.all {
+            for name in store.names(in: point) {
+                guard let work = try await store.remainingRollback(replacement(of: name), to: point, via: access) else {
+                    continue
+                }
+                steps.append(Step(store: store, work: work))
+            }
+        }
+        return steps
+    }
+
+    /// Finds the newest backup before the restore point for each step that needs one.
+    private func withBackups(_ steps: [Step]) async throws -> [Step] {
+        guard steps.contains(where: { $0.work.source == .backup }) else { return steps }
+        let snapshots = try await backups.snapshots().filter { $0.time <= point.time }
+        let hosts = try await backups.report().hosts
+        return try steps.map { step in
+            guard step.work.source == .backup else { return step }
+            guard let restore = snapshots.lazy.compactMap({ restore(of: step, from: $0) }).first,
+                step.store.canReachLaterMoments(from: restore.snapshot.time, on: hosts)
+            else { throw lost(step.name, "it has no backup of that day, or its binary logs have expired") }
+            return Step(store: step.store, work: step.work, restore: restore)
+        }
+    }
+
+    private func restore(of step: Step, from snapshot: Restic.Snapshot) -> BackupRestore? {
+        let items = snapshot.tags.compactMap(BackupItem.init)
+        guard let item = items.first(where: { $0.kind == step.store.kind && $0.volume == step.name }) else {
+            return nil
+        }
+        return BackupRestore(
+            item: item,
+            snapshot: snapshot,
+            into: step.work.replacement.other,
+            until: step.store.replaysChanges ? point.time : nil
+        )
+    }
+
+    /// Jobs are left out, because a migration would run again on the data that was put back.
+    private func users(in design: Design, _ access: StoreAccess) async throws -> [String] {
+        let users = try await access.services().filter { service in
+            service.spec.labels?[Labels.stack] == unit.stack
+                || AllStores.all.contains { $0.isUsed(by: service, in: point, design: design) }
+        }
+        return users.filter { !$0.isJob }.map(\.spec.name).sorted()
+    }
+
+    private func describe(_ step: Step, _ access: StoreAccess) async throws -> String {
+        let backupTime = step.store.replaysChanges ? nil : step.restore?.snapshot.time
+        let origin = backupTime.map { "its backup of \(LocalTime.text($0))" } ?? "as it was then"
+        do {
+            let writes = try await step.store.writes(
+                to: step.name,
+                since: backupTime ?? point.time,
+                in: point,
+                via: access
+            )
+            return "\(step.store.noun) \(step.name): \(origin); \(writes)"
+        } catch is SnapshotExpired {
+            throw lost(step.name, "its snapshot has expired")
+        }
+    }
+
+    /// Makes the copies beside the present data, while the services still run.
+    private func copy(_ steps: [Step], on hosts: any HostAccess) async throws {
+        for step in steps {
+            guard case .snapshot(let command) = step.work.source, let host = hosts.reachable.first else { continue }
+            say("copying \(step.name) from its snapshot")
+            try await hosts.run(
+                command,
                 on: host,
-                "the snapshot of \(name) cannot be copied",
+                "the snapshot of \(step.name) cannot be copied",
                 next: "`trivet storage` shows the free space"
             )
         }
-        guard !restores.isEmpty else { return }
-        let backups = try BackupView(option)
-        let hosts = try await backups.report().hosts
-        try await backups.follow(hosts.map(\.host)) { follower, report in
-            try await Restorer(follower, isAll: true, report: report).run(
-                restores,
-                on: hosts,
-                first: estate.hosts.first?.name
+        let restores = steps.compactMap(\.restore)
+        if !restores.isEmpty { try await backups.restore(restores, skipsPresent: true) }
+    }
+
+    /// The question and the copies take time without the lock. Meanwhile another update, rollback or deployment may have run.
+    private func checkUnchanged(_ steps: [Step], users agreed: [String], _ design: Design, _ access: StoreAccess)
+        async throws
+    {
+        let now = try await UpdateClient(context: context, hosts: access.hosts).units(unit.name).first?.last
+        guard now?.mark == point, now?.to == last.to, try await remainingSteps(access).map(\.work) == steps.map(\.work),
+            try await users(in: design, access) == agreed
+        else {
+            throw Failure(
+                .refused,
+                "\(unit.name) or its data has changed since you were asked, so nothing was rolled back",
+                next: "run the same command again: it shows what is left to do"
             )
         }
     }
 
-    /// Databases first: MariaDB may refuse, and then nothing has changed. After a later failure the services stay paused, since their data is of two moments.
-    private func exchange(
-        _ databases: [String],
-        on server: String,
-        _ volumes: [String],
-        _ changer: ServiceChanger,
-        _ users: [String]
-    ) async throws {
-        for name in databases {
+    /// After a failure the services stay paused, because their data may be of two moments.
+    private func swap(_ steps: [Step], holding hold: ServiceHold, _ access: StoreAccess) async throws {
+        say("the services stop; should this be cut off, the same command finishes it")
+        try await hold.stop()
+        try await UpdateClient(context: context, hosts: access.hosts).goBack(unit.name, from: last)
+        for step in steps {
             do {
-                _ = try await DatabaseReplacer(replacement(name), on: [server], of: view.hosts) { Terminal.say($0) }.run
-                {
-                    _ = try? await BackupView(option).wish([BackupItem(.database, name)])
-                }
-            } catch let failure as Failure where failure.kind == .refused && name == mark.databases.first {
-                try? await changer.release(users)
-                throw failure
+                _ = try await step.store.prepare(step.work.replacement, via: access).run()
+            } catch {
+                let failure = Failure.of(error, while: "replacing \(step.name)")
+                let isUntouched =
+                    failure.kind == .refused && step.store.exchangesAtomically && step.name == allNames.first
+                throw Failures(all: [failure] + (isUntouched ? await hold.release() : []))
             }
         }
-        for name in volumes {
-            let (files, aside) = (try VolumeView(option), named(name, "after"))
-            let isHalfDone = try await files.all().volumes.contains { $0.name == aside }
-            _ = try await VolumeReplacer(
-                name,
-                by: files.find(named(name, "before"), host: nil),
-                keeping: isHalfDone ? "\(aside)_2" : aside,
-                who: Operator.name,
-                hosts: view.hosts,
-                timeout: .seconds(300),
-                stopping: { false },
-                report: { Terminal.say($0) }
-            ).run()
-        }
-    }
-
-    private func restores(_ items: [BackupItem]) async throws -> [BackupRestore] {
-        guard !items.isEmpty else { return [] }
-        let backups = try BackupView(option)
-        let saved = try await backups.snapshots().filter { $0.time <= mark.time }.flatMap { one in
-            one.tags.compactMap(BackupItem.init).map { ($0, one) }
-        }
-        let hosts = try await backups.report().hosts
-        return try items.map { wanted in
-            guard let (item, snapshot) = saved.first(where: { $0.0.kind == wanted.kind && $0.0.volume == wanted.name }),
-                item.kind != .database || hosts.contains(where: { $0.hasChanges(since: snapshot.time) })
-            else { throw lost(wanted.name, "it has no backup of that day, or its binary logs have expired") }
-            return BackupRestore(
-                item: item,
-                snapshot: snapshot,
-                into: named(wanted.name, "before"),
-                until: item.kind == .database ? mark.time : nil
-            )
-        }
+        let failures = await hold.release()
+        guard failures.isEmpty else { throw Failures(all: failures) }
     }
 
     private func lost(_ name: String, _ why: String) -> Failure {
         Failure(
             .refused,
-            "\(name) cannot be put back to \(LocalTime.text(mark.time)): \(why)",
+            "\(name) cannot be put back to \(LocalTime.text(point.time)): \(why)",
             next:
                 "`trivet update back \(unit.name)`, then `trivet restore \(name) --replace --at TIME` with a time of `trivet backup list`"
         )
-    }
-
-    private func changedTables(_ name: String, on server: String) async throws -> String {
-        let tables = try await query(mark.changedTables(of: name), on: server)
-        return tables.isEmpty
-            ? "MariaDB knows of no table that was written since" : "written since: \(Self.some(tables))"
-    }
-
-    private func changedFiles(_ volume: VolumeStatus, since: Date) async throws -> String {
-        if mark.hasSnapshots,
-            try await VolumeView(option).snapshots(of: volume.name).snapshots?.contains(mark.snapshot) != true
-        {
-            throw lost(volume.name, "its snapshot has expired")
-        }
-        let files = try await query(
-            mark.changedFiles(of: volume.name, since: since),
-            on: volume.host ?? view.hosts.reachable.first ?? ""
-        )
-        return files.isEmpty ? "no file was written since" : "written since: \(Self.some(files))"
-    }
-
-    private func query(_ command: Command, on host: String) async throws -> [String] {
-        try await view.hosts.run(command, on: host, "the data cannot be read", next: "trivet status").lines
-    }
-
-    private static func some(_ names: [String]) -> String {
-        Terminal.visible(names.prefix(8).joined(separator: ", "))
-            + (names.count > 8 ? " and \(names.count > 10_000 ? "over " : "")\(names.count - 8) more" : "")
     }
 }

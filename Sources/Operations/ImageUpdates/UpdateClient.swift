@@ -1,21 +1,25 @@
-internal import AgentAPI
-internal import Operations
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import Platform
-internal import Systems
+import Workspace
+import AgentAPI
+import Estate
+import FoundationEssentials
+import Hosts
+import Planning
+import Platform
+package import Systems
 
 /// Updates and balance, as the agent of the Swarm's leader has them.
-struct UpdateView: Sendable {
+package struct UpdateClient: Workflow {
+    package let context: OperationContext
     let hosts: any HostAccess
 
-    static func with<Value: Sendable>(_ workspace: Workspace, _ body: @Sendable (UpdateView) async throws -> Value)
+    package static func with<Value: Sendable>(
+        _ context: OperationContext,
+        _ body: @Sendable (UpdateClient) async throws -> Value
+    )
         async throws -> Value
     {
-        try await Sessions.with(try workspace.draft().hosts, connector: workspace.connector) {
-            try await body(UpdateView(hosts: LastingSessions($0)))
+        try await context.connections.withAll(try context.workspace.draft().hosts) {
+            try await body(UpdateClient(context: context, hosts: $0.reconnecting))
         }
     }
 
@@ -43,7 +47,7 @@ struct UpdateView: Sendable {
     /// - Parameters:
     ///   - name: of a stack or a service; nil for all.
     ///   - checks: whether the registries are asked first.
-    func units(_ name: String?, checks: Bool = false) async throws -> [UpdateStatus] {
+    package func units(_ name: String?, checks: Bool = false) async throws -> [UpdateStatus] {
         let all: [UpdateStatus] =
             try await checks ? ask(ImageUpdatesAPI.check, within: 300) : ask(ImageUpdatesAPI.list)
         guard let name else { return all }
@@ -78,13 +82,13 @@ struct UpdateView: Sendable {
     func order(_ verb: UpdateOrder.Verb, _ unit: String, image: String) async throws {
         try await ask(
             ImageUpdatesAPI.order,
-            UpdateOrder(verb, unit: unit, image: image, who: Operator.name)
+            UpdateOrder(verb, unit: unit, image: image, who: dialogue.operatorName)
         )
     }
 
     /// Until nothing is under way any more, through a change of the leader too.
     func follow(_ name: String) async throws -> UpdateStatus {
-        try await Stopwatch().poll(within: .seconds(3600), every: .seconds(1), telling: { Terminal.say("  \($0)") }) {
+        try await time.poll(within: .seconds(3600), every: .seconds(1), telling: { say("  \($0)") }) {
             do {
                 guard let unit = try await units(name).first else { return .waiting(nil) }
                 return unit.state == .updating || unit.state == .waiting && unit.new?.isAsked == true
@@ -103,27 +107,5 @@ struct UpdateView: Sendable {
             ? "trivet logs \(unit)"
             : "read `trivet logs \(unit)`; `trivet update back \(unit) --with-data` puts its data back too"
         throw Failure(.failed, "\(unit): \(now.outcome ?? "")", next: next)
-    }
-}
-
-extension UpdateStatus: Listable {
-    static let columns = ["SERVICE", "IMAGE", "NEW", "SINCE", "STATE"]
-    static let spare = ["IMAGE", "SINCE"]
-
-    var cells: [String] {
-        let words = reason.map { state == .refused ? $0 : "\(state): \($0)" } ?? "\(state)"
-        return [
-            services.joined(separator: ", "), ImageReference.short(image), new?.change ?? "-",
-            new.map { LocalTime.text($0.since) } ?? "-", words,
-        ]
-    }
-
-    /// What stands below the table.
-    var remarks: [String] {
-        [
-            new?.link.map { "what changed: \($0)" },
-            last.flatMap { last in last.outcome.map { "last update, \(LocalTime.text(last.began)): \($0)" } },
-        ]
-        .compactMap { $0.map { "\(name): \(Terminal.visible($0))" } }
     }
 }

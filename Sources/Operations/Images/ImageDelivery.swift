@@ -1,25 +1,34 @@
-import Estate
+import Workspace
+package import Estate
 import Hosts
 import Planning
 import Synchronization
 import Systems
 
 /// The way of one image to the estate's registry.
-struct ImageDelivery: Sendable {
-    let workspace: Workspace
+struct ImageDelivery: Workflow {
+    let context: OperationContext
     let host: ImageHost
     let image: OwnImage
-    private let log = ImageLog()
-    private let interrupts = Interrupts()
+    private let log: ImageLog
+    private let interrupts: any Interruption
+
+    init(_ context: OperationContext, host: ImageHost, image: OwnImage) {
+        self.context = context
+        self.host = host
+        self.image = image
+        log = ImageLog(line: context.dialogue.makeProgressLine()) { context.dialogue.say($0) }
+        interrupts = context.dialogue.catchInterrupts()
+    }
 
     /// Sends what the builder needs, has it built and pushed.
     func build(_ build: ImageScript.Build, from entries: [ArchiveEntry]) async throws {
         let archive = Archive(entries)
-        let report = LoadReport(total: archive.size)
+        let report = LoadReport(total: archive.size, line: dialogue.makeProgressLine())
         let isSent = Once()
         let trouble = Mutex<Failure?>(nil)
         let script = ImageScript.build(build, archive: archive.size)
-        let status = try await Shell.feed(workspace.connector.command(for: host.host, script: script)) {
+        let status = try await programs.feed(workspace.connector.command(for: host.host, script: script)) {
             guard !interrupts.stopping else { return nil }
             do {
                 if let piece = try await archive.next() {
@@ -48,10 +57,10 @@ struct ImageDelivery: Sendable {
 
     /// Sends an image of this machine's Docker or Podman, and has it pushed.
     func push(_ local: LocalImage) async throws {
-        let report = LoadReport(total: nil)
+        let report = LoadReport(total: nil, line: dialogue.makeProgressLine())
         let receiver = workspace.connector.command(for: host.host, script: ImageScript.load(as: image.name))
         let sender = "\(local.saving) | LC_ALL=C dd bs=1M iflag=fullblock status=progress | \(receiver)"
-        let status = try await Shell.follow(Command("sh", ["-c", sender])) { line in
+        let status = try await programs.follow(Command("sh", ["-c", sender])) { line in
             if LoadProgress.copied(line) != nil || line.hasSuffix(" records in") || line.hasSuffix(" records out") {
                 report.read(line)
             } else {
@@ -92,25 +101,16 @@ struct ImageDelivery: Sendable {
         }
     }
 
-    /// What to write into a Compose file, and the next command.
-    func tell(as format: OutputFormat) throws {
-        guard format == .text else {
-            return try Listing.json(PushedImage(image: image.name, digest: log.digest, host: host.host.name))
-        }
-        Terminal.say("pushed from \(host.host.name). In a Compose file:")
-        print("image: \(image.name)")
-        let stacks = (try? workspace.check(secrets: nil))?.stacks ?? []
-        Terminal.say("next: \(PushedImage.next(image.name, stacks: stacks))")
-    }
+    var pushed: PushedImage { PushedImage(image: image.name, digest: log.digest, host: host.host.name) }
 }
 
-struct PushedImage: Encodable {
-    var image: String
+package struct PushedImage: Encodable, Sendable {
+    package var image: String
     var digest: String?
-    var host: String
+    package var host: String
 
     /// - Parameter stacks: those of the estate.
-    static func next(_ image: String, stacks: [Stack]) -> String {
+    package static func next(_ image: String, stacks: [Stack]) -> String {
         let tag = ImageReference(image).tag
         let users = stacks.filter { $0.services.contains { ImageReference($0.image).tag == tag } }
         guard users.isEmpty else { return users.map { "trivet deploy \($0.name)" }.joined(separator: ", ") }

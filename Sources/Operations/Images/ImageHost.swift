@@ -1,3 +1,4 @@
+import Workspace
 import Estate
 import Hosts
 import Planning
@@ -12,24 +13,26 @@ struct ImageHost: Sendable {
     /// - Parameters:
     ///   - name: nil for the first that answers of those that run the registry: what earlier builds left is there.
     ///   - isBuilder: whether it needs Docker's builder.
-    static func find(_ name: String?, for workspace: Workspace, isBuilder: Bool) async throws -> ImageHost {
+    static func find(_ name: String?, in context: OperationContext, isBuilder: Bool) async throws -> ImageHost {
+        let workspace = context.workspace
         let estate = try workspace.estate()
         let hosts =
-            try name.map { [try HostChange(workspace: workspace, name: $0).host] }
+            try name.map { [try workspace.estate().chosen($0)] }
             ?? estate.hosts.filter { RegistrySystem.runs(on: $0, of: estate) }
         for host in hosts.dropLast() {
             do {
-                return try await prepare(host, workspace, isBuilder)
+                return try await prepare(host, context, isBuilder)
             } catch let failure as Failure where failure.kind == .unreachable {
-                Terminal.say("\(host.name) cannot be reached; asking the next host")
+                context.dialogue.say("\(host.name) cannot be reached; asking the next host")
             }
         }
         guard let last = hosts.last else { throw Failure.noRegistry }
-        return try await prepare(last, workspace, isBuilder)
+        return try await prepare(last, context, isBuilder)
     }
 
-    private static func prepare(_ host: Host, _ workspace: Workspace, _ isBuilder: Bool) async throws -> ImageHost {
-        try await Sessions.withAny([host], connector: workspace.connector, fallback: false) { session in
+    private static func prepare(_ host: Host, _ context: OperationContext, _ isBuilder: Bool) async throws -> ImageHost
+    {
+        try await context.connections.withAny([host], fallback: false) { session in
             let version = try await session.run(
                 Command("sh", ["-c", "docker version --format '{{.Server.Version}} {{.Client.Version}}'"])
             )
@@ -42,21 +45,22 @@ struct ImageHost: Sendable {
                     next: "`trivet apply --skip stacks` sets the host up, then run the same command again"
                 )
             }
-            if isBuilder { try await bringBuilder(session) }
-            return ImageHost(host: host, architecture: session.facts?.architecture ?? "")
+            if isBuilder { try await bringBuilder(session, context) }
+            return ImageHost(host: host, architecture: session.hosts.facts(of: host.name)?.architecture ?? "")
         }
     }
 
     /// A package of its own since Debian 13, of 60 MB on the disk: hosts on which nothing is built do without.
-    private static func bringBuilder(_ session: HostSession) async throws {
+    private static func bringBuilder(_ session: OpenHost, _ context: OperationContext) async throws {
         let look = "case $(docker version --format '{{.Client.Version}}') in 20.*) ;; *) docker buildx version ;; esac"
         guard try await !session.run(Command("sh", ["-c", look])).succeeded else { return }
         let change = Change(.create, "install docker-buildx")
-        try await session.apply(
+        try await session.hosts.apply(
             .packages(Packages("builder", ["docker-buildx"])),
             change,
-            system: RegistrySystem.name
-        ) { Terminal.say("\(session.host.name): \($0), once") }
+            system: RegistrySystem.name,
+            on: session.name
+        ) { context.dialogue.say("\(session.name): \($0), once") }
     }
 }
 

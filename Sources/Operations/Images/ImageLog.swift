@@ -12,10 +12,13 @@ final class ImageLog: Sendable {
         var digest: String?
     }
     private let state = Mutex(State())
-    private let line = LiveLine()
+    private let line: any ProgressLine
     private let say: @Sendable (String) -> Void
 
-    init(say: @escaping @Sendable (String) -> Void = { Terminal.say($0) }) { self.say = say }
+    init(line: any ProgressLine, say: @escaping @Sendable (String) -> Void) {
+        self.line = line
+        self.say = say
+    }
 
     /// By which the registry knows what was pushed.
     var digest: String? { state.withLock { $0.digest } }

@@ -1,3 +1,4 @@
+import Workspace
 import Import
 import Engines
 import Escaping

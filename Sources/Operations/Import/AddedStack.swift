@@ -1,23 +1,24 @@
+import Workspace
 import Import
 import Escaping
-import Estate
+package import Estate
 import Hosts
 import Planning
 import Trust
 
 /// An addition in the paths of the estate's directory, checked together with the estate and ready to be written.
-struct AddedStack {
-    struct Grant: Encodable {
+package struct AddedStack {
+    package struct Grant: Encodable {
         var service: String
         var privilege: Privilege
     }
 
     /// The privileges of its services, which the operator must agree to.
-    private(set) var grants: [Grant] = []
-    private(set) var spec: StackSpec
-    private(set) var layout: StackLayout
-    private(set) var secrets: [String: Secret]
-    private(set) var remarks: [String] = []
+    package private(set) var grants: [Grant] = []
+    package private(set) var spec: StackSpec
+    package private(set) var layout: StackLayout
+    package private(set) var secrets: [String: Secret]
+    package private(set) var remarks: [String] = []
     private let knownSecrets: KnownSecrets
     private var estateText = ""
     private let workspace: Workspace

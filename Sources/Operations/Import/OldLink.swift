@@ -1,14 +1,15 @@
-internal import Escaping
-internal import Estate
-internal import Hosts
-internal import Import
-internal import Planning
-internal import Synchronization
-internal import Systems
+import Workspace
+import Escaping
+import Estate
+import Hosts
+import Import
+import Planning
+import Synchronization
+import Systems
 
 /// An old server, as the operator reaches it and as the estate's first host does.
-struct OldLink: Sendable {
-    let workspace: Workspace
+package struct OldLink: Workflow {
+    package let context: OperationContext
     let estate: Estate
     let login: String
     /// The stack, or another name for a database alone.
@@ -19,9 +20,11 @@ struct OldLink: Sendable {
     /// What the operator's SSH makes of the login.
     private var settings: [String: String] = [:]
 
-    init(_ login: String, _ workspace: Workspace) async throws {
-        (self.login, self.workspace, estate) = (login, workspace, try workspace.estate())
-        let found = try await Shell.run(
+    init(_ login: String, _ context: OperationContext) async throws {
+        self.login = login
+        self.context = context
+        estate = try context.workspace.estate()
+        let found = try await programs.run(
             Command(
                 "ssh",
                 workspace.connector.configurationArguments + ["-G", "--", "ssh://\(login)"]
@@ -47,7 +50,7 @@ struct OldLink: Sendable {
             script: "exec \(settings["user"] == "root" ? "" : "sudo -n ")sh -c \(Quote.shell(script))"
         )
         (command.input, command.timeout) = (input, 86_400)
-        let result = try await Shell.run(command)
+        let result = try await programs.run(command)
         guard !result.succeeded else { return result.output }
         throw Failure(
             result.status == 255 ? .unreachable : .refused,
@@ -74,7 +77,7 @@ struct OldLink: Sendable {
     /// Checks its databases, asks for what the old server has to suffer first, and lets the estate's first host in.
     ///
     /// - Parameter warns: whether a database is about to follow, so that the question must say what that allows.
-    func open(isSaid: Bool, warns: Bool = true) async throws {
+    func open(warns: Bool = true) async throws {
         let host = estate.hosts[0].name
         try await restrictEarlierLinks()
         var changes =
@@ -88,11 +91,11 @@ struct OldLink: Sendable {
             }
         }
         let warnings = warns ? plan.databases.map(trustWarning) : []
-        for change in changes + warnings { Terminal.say("  \(change)") }
-        try Terminal.agree(
+        for change in changes + warnings { say("  \(change)") }
+        try dialogue.agree(
             "Prepare the old server?",
             otherwise: "nothing was changed",
-            isSaid: isSaid || changes.isEmpty && (warnings.isEmpty || !Terminal.isInteractive)
+            unless: changes.isEmpty && (warnings.isEmpty || !dialogue.isInteractive)
         )
         let key = try await perform("key", isQuiet: true).last ?? ""
         let (file, script) = (
@@ -126,9 +129,9 @@ struct OldLink: Sendable {
         let restriction = OldServerLinks.restriction(in: estate)
         var command = workspace.connector.command(for: estate.hosts[0], script: "exec \(restriction)")
         command.timeout = restriction.timeout
-        let result = try await Shell.run(command)
+        let result = try await programs.run(command)
         for server in result.lines {
-            Terminal.say("The link to \(server) was unsafe and is being restricted: \(OldServerLinks.consequences).")
+            say("The link to \(server) was unsafe and is being restricted: \(OldServerLinks.consequences).")
         }
         guard !result.succeeded else { return }
         throw Failure(
@@ -180,9 +183,9 @@ struct OldLink: Sendable {
         let lines = Mutex<[String]>([])
         // The braces keep half a script from running, and `setsid` a Ctrl-C on the host itself from ending it.
         let command = workspace.connector.command(for: estate.hosts[0], script: "exec setsid --wait bash -s >&2")
-        let status = try await Shell.feed(command, pieces: { script.withLock { $0.take() } }) { line in
+        let status = try await programs.feed(command, pieces: { script.withLock { $0.take() } }) { line in
             lines.withLock { $0 = $0.suffix(20) + [line] }
-            if !isQuiet, !line.hasPrefix("next: "), !line.hasPrefix("place: ") { Terminal.say(line) }
+            if !isQuiet, !line.hasPrefix("next: "), !line.hasPrefix("place: ") { say(line) }
         }
         let said = lines.withLock { $0 }
         guard status != 0 else { return said }

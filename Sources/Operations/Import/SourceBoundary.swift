@@ -1,3 +1,4 @@
+import Workspace
 import Escaping
 import Estate
 import FoundationEssentials

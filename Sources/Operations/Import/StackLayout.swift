@@ -1,3 +1,4 @@
+import Workspace
 import Import
 import Escaping
 import Estate
@@ -7,11 +8,11 @@ import Planning
 
 /// Where the files of an added stack go in the estate's directory. They keep their places among each other, below `stacks/NAME`. A source
 /// that lies in the estate's directory stays where it is.
-struct StackLayout {
+package struct StackLayout {
     /// Contents by their paths.
-    var files: [String: String] = [:]
+    package var files: [String: String] = [:]
     /// The source of each directory that is copied whole, by its path.
-    private(set) var directories: [String: String] = [:]
+    package private(set) var directories: [String: String] = [:]
     /// The stack's `reads` in the estate file.
     private(set) var reads: [String] = []
     /// Files that only their owner could read in the source.

@@ -1,5 +1,6 @@
+import Workspace
 import Engines
-import Estate
+package import Estate
 import FoundationEssentials
 import Hosts
 import Planning
@@ -7,7 +8,7 @@ import Systems
 import Trust
 
 /// Backups as somebody reaches them who has nothing but the recovery sheet.
-struct RecoverySource: Sendable {
+package struct RecoverySource: Sendable {
     private struct Key: Decodable {
         var current: Bool
         var id: String
@@ -19,18 +20,25 @@ struct RecoverySource: Sendable {
     var login: (user: String, name: String, password: Secret)?
     /// SSH keys of servers that are known already.
     var knownHosts = ""
-    /// Without asking whether the server is the right one.
-    let yes: Bool
+    let dialogue: any Dialogue
 
-    init(target: BackupTarget, login: (user: String, name: String, password: Secret)? = nil, yes: Bool) {
+    package init(
+        target: BackupTarget,
+        login: (user: String, name: String, password: Secret)? = nil,
+        dialogue: any Dialogue
+    ) {
         self.target = target
         self.login = login
-        self.yes = yes
+        self.dialogue = dialogue
     }
 
     /// As an estate that lives reaches its own.
-    init(_ spec: BackupSpec, _ workspace: Workspace) async throws {
-        self.init(target: spec.target, yes: false)
+    init(_ spec: BackupSpec, _ context: OperationContext) async throws {
+        let workspace = context.workspace
+        var dialogue = context.dialogue
+        // `--yes` is about the change, and does not vouch for an unknown host key.
+        dialogue.assumeYes = false
+        self.init(target: spec.target, dialogue: dialogue)
         knownHosts = HostFile.text("\(workspace.directory)/known_hosts") ?? ""
         if let user = spec.user, let secret = spec.password {
             login = (user, secret.name, try await workspace.store.load()[secret.name] ?? Secret(""))
@@ -84,7 +92,7 @@ struct RecoverySource: Sendable {
                 let removed = try await restic(["--password-file", file, "key", "remove", key.id])
                 // Both passwords open it then: nothing is in the way of the new hosts.
                 if !removed.succeeded {
-                    Terminal.say("The old hosts could still save there: \(Failure.tail(removed.errors, lines: 2))")
+                    dialogue.say("The old hosts could still save there: \(Failure.tail(removed.errors, lines: 2))")
                 }
             }
             return nil
@@ -108,7 +116,7 @@ struct RecoverySource: Sendable {
             if !ids.isEmpty { try await Shell.check(restic(["forget"] + ids)) }
             var command = BackupCommands.tidy(settings, restic: restic([]).executable)
             command.environment = restic([]).environment
-            return try await Shell.follow(command) { Terminal.say($0) }
+            return try await Shell.follow(command) { dialogue.say($0) }
         }
         // The hosts say what else there may be.
         guard ![0, BackupCommands.Status.ahead].contains(Int(status)) else { return }
@@ -131,7 +139,7 @@ struct RecoverySource: Sendable {
             try Self.write(knownHosts, to: access.knownHosts, mode: 0o600)
             let pins = KnownHosts(directory: directory)
             let offer = try await pins.scanBackupServer(Host(name: "the server of the sheet", ssh: server, address: ""))
-            try TrustCommand.pin(offer, in: pins, replace: false, yes: yes)
+            try pins.pin(offer, asking: dialogue)
         }
         let program = "\(directory)/restic"
         try Self.write(access.script(login: login).reveal(), to: program, mode: 0o700)

@@ -1,36 +1,37 @@
-internal import Estate
-internal import Hosts
-internal import Planning
-internal import Platform
-internal import Systems
-internal import Trust
+import Workspace
+import Estate
+import Hosts
+import Planning
+package import Platform
+package import Systems
+import Trust
 
 /// What `plan`, `apply`, `status` and `host replace` have to do with servers.
 extension ServerAccount {
+    struct Missing {
+        var account: ServerAccount
+        var servers: ServerPlan
+    }
+
     /// Nil where no server is missing. Hosts that exist can be planned while the provider is down.
-    static func missing(in workspace: Workspace, _ hosts: [Host], _ selection: Selection) async throws -> (
-        account: ServerAccount, servers: ServerPlan
-    )? {
+    static func missing(in context: OperationContext, _ hosts: [Host], _ selection: Selection) async throws -> Missing?
+    {
         guard selection.has(ServersSystem.name), hosts.contains(where: { $0.server != nil }),
-            let account = try await of(workspace)
+            let account = try await of(context)
         else { return nil }
         do {
             let servers = try await account.plan(for: hosts, allowsLowMemory: selection.allowsLowMemory)
-            for note in servers.notes { Terminal.say("note: \(note)") }
-            return servers.orders.isEmpty && servers.plan.obstacles.isEmpty ? nil : (account, servers)
+            for note in servers.notes { account.say("note: \(note)") }
+            return servers.orders.isEmpty && servers.plan.obstacles.isEmpty
+                ? nil : Missing(account: account, servers: servers)
         } catch let failure as Failure where hosts.allSatisfy({ $0.ssh != ServerSpec.nowhere($0.name) }) {
-            Terminal.say("left out: \(failure)\n")
+            account.say("left out: \(failure)\n")
             return nil
         }
     }
 
-    static func words(_ servers: ServerPlan) -> String {
-        PlanText.render(servers.plan, full: false)
-            + " Together \(servers.price) a month. The hosts are planned once they answer."
-    }
-
     /// Orders the successor of a dead host's server, unless an earlier run has.
-    func replace(_ host: Host, isSaid: Bool) async throws {
+    func replace(_ host: Host) async throws {
         let all = try await servers()
         let dead = all.first { $0.isOwn && $0.host == host.name && $0.entered != nil }
         let servers = ServerPlan(
@@ -42,23 +43,23 @@ extension ServerAccount {
             known: []
         )
         guard servers.plan.obstacles.isEmpty else { throw Failures(all: servers.plan.obstacles) }
-        Terminal.say(PlanText.render(servers.plan, full: false))
+        say(dialogue.text(of: servers.plan, full: false))
         if let dead {
-            Terminal.say(
+            say(
                 "The server \(dead.name) is switched off and gives up its addresses. It keeps its disks until `trivet server delete`."
             )
         }
-        try Terminal.agree("Order it?", otherwise: "nothing was ordered", isSaid: isSaid)
+        try dialogue.agree("Order it?", otherwise: "nothing was ordered")
         if let dead { try await cloud.retire(dead) }
         try await provide(servers.orders)
     }
 
     /// For hosts that do not answer. The provider has five seconds.
-    static func advice(on status: EstateStatus, in workspace: Workspace) async -> [String] {
-        let silent = ((try? workspace.estate())?.hosts ?? []).filter { host in
+    package static func advice(on status: EstateStatus, in context: OperationContext) async -> [String] {
+        let silent = ((try? context.workspace.estate())?.hosts ?? []).filter { host in
             host.server != nil && status.hosts.contains { $0.name == host.name && !$0.answered }
         }
-        guard !silent.isEmpty, let account = try? await of(workspace) else { return [] }
+        guard !silent.isEmpty, let account = try? await of(context) else { return [] }
         let catalogue = try? await withDeadline(seconds: 5) {
             try await account.cloud.catalogue()
         } onExpiry: {
@@ -72,5 +73,12 @@ extension ServerAccount {
             return "if the server of \(host.name) is dead, `trivet host replace \(host.name) --new` orders another"
                 + (lack.map { "; \($0.what): \($0.next)" } ?? "")
         }
+    }
+}
+
+extension Dialogue {
+    package func text(ofOrder servers: ServerPlan) -> String {
+        text(of: servers.plan, full: false)
+            + " Together \(servers.price) a month. The hosts are planned once they answer."
     }
 }

@@ -1,39 +1,41 @@
-internal import Operations
-internal import Engines
-internal import Escaping
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import Systems
-internal import Trust
+import Workspace
+import Engines
+import Escaping
+import Estate
+import FoundationEssentials
+import Hosts
+import Planning
+package import Systems
+import Trust
 
 /// The estate's account at its cloud, and the first session with each of its servers.
-struct ServerAccount: Sendable {
-    let workspace: Workspace
+package struct ServerAccount: Workflow {
+    package let context: OperationContext
     let estate: Estate
     let spec: CloudSpec
-    let cloud: any Cloud
+    package let cloud: any Cloud
     private let authority: Authority
-    private let time: Stopwatch
-    var run: @Sendable (Command) async throws -> CommandResult = { try await Shell.run($0) }
 
     var known: KnownHosts { KnownHosts(directory: workspace.directory) }
 
     /// Nil for an estate without `cloud:`.
-    static func of(_ workspace: Workspace) async throws -> ServerAccount? {
-        guard (try? workspace.estate())?.cloud != nil else { return nil }
-        return try ServerAccount(workspace, secrets: await workspace.store.load())
+    static func of(_ context: OperationContext) async throws -> ServerAccount? {
+        guard (try? context.workspace.estate())?.cloud != nil else { return nil }
+        return try await ServerAccount(context)
+    }
+
+    package init(_ context: OperationContext) async throws {
+        try self.init(context, secrets: await context.workspace.store.load())
     }
 
     /// - Parameter endpoint: another server, as Hetzner's own tools take it.
     init(
-        _ workspace: Workspace,
+        _ context: OperationContext,
         secrets: [String: Secret],
-        endpoint: String? = ProcessInfo.processInfo.environment["HCLOUD_ENDPOINT"],
-        time: Stopwatch = Stopwatch()
+        endpoint: String? = ProcessInfo.processInfo.environment["HCLOUD_ENDPOINT"]
     ) throws {
-        (self.workspace, self.time) = (workspace, time)
+        self.context = context
+        let workspace = context.workspace
         estate = try workspace.estate()
         guard let spec = estate.cloud else {
             throw Failure(.invalid, "the estate has no account at a cloud", next: "write `cloud:`, see docs/servers.md")
@@ -60,15 +62,15 @@ struct ServerAccount: Sendable {
             let client = Hetzner.Client(token: token.reveal().filter { !$0.isWhitespace }, address: address) {
                 seconds,
                 why in
-                if let why { Terminal.say("Hetzner: \(why); waiting \(seconds) s") }
-                try await time.sleep(.seconds(seconds))
+                if let why { context.dialogue.say("Hetzner: \(why); waiting \(seconds) s") }
+                try await context.time.sleep(.seconds(seconds))
             }
             cloud = HetznerCloud(client, estate: estate.name, spec: spec)
         }
     }
 
     /// Their keys are pinned on the way: another operator may have ordered them.
-    func servers() async throws -> [CloudServer] {
+    package func servers() async throws -> [CloudServer] {
         let all = try await cloud.servers(named: estate.hosts.map { ServerPlan.name(of: $0.name, in: estate) })
         for server in all where server.isOwn && server.entered != nil && server.host != nil {
             try pin(server, isFirstTime: false)
@@ -77,7 +79,7 @@ struct ServerAccount: Sendable {
     }
 
     /// The public addresses that no server has and no host waits for. A host's address is free while its server is being replaced.
-    func spareAddresses() async throws -> [CloudAddress] {
+    package func spareAddresses() async throws -> [CloudAddress] {
         let awaited = estate.hosts.compactMap { host in
             host.server.map {
                 CloudAddress.name(
@@ -143,14 +145,14 @@ struct ServerAccount: Sendable {
         (order.keys, order.nonce) = (keys, String(UInt64.random(in: 0 ... .max), radix: 36))
         let first = try authority.hostKeys(nonce: order.nonce).first
         order.userData = ServersSystem.userData(hostname: name, key: first.privateText, publicKey: first.publicLine)
-        Terminal.say("\(name): ordering")
+        say("\(name): ordering")
         let server = try await cloud.provide(order)
-        Terminal.say("\(name): waiting for SSH at \(server.address ?? "its address")")
+        say("\(name): waiting for SSH at \(server.address ?? "its address")")
         try pin(server, isFirstTime: server.entered == nil)
         try await enter(server, address: order.network?.address)
         try await cloud.note(entered: server)
         try pin(server, isFirstTime: false)
-        Terminal.say("\(name): ready")
+        say("\(name): ready")
     }
 
     private func pin(_ server: CloudServer, isFirstTime: Bool) throws {
@@ -169,14 +171,14 @@ struct ServerAccount: Sendable {
         entering.input = try authority.hostKeys(nonce: server.nonce).lasting.privateText.reveal()
         var mayReboot = server.entered == nil
         try await time.poll(within: .seconds(420), every: .seconds(1)) { () -> PollResult<Void> in
-            let result = try await run(entering)
+            let result = try await programs.run(entering)
             switch result.status {
             case 0: return .done(())
             case 255: return .waiting(Failure.tail(result.errors, lines: 2))
             case ServersSystem.noInterface where mayReboot:
                 mayReboot = false
-                Terminal.say("\(server.name) lacks its private interface, and is rebooted")
-                _ = try await run(command(on: server, "systemctl reboot"))
+                say("\(server.name) lacks its private interface, and is rebooted")
+                _ = try await programs.run(command(on: server, "systemctl reboot"))
                 return .waiting(nil)
             case ServersSystem.noInterface:
                 throw Failure(
@@ -206,7 +208,7 @@ struct ServerAccount: Sendable {
     private func operatorKeys() async throws -> [String] {
         let script =
             #"ssh -G "$@" server.invalid | sed -n "s|^identityfile ~|$HOME|p; s|^identityfile ||p" | while read -r key; do cat "$key.pub"; done; ssh-add -L"#
-        let found = try await run(
+        let found = try await programs.run(
             Command("sh", ["-c", script, "trivet"] + (workspace.connector.configuration.map { ["-F", $0] } ?? []))
         )
         let keys = found.lines.map { $0.split(separator: " ").prefix(2).joined(separator: " ") }.filter {

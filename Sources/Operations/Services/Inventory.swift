@@ -1,23 +1,26 @@
+import Workspace
+import EngineTypes
+import AgentAPI
 import Estate
 import FoundationEssentials
 import Hosts
 import Planning
 import Platform
-import Systems
+package import Systems
 
 /// All that people can name when they ask about services and containers, as one host tells of it.
-struct Inventory: Sendable {
+package struct Inventory: Sendable {
     var hosts: [String]
     /// Empty where no manager of the Swarm answers.
     var services: [ServiceStatus]
-    var containers: [ContainerStatus]
+    package var containers: [ContainerStatus]
     /// Host name → why it did not answer.
-    var missing: [String: String] = [:]
+    package var missing: [String: String] = [:]
 
     /// Asks for all at once.
-    static func read(_ hosts: [Host], _ session: HostSession) async throws -> Inventory {
-        async let services = session.get("/v1/services", as: [ServiceStatus].self)
-        async let found = session.get("/v1/estate/containers", as: EstateContainers.self)
+    static func read(_ hosts: [Host], _ session: OpenHost) async throws -> Inventory {
+        async let services = session.get(SwarmAPI.services)
+        async let found = session.get(SwarmAPI.estateContainers)
         let (containers, known) = (try await found, try? await services)
         var inventory = Inventory(
             hosts: hosts.map(\.name),
@@ -33,7 +36,7 @@ struct Inventory: Sendable {
     var isCutOff: Bool { hosts.count { missing[$0] != nil } * 2 > hosts.count }
 
     /// - Throws: the one ``Failure`` with all names that nothing has.
-    func check(_ names: [String]) throws {
+    package func check(_ names: [String]) throws {
         let unknown = names.filter { name in
             !hosts.contains(name) && services(named: name).isEmpty && !containers.contains { $0.matches(name) }
         }
@@ -94,23 +97,23 @@ struct Inventory: Sendable {
     }
 
     /// Of the services that somebody names, or of all, those that are not as they should be.
-    func troubles(of names: [String]) -> [ServiceStatus] {
+    package func troubles(of names: [String]) -> [ServiceStatus] {
         let named = names.isEmpty ? services : names.flatMap(services(named:))
         return services.filter { $0.trouble != nil && named.contains($0) }
     }
 }
 
-extension EstateView {
+extension EstateClient {
     /// Asks one host what there is, and then on over the same session: half a log from one host is not continued by another.
-    func ask<Value: Sendable>(
-        _ body: @escaping @Sendable (Inventory, HostSession) async throws -> Value
+    package func ask<Value: Sendable>(
+        _ body: @escaping @Sendable (Inventory, OpenHost) async throws -> Value
     ) async throws -> Value {
         let hosts = try workspace.draft().hosts
         func attempt(takesAny: Bool) async throws -> Result<Value, any Error> {
             try await withAny(fallback: true) { session in
                 let inventory = try await Inventory.read(hosts, session)
                 guard takesAny || !inventory.isCutOff else {
-                    throw Failure(.unreachable, "the host sees too few others", host: session.host.name)
+                    throw Failure(.unreachable, "the host sees too few others", host: session.name)
                 }
                 return await Result.of { try await body(inventory, session) }
             }
@@ -129,11 +132,11 @@ extension [ServiceStatus] {
     /// Says what is wrong with each.
     ///
     /// - Parameter isEmpty: whether there was nothing else to show: then it is a failure that tasks do not start.
-    func explain(isEmpty: Bool) throws {
+    package func explain(isEmpty: Bool, to dialogue: any Dialogue) throws {
         let failures = isEmpty ? compactMap(\.failure) : []
         if let failure = failures.first, failures.count == 1 { throw failure }
         guard failures.isEmpty else { throw Failures(all: failures) }
-        for service in self { if let trouble = service.trouble { Terminal.say(trouble) } }
+        for service in self { if let trouble = service.trouble { dialogue.say(trouble) } }
     }
 }
 
@@ -158,5 +161,25 @@ extension ServiceStatus {
             words: problem,
             next: stack.isEmpty ? "fix it: `docker service ps \(name)`" : "fix it, then `trivet deploy \(stack)`"
         )
+    }
+}
+
+extension Inventory {
+    /// The first running container of a name.
+    package func container(toRunIn name: String) throws -> ContainerStatus {
+        try check([name])
+        if hosts.contains(name), services(named: name).isEmpty {
+            throw Failure(.invalid, "\(name) is a host, not a container", next: "trivet host shell \(name)")
+        }
+        let running = containers.filter { $0.state == .running && $0.matches(name) }
+        guard let container = running.min(by: { $0.name < $1.name }) else {
+            throw Failure(
+                .invalid,
+                "no running container is called \(name)",
+                words: troubles(of: [name]).compactMap(\.trouble).joined(separator: "\n"),
+                next: "trivet ps \(name) --all"
+            )
+        }
+        return container
     }
 }

@@ -1,3 +1,5 @@
+import Workspace
+import AgentAPI
 import Estate
 import Hosts
 import Planning
@@ -5,19 +7,20 @@ import Synchronization
 import Systems
 
 /// A copy into a volume: reserve, send, compare until nothing differs, let go.
-struct VolumeCopying: Sendable {
-    let view: VolumeView
+struct VolumeCopying: Workflow {
+    let context: OperationContext
     let volume: String
     let source: CopySource
     let target: Host
     var isExact = false
 
-    private var connector: Connector { view.workspace.connector }
+    private var connector: Connector { workspace.connector }
+    private var client: VolumeClient { VolumeClient(context) }
 
     func run() async throws {
-        let interrupts = Interrupts()
+        let interrupts = dialogue.catchInterrupts()
         let path = try await reserve()
-        let report = CopyReport()
+        let report = CopyReport(line: dialogue.makeProgressLine())
         do {
             let isNew = try await perform(VolumeTransfer.firstFile(in: path), what: "looking into \(volume) failed")
                 .isEmpty
@@ -29,11 +32,11 @@ struct VolumeCopying: Sendable {
                 what: "all is copied, but what the copy left behind could not be removed"
             )
             let detail = "from \(source.text): \(report.summary)"
-            try await view.order("filled", order(detail), on: target.name)
-            Terminal.say("\(volume) has all of \(source.text): \(report.summary); all contents are compared and equal")
+            try await client.order(VolumesAPI.endFilling, order(detail), on: target.name)
+            say("\(volume) has all of \(source.text): \(report.summary); all contents are compared and equal")
         } catch {
             // What fails of it the agent does by itself when no copy runs.
-            _ = try? await view.order("filled", order(nil), on: target.name)
+            _ = try? await client.order(VolumesAPI.endFilling, order(nil), on: target.name)
             guard !interrupts.stopping else {
                 throw Failure(.interrupted, "stopped as you asked", next: "the same command again goes on from here")
             }
@@ -42,12 +45,12 @@ struct VolumeCopying: Sendable {
     }
 
     private func order(_ detail: String?) -> VolumeOrder {
-        VolumeOrder(volume: volume, who: Operator.name, detail: detail)
+        VolumeOrder(volume: volume, who: dialogue.operatorName, detail: detail)
     }
 
     /// - Returns: where the volume lies on the host.
     private func reserve() async throws -> String {
-        guard let path = try await view.order("fill", order(nil), on: target.name).path else {
+        guard let path = try await client.order(VolumesAPI.beginFilling, order(nil), on: target.name).path else {
             throw Failure(.failed, "the agent has another version", next: "trivet apply")
         }
         return path
@@ -111,7 +114,7 @@ struct VolumeCopying: Sendable {
     /// While the command runs the host hears that somebody still wants the copy.
     private func perform(_ command: Command, to place: CopyTarget, _ report: CopyReport) async throws -> Int32 {
         try await withThrowingTaskGroup(of: Int32?.self) { group in
-            group.addTask { try await Shell.follow(command) { report.read($0) } }
+            group.addTask { try await programs.follow(command) { report.read($0) } }
             group.addTask {
                 await renew(place)
                 return nil
@@ -125,7 +128,7 @@ struct VolumeCopying: Sendable {
     /// One that does not come through is made up for by the next.
     private func renew(_ place: CopyTarget) async {
         while (try? await Task.sleep(for: .seconds(CopyTarget.patience / 4))) != nil {
-            _ = try? await Sessions.withAny([target], connector: connector, fallback: false) { session in
+            _ = try? await connections.withAny([target], fallback: false) { session in
                 try await session.run(place.renewal)
             }
         }
@@ -169,7 +172,7 @@ struct VolumeCopying: Sendable {
     /// - Returns: what it printed.
     @discardableResult
     private func perform(_ command: Command, what: String) async throws -> String {
-        let result = try await Sessions.withAny([target], connector: connector, fallback: false) { session in
+        let result = try await connections.withAny([target], fallback: false) { session in
             try await session.run(command)
         }
         guard !result.succeeded else { return result.output }
@@ -180,58 +183,5 @@ struct VolumeCopying: Sendable {
             words: Failure.tail(result.errors),
             next: "run the same command again"
         )
-    }
-}
-
-/// What rsync says, for people: files, bytes and rate while it runs.
-final class CopyReport: Sendable {
-    private struct State {
-        var what = "copying"
-        /// Of all passes before this one.
-        var done = (files: 0, bytes: 0)
-        var now = (files: 0, bytes: 0)
-        var changes = 0
-        var words: [String] = []
-    }
-    private let state = Mutex(State())
-    let line = LiveLine()
-
-    /// Things that were not as they are at the source, times of directories aside.
-    var changes: Int { state.withLock { $0.changes } }
-    var words: String { state.withLock { $0.words.joined(separator: "\n") } }
-
-    var summary: String {
-        let (files, bytes) = state.withLock { ($0.done.files + $0.now.files, $0.done.bytes + $0.now.bytes) }
-        return "\(files) file\(files == 1 ? "" : "s") sent, \(ByteCount.text(bytes))"
-    }
-
-    func begin(_ what: String) {
-        state.withLock {
-            $0.what = what
-            $0.done = ($0.done.files + $0.now.files, $0.done.bytes + $0.now.bytes)
-            $0.now = (0, 0)
-        }
-    }
-
-    func read(_ line: String) {
-        let (progress, rest) = CopyProgress.parts(of: line)
-        if let progress { show(progress) }
-        guard let line = rest else { return }
-        state.withLock { state in
-            if let isChange = CopyChange.isChange(line) {
-                state.changes += isChange ? 1 : 0
-            } else {
-                state.words = Array((state.words + [line]).suffix(8))
-            }
-        }
-    }
-
-    private func show(_ progress: CopyProgress) {
-        let what = state.withLock { state in
-            state.now = (max(state.now.files, progress.files), progress.bytes)
-            return state.what
-        }
-        let left = progress.left.map { ", \($0) to look at" } ?? ""
-        line.show("\(what): \(progress.files) files, \(ByteCount.text(progress.bytes)), \(progress.rate)\(left)")
     }
 }

@@ -49,3 +49,18 @@ package struct Plan: Sendable, Equatable, Codable {
 
     package var isEmpty: Bool { steps.isEmpty }
 }
+
+extension Plan {
+    /// Such as `Plan: 2 to create, 1 to restart.`
+    package var summary: String {
+        guard !isEmpty else {
+            return unseen.isEmpty
+                ? "Nothing to do: the hosts match the estate." : "Nothing to do, but a part could not be planned."
+        }
+        let counts = [Change.Action.create, .change, .restart, .reload, .remove].compactMap { action -> String? in
+            let count = steps.count { $0.change.action == action }
+            return count == 0 ? nil : "\(count) to \(action.rawValue)"
+        }
+        return "Plan: \(counts.joined(separator: ", "))."
+    }
+}

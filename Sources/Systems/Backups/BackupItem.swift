@@ -13,6 +13,9 @@ package struct BackupItem: Sendable, Hashable, Codable, RawRepresentable {
         case registry
         /// Those that hosts have ordered.
         case certificates
+
+        /// Whether it is an application's data, which a data store saves, tests and restores.
+        package var isData: Bool { ![.estate, .users, .registry, .certificates].contains(self) }
     }
 
     package var kind: Kind

@@ -27,8 +27,8 @@ package struct UpdateChoice: Sendable {
     package var now: Date
     /// Of the day, by the hosts' clocks.
     package var minute: Int
-    /// The volumes and databases that can be put back, such as `volume/site_pages` and `db/forum`.
-    package var restorable: Set<String> = []
+    /// The volumes and databases that can be put back.
+    package var restorable: Set<BackupItem> = []
     /// Why the estate takes no update now.
     package var gate: String?
     /// The services that lack tasks or are being changed.
@@ -116,10 +116,10 @@ package struct UpdateChoice: Sendable {
     /// Why a person decides.
     package func caution(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer) -> String? {
         if let risk = risk(unit, offer) { return risk }
-        if let mount = unit.written.first(where: { !restorable.contains("volume/\($0.source ?? "")") }) {
+        if let mount = unit.written.first(where: { !restorable.contains(BackupItem(.volume, $0.source ?? "")) }) {
             return "\(mount.source ?? "its volume") has neither snapshots nor a backup of the last day"
         }
-        return unit.settings.databases.first { !restorable.contains("db/\($0)") }.map {
+        return unit.settings.databases.first { !restorable.contains(BackupItem(.database, $0)) }.map {
             "the database \($0) has no backup of the last day"
         }
     }

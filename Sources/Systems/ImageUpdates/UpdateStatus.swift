@@ -24,7 +24,7 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
         package var outcome: String?
         package var isUndone: Bool
         package var isStranded: Bool
-        package var mark: UpdateRun.Mark?
+        package var mark: RestorePoint?
     }
 
     package var name: String

@@ -1,5 +1,5 @@
 package import EngineTypes
-import Estate
+package import Estate
 package import Planning
 
 /// What people ask of one service between two applies. Pure: what Swarm says goes in, Docker's commands come out.
@@ -7,6 +7,8 @@ package enum ServiceChange: Sendable, Equatable {
     case restart
     /// No task runs until somebody resumes it, whatever is applied meanwhile.
     case pause
+    /// A pause that Trivet ends by itself, after it has exchanged the service's data.
+    case hold(HoldReason)
     case resume
     case scale(Int)
     case move(to: String)
@@ -18,6 +20,7 @@ package enum ServiceChange: Sendable, Equatable {
         package var replicas: Int?
         /// The replicas that it has again when it is resumed.
         package var paused: Int?
+        package var hold: HoldReason?
 
         package init(name: String, replicas: Int?, paused: Int? = nil) {
             self.name = name
@@ -28,14 +31,16 @@ package enum ServiceChange: Sendable, Equatable {
         package init(_ service: Docker.Service) {
             name = service.spec.name
             replicas = service.spec.mode?.replicated.map { $0.replicas ?? 1 }
+            hold = service.spec.labels?[Labels.held].flatMap(HoldReason.init)
             paused = service.spec.labels?[Labels.paused].flatMap { Int($0) }
         }
     }
 
     /// What begins it; nil where it is so already. It waits for no task: a ``RollOut`` follows them.
     package func command(for service: Service) throws -> Command? {
-        func update(_ arguments: String...) -> Command {
-            Command("docker", ["service", "update", "--quiet", "--detach"] + arguments + [service.name])
+        func update(_ arguments: [String]) -> Command? {
+            arguments.isEmpty
+                ? nil : Command("docker", ["service", "update", "--quiet", "--detach"] + arguments + [service.name])
         }
         func replicas() throws -> Int {
             guard let replicas = service.replicas else {
@@ -43,17 +48,26 @@ package enum ServiceChange: Sendable, Equatable {
             }
             return replicas
         }
+        func pausing() throws -> [String] {
+            let replicas = try replicas()
+            return service.paused == nil ? ["--label-add", "\(Labels.paused)=\(replicas)", "--replicas", "0"] : []
+        }
+        let releasing = service.hold == nil ? [] : ["--label-rm", Labels.held]
         switch self {
         case .resume:
-            return service.paused.map { update("--replicas", "\($0)", "--label-rm", Labels.paused) }
-        case .pause:
-            let replicas = try replicas()
-            return service.paused == nil
-                ? update("--label-add", "\(Labels.paused)=\(replicas)", "--replicas", "0") : nil
+            return update(
+                (service.paused.map { ["--replicas", "\($0)", "--label-rm", Labels.paused] } ?? []) + releasing
+            )
+        // The operator's own pause outlasts a hold.
+        case .pause: return update(try pausing() + releasing)
+        case .hold(let reason):
+            return update(
+                try pausing() + (service.hold == reason ? [] : ["--label-add", "\(Labels.held)=\(reason.rawValue)"])
+            )
         case _ where service.paused != nil:
             throw refusal("\(service.name) is paused", "trivet service resume \(service.name)")
-        case .restart: return update("--force")
-        case .scale(let wanted): return try replicas() == wanted ? nil : update("--replicas", "\(wanted)")
+        case .restart: return update(["--force"])
+        case .scale(let wanted): return try replicas() == wanted ? nil : update(["--replicas", "\(wanted)"])
         case .move(let host):
             _ = try replicas()
             return Self.move(service.name, to: host)
@@ -110,7 +124,7 @@ package enum ServiceChange: Sendable, Equatable {
         let name = service.name
         return switch self {
         case .restart: "\(name) was restarted"
-        case .pause: "\(name) is paused: nothing of it runs until `trivet service resume \(name)`"
+        case .pause, .hold: "\(name) is paused: nothing of it runs until `trivet service resume \(name)`"
         case .resume: service.paused == nil ? "\(name) was not paused" : "\(name) runs again"
         case .scale(let count):
             "\(name) has \(count) tasks, until the next apply: `deploy.replicas` in its Compose file keeps them"

@@ -1,3 +1,4 @@
+@testable import Operations
 import Escaping
 import Estate
 import Hosts

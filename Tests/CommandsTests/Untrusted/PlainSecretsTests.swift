@@ -1,3 +1,4 @@
+import Workspace
 import Engines
 import Estate
 import FoundationEssentials

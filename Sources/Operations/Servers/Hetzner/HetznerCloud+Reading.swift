@@ -1,7 +1,7 @@
 package import Systems
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
+import Engines
+import Estate
+import FoundationEssentials
 
 extension HetznerCloud {
     #if arch(arm64)

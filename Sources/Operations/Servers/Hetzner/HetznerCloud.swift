@@ -1,8 +1,8 @@
 package import Systems
 package import Engines
-internal import Escaping
+import Escaping
 package import Estate
-internal import Planning
+import Planning
 
 /// Hetzner Cloud. All that Trivet makes there has the label `trivet=ESTATE`.
 package struct HetznerCloud: Cloud {

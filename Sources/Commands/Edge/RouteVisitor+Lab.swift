@@ -1,0 +1,23 @@
+import Operations
+import Lab
+import Engines
+import Planning
+import Workspace
+import Estate
+
+extension RouteVisitor {
+    /// - Throws: ``Failure`` for a file without a certificate.
+    static func make(for estate: Estate, in workspace: Workspace, root: String?) async throws -> RouteVisitor {
+        if let root { return RouteVisitor(web: try visitor(trusting: root), addresses: nil) }
+        guard let lab = LabStore().around(workspace.directory), estate.edge.acme?.directory == lab.network.authority,
+            let own = estate.edge.acme?.root
+        else { return RouteVisitor(web: try Web.Visitor(), addresses: nil) }
+        let office = try visitor(trusting: "\(workspace.directory)/\(own)")
+        do {
+            let roots = try await office.read("/roots/0", at: lab.network.authorityOffice)
+            return RouteVisitor(web: try Web.Visitor(trusting: roots), addresses: lab.visitedAddresses)
+        } catch {
+            throw Failure(.failed, "the lab's authority does not answer", words: "\(error)", next: "trivet lab up")
+        }
+    }
+}

@@ -1,0 +1,25 @@
+import Operations
+import Systems
+import Estate
+
+extension UpdateStatus: Listable {
+    static let columns = ["SERVICE", "IMAGE", "NEW", "SINCE", "STATE"]
+    static let spare = ["IMAGE", "SINCE"]
+
+    var cells: [String] {
+        let words = reason.map { state == .refused ? $0 : "\(state): \($0)" } ?? "\(state)"
+        return [
+            services.joined(separator: ", "), ImageReference.short(image), new?.change ?? "-",
+            new.map { LocalTime.text($0.since) } ?? "-", words,
+        ]
+    }
+
+    /// What stands below the table.
+    var remarks: [String] {
+        [
+            new?.link.map { "what changed: \($0)" },
+            last.flatMap { last in last.outcome.map { "last update, \(LocalTime.text(last.began)): \($0)" } },
+        ]
+        .compactMap { $0.map { "\(name): \(Terminal.visible($0))" } }
+    }
+}

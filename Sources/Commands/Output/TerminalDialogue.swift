@@ -1,0 +1,36 @@
+import Planning
+import Hosts
+import Operations
+import FoundationEssentials
+
+/// Talks with the operator on standard error and standard input.
+struct TerminalDialogue: Dialogue {
+    var assumeYes = false
+
+    var operatorName: String {
+        let environment = ProcessInfo.processInfo.environment
+        let user = environment["SUDO_USER"] ?? environment["USER"] ?? environment["LOGNAME"] ?? "root"
+        let machine = HostFile.text("/proc/sys/kernel/hostname")?.split(whereSeparator: \.isWhitespace).first ?? "?"
+        return "\(user)@\(machine)"
+    }
+
+    var isInteractive: Bool { Terminal.isInteractive }
+
+    func say(_ text: String) { Terminal.say(text) }
+    func ask(_ question: String) -> String { Terminal.ask(question) }
+    func confirm(_ question: String) -> Bool { Terminal.confirm(question) }
+    func text(of plan: Plan, full: Bool) -> String { PlanText.render(plan, full: full) }
+    func makeProgressLine() -> any ProgressLine { LiveLine() }
+    func catchInterrupts(isWatching: Bool) -> any Interruption { Interrupts(isWatching: isWatching) }
+
+    func showProgress(on hosts: [String], _ body: (@escaping ProgressSink) async -> [Failure]) async -> [Failure] {
+        let view = ProgressView(hosts: hosts)
+        return await withTaskGroup(of: Void.self) { group in
+            group.addTask { await view.tick() }
+            let failures = await body { await view.show($0) }
+            group.cancelAll()
+            await view.finish()
+            return failures
+        }
+    }
+}

@@ -1,0 +1,38 @@
+import Planning
+package import Systems
+package import Platform
+package import Estate
+
+/// Finds a member that can run statements.
+extension MariaDBStore {
+    package static func spec(of estate: Estate) throws -> DatabaseSpec {
+        guard let spec = estate.database else {
+            throw Failure(
+                .invalid,
+                "the estate has no databases",
+                next: "write `database:` in the estate file, see docs/estate.md"
+            )
+        }
+        return spec
+    }
+
+    package static func status(in estate: EstateStatus) throws -> DatabaseStatus {
+        guard let database = estate.database else {
+            throw Failure(.failed, "the hosts do not know of a database yet", next: "trivet apply")
+        }
+        return database
+    }
+
+    /// - Parameter isReader: avoids the first member, to which the routers write by default.
+    package static func server(_ status: DatabaseStatus, of estate: Estate, isReader: Bool = false) throws -> Host {
+        let synced = status.members.filter { $0.state?.isSynced == true }
+        guard let member = isReader ? synced.last : synced.first, let host = estate.host(named: member.host) else {
+            throw Failure(.refused, "no member of the database can be used now", next: "trivet db status")
+        }
+        return host
+    }
+
+    func server(via access: StoreAccess) async throws -> String {
+        try Self.server(Self.status(in: await access.status()), of: access.estate).name
+    }
+}

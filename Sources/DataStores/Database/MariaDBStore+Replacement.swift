@@ -1,0 +1,94 @@
+import AgentAPI
+package import Estate
+import Planning
+import Systems
+
+extension MariaDBStore {
+    package func check(_ replacement: Replacement, in estate: Estate) throws {
+        let name = replacement.name
+        let other = replacement.other
+        let known = try Self.spec(of: estate).databases.map(\.name)
+        guard known.contains(name) else { throw Failure.unknown("the estate has no database", [name], among: known) }
+        guard name != other, !DatabaseNames.ownDatabases.contains(other) else {
+            throw Failure(.invalid, "\(other) cannot take the place of \(name)", next: "trivet db status")
+        }
+        guard !known.contains(other) else {
+            throw Failure(
+                .refused,
+                "\(other) is in the estate file, and would be left without its tables",
+                next: "trivet db dump \(other) | trivet db load \(name)"
+            )
+        }
+    }
+
+    package func plan(of replacement: Replacement) -> String {
+        let change =
+            replacement.table.map { "its table \($0) makes way for that of \(replacement.other), and stays" }
+            ?? "its tables make way for those of \(replacement.other), and stay"
+        return "\(replacement.name): \(change) in \(replacement.aside)"
+    }
+
+    /// A database of another day may have fewer tables.
+    package func losses(of replacement: Replacement, via access: StoreAccess) async throws -> String? {
+        guard replacement.table == nil else { return nil }
+        let other = replacement.other
+        let server = try await server(via: access)
+        let result = try await access.hosts.run(DatabaseReplacement(replacement).without, on: server)
+        guard result.succeeded else {
+            throw Failure(
+                .refused,
+                "MariaDB does not tell the tables of \(other)",
+                host: server,
+                words: Failure.tail(result.errors, lines: 1),
+                next: "trivet db replace \(replacement.name) \(other)"
+            )
+        }
+        guard !result.lines.isEmpty else { return nil }
+        let names = result.lines.joined(separator: ", ")
+        return
+            "\(replacement.name) is then without \(names), which \(other) does not have; views of them no longer work"
+    }
+
+    package func prepare(_ replacement: Replacement, via access: StoreAccess) async throws -> any DataExchange {
+        let server = try await server(via: access)
+        let members = DatabaseSystem.members(of: access.estate, try Self.spec(of: access.estate)).map(\.name)
+        return TableExchange(
+            replacement: replacement,
+            members: [server] + members.filter { $0 != server },
+            access: access
+        )
+    }
+}
+
+private struct TableExchange: DataExchange {
+    let replacement: Replacement
+    let members: [String]
+    let access: StoreAccess
+    let users: [String] = []
+
+    func run() async throws -> String {
+        let replacer = DatabaseReplacer(
+            DatabaseReplacement(replacement),
+            on: members,
+            of: access.hosts,
+            time: access.time
+        ) { access.say($0) }
+        return try await replacer.run {
+            guard access.estate.backup != nil else { return }
+            _ = try? await access.hosts.ask(BackupsAPI.request, [BackupItem(.database, replacement.name)], within: 30)
+        }
+    }
+
+    func obstacleToRestart() -> Failure? { nil }
+}
+
+extension DatabaseReplacement {
+    init(_ replacement: Replacement) {
+        self.init(
+            database: replacement.name,
+            other: replacement.other,
+            aside: replacement.aside,
+            table: replacement.table
+        )
+    }
+}

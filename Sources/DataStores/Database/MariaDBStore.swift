@@ -1,0 +1,108 @@
+import Escaping
+package import EngineTypes
+import Hosts
+package import FoundationEssentials
+package import Planning
+import Estate
+package import Systems
+
+/// The databases of MariaDB. A backup is a dump, and the binary log leads from there to any later second.
+package struct MariaDBStore: DataStore {
+    private static let longestName = 64
+
+    package let kind = BackupItem.Kind.database
+    package let noun = "database"
+    package let command = "db"
+    package let replaysChanges = true
+    package let exchangesAtomically = true
+
+    package init() {}
+
+    package func inventory(on host: StoreHost, settings: BackupSettings) async -> StoreInventory? {
+        guard let listing = try? await Shell.run(BackupCommands.databases) else { return nil }
+        guard listing.succeeded else {
+            return listing.status == BackupCommands.Status.behind ? StoreInventory(items: []) : nil
+        }
+        let start = try? await Shell.run(BackupCommands.changes).lines.first
+        let seconds = start.flatMap { text in Double(text.drop { $0 == " " }) }
+        return StoreInventory(
+            items: [BackupItem(.users)] + listing.lines.map { BackupItem(kind, $0) },
+            changesSince: seconds.map(Date.init(timeIntervalSince1970:))
+        )
+    }
+
+    package func isValid(_ item: BackupItem) -> Bool {
+        Paths.staysInside(item.name) && item.name.unicodeScalars.count <= Self.longestName
+    }
+
+    package func saveCommand(for item: BackupItem, estate: String, on host: StoreHost) -> Command {
+        BackupCommands.saveDatabase(item.name, estate: estate)
+    }
+
+    package func testCommand(for item: BackupItem, rows: Int?, on host: StoreHost) -> Command {
+        BackupCommands.prove(database: item.name, rows: rows)
+    }
+
+    package func canReachLaterMoments(from backup: Date, on hosts: [HostBackups]) -> Bool {
+        hosts.contains { $0.hasChanges(since: backup) }
+    }
+
+    package func check(_ restore: BackupRestore) throws {
+        guard restore.into.utf8.count > Self.longestName else { return }
+        throw Failure(.invalid, "`\(restore.into)` is longer than a database's name may be", next: "--as NAME")
+    }
+
+    /// MariaDB's client would take a leading dash for an option.
+    package func isValidTarget(of restore: BackupRestore) -> Bool {
+        !restore.into.isEmpty && !restore.into.hasBytePrefix("-")
+    }
+
+    /// Only a host with a member offers the users for backup.
+    package func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: Set<String>) -> Bool {
+        host.offers.contains(BackupItem(.users))
+            && (restore.until == nil || host.hasChanges(since: restore.snapshot.time))
+    }
+
+    package func restoreCommand(for restore: BackupRestore, on host: StoreHost) -> Command {
+        BackupCommands.restoreDatabase(restore)
+    }
+}
+
+/// Restore points.
+extension MariaDBStore {
+    package func snapshotItems(on host: StoreHost) -> [BackupItem] { [] }
+
+    /// The binary log counts in whole seconds, so this waits until the restore point's second has begun.
+    package func capture(
+        _ stack: StackUpdates,
+        services: [Docker.Service],
+        in point: inout RestorePoint,
+        on host: StoreHost
+    ) async throws {
+        point.databases = stack.databases
+        guard !stack.databases.isEmpty else { return }
+        try await Task.sleep(for: .seconds(max(0, min(1, point.time.timeIntervalSinceNow))))
+    }
+
+    package func names(in point: RestorePoint) -> [String] { point.databases }
+
+    package func isUsed(by service: Docker.Service, in point: RestorePoint, design: Design) -> Bool {
+        let stack = design.stacks.first { $0.name == service.spec.labels?[Labels.stack] }
+        return stack?.databases(in: design.estate).contains(where: point.databases.contains) ?? false
+    }
+
+    package func remainingRollback(_ replacement: Replacement, to point: RestorePoint, via access: StoreAccess)
+        async throws -> ItemRollback?
+    {
+        let isDone =
+            try await access.lines(of: DatabaseReplacement(replacement).look, on: server(via: access)).last == "1"
+        return isDone ? nil : ItemRollback(replacement: replacement, source: .backup)
+    }
+
+    package func writes(to name: String, since time: Date, in point: RestorePoint, via access: StoreAccess) async throws
+        -> String
+    {
+        let tables = try await access.lines(of: point.changedTables(of: name), on: server(via: access))
+        return tables.isEmpty ? "MariaDB knows of no table that was written since" : "written since: \(tables.abridged)"
+    }
+}

@@ -1,0 +1,157 @@
+package import EngineTypes
+package import Estate
+import AgentAPI
+package import FoundationEssentials
+package import Planning
+package import Systems
+
+/// The volumes. On CephFS a restore point is a snapshot. In plain directories it is the last backup.
+package struct VolumeStore: DataStore {
+    package let kind = BackupItem.Kind.volume
+    package let noun = "volume"
+    package let command = "volume"
+    package let replaysChanges = false
+    package let exchangesAtomically = false
+
+    package init() {}
+
+    package func inventory(on host: StoreHost, settings: BackupSettings) async -> StoreInventory? {
+        guard let names = try? await host.volumes.list(within: 5) else { return nil }
+        // Without CephFS, several hosts can each have a volume of the same name.
+        let suffix = host.isAlone || host.hasCeph ? "" : "@\(host.name)"
+        return StoreInventory(
+            items: names.filter { !settings.without.contains($0) }.map { BackupItem(kind, $0 + suffix) }
+        )
+    }
+
+    package func isValid(_ item: BackupItem) -> Bool {
+        [item.volume, item.host ?? item.volume].allSatisfy(VolumeName.isValid)
+    }
+
+    package func saveCommand(for item: BackupItem, estate: String, on host: StoreHost) throws -> Command {
+        try host.scripts().save(item, estate: estate, host: host.name)
+    }
+
+    package func testCommand(for item: BackupItem, rows: Int?, on host: StoreHost) throws -> Command {
+        try host.scripts().prove(item)
+    }
+
+    package func canReachLaterMoments(from backup: Date, on hosts: [HostBackups]) -> Bool { true }
+
+    package func check(_ restore: BackupRestore) throws {
+        if let path = restore.path, BackupRestore.components(of: path) == nil {
+            throw Failure(
+                .invalid,
+                "`\(path)` is no path on a volume",
+                next: "trivet restore site_pages/wxsim/latest.csv"
+            )
+        }
+        guard restore.table == nil else {
+            throw Failure(.invalid, "\(restore.item) has no tables", next: "leave --table out")
+        }
+    }
+
+    package func isValidTarget(of restore: BackupRestore) -> Bool {
+        restore.path == nil ? VolumeName.isValid(restore.into) : BackupRestore.components(of: restore.into)?.count == 1
+    }
+
+    /// The volume of a host that no longer exists goes to any host.
+    package func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: Set<String>) -> Bool {
+        restore.item.host.map { $0 == host.host || !hosts.contains($0) } ?? true
+    }
+
+    package func restoreCommand(for restore: BackupRestore, on host: StoreHost) throws -> Command {
+        try host.scripts().restore(restore)
+    }
+
+    package func check(_ replacement: Replacement, in estate: Estate) throws {
+        if replacement.name == replacement.other {
+            throw Failure(.invalid, "\(replacement.name) cannot take its own place")
+        }
+    }
+
+    package func plan(of replacement: Replacement) -> String {
+        "\(replacement.name): its files make way for those of \(replacement.other), and stay in \(replacement.aside); "
+            + "services that use it are stopped meanwhile"
+    }
+
+    /// Comparing two trees of files would take too long.
+    package func losses(of replacement: Replacement, via access: StoreAccess) -> String? { nil }
+
+    package func prepare(_ replacement: Replacement, via access: StoreAccess) async throws -> any DataExchange {
+        try await VolumeExchange(replacement, via: access)
+    }
+}
+
+/// Restore points.
+extension VolumeStore {
+    package func snapshotItems(on host: StoreHost) throws -> [BackupItem] {
+        host.hasCeph ? try host.volumes.config().volumes.keys.map { BackupItem(kind, $0) } : []
+    }
+
+    package func capture(
+        _ stack: StackUpdates,
+        services: [Docker.Service],
+        in point: inout RestorePoint,
+        on host: StoreHost
+    ) async throws {
+        point.hasSnapshots = host.hasCeph
+        let all =
+            point.hasSnapshots ? try await host.volumes.list(within: 20) : Array(try host.volumes.config().volumes.keys)
+        point.volumes = Set(all).intersection(services.flatMap(\.written).compactMap(\.source)).sorted()
+        for volume in point.volumes where point.hasSnapshots {
+            try await host.volumes.makeSnapshot(point.snapshot, of: volume)
+        }
+    }
+
+    package func names(in point: RestorePoint) -> [String] { point.volumes }
+
+    package func isUsed(by service: Docker.Service, in point: RestorePoint, design: Design) -> Bool {
+        point.volumes.contains(where: service.mounts(volume:))
+    }
+
+    package func remainingRollback(_ replacement: Replacement, to point: RestorePoint, via access: StoreAccess)
+        async throws -> ItemRollback?
+    {
+        let present = try await access.hosts.ask(VolumesAPI.estate).volumes.map(\.name)
+        var rollback = ItemRollback(
+            replacement: replacement,
+            source: .backup,
+            isInPlace: present.contains(replacement.name)
+        )
+        if present.contains(replacement.aside) {
+            if rollback.isInPlace { return nil }
+            // An interrupted run has set the volume aside, and the agent refuses a name that is taken.
+            rollback.replacement.aside += "_2"
+        }
+        if point.hasSnapshots {
+            rollback.source =
+                rollback.isInPlace ? .snapshot(point.copying(replacement.name, to: replacement.other)) : .copy
+        }
+        return rollback
+    }
+
+    package func writes(to name: String, since time: Date, in point: RestorePoint, via access: StoreAccess) async throws
+        -> String
+    {
+        let volume = try await access.hosts.ask(VolumesAPI.estate).find(name, host: nil, report: access.say)
+        if point.hasSnapshots {
+            let reply = try await access.hosts.ask(VolumesAPI.snapshots.query("volume", name), within: 30)
+            if let failure = reply.failure { throw failure }
+            guard reply.snapshots?.contains(point.snapshot) == true else { throw SnapshotExpired() }
+        }
+        let host = volume.host ?? access.hosts.reachable.first ?? ""
+        let files = try await access.lines(of: point.changedFiles(of: name, since: time), on: host)
+        return files.isEmpty ? "no file was written since" : "written since: \(files.abridged)"
+    }
+}
+
+extension StoreHost {
+    fileprivate var hasCeph: Bool { (try? volumes.config())?.engine == .ceph }
+
+    fileprivate func scripts() throws -> VolumeScripts { VolumeScripts(config: try volumes.config()) }
+}
+
+extension Docker.Service {
+    func mounts(volume: String) -> Bool { mounts.contains { $0.source == volume } }
+}

@@ -1,0 +1,70 @@
+package import Estate
+import Systems
+package import Planning
+package import AgentAPI
+import FoundationEssentials
+package import Hosts
+
+/// Opens connections to hosts for as long as a body runs: SSH sessions, or a simulated estate in a test.
+package protocol Connections: Sendable {
+    /// Connects to all hosts in parallel. Those that cannot be reached are listed as failures.
+    func withAll<Value: Sendable>(_ hosts: [Host], _ body: @Sendable (any OpenHosts) async throws -> Value) async throws
+        -> Value
+
+    /// Goes on with the first host that can be reached.
+    ///
+    /// - Parameter fallback: whether the next host gets its turn when the body fails.
+    func withAny<Value: Sendable>(
+        _ hosts: [Host],
+        fallback: Bool,
+        _ body: @escaping @Sendable (OpenHost) async throws -> Value
+    ) async throws -> Value
+
+    /// Runs a body that changes nothing on one host, and on further hosts too while it is slow.
+    func withFastest<Value: Sendable>(_ hosts: [Host], _ body: @escaping @Sendable (OpenHost) async throws -> Value)
+        async throws -> Value
+}
+
+/// Hosts to which connections are open.
+package protocol OpenHosts: HostAccess {
+    /// The same hosts, with a new connection for each request to a host whose connection has ended.
+    var reconnecting: any HostAccess { get }
+    /// Takes the estate's lock on every reachable host, until the connections close.
+    func lock(for holder: LockHolder) async throws
+    /// Passes on an agent's response in whole lines, for as long as it lasts.
+    func stream(_ request: AgentRequest, on host: String, chunk: @escaping @Sendable (String) async -> Void)
+        async throws
+}
+
+/// One host to which a connection is open.
+package struct OpenHost: Sendable {
+    let name: String
+    let hosts: any OpenHosts
+
+    package init(_ name: String, of hosts: any OpenHosts) {
+        self.name = name
+        self.hosts = hosts
+    }
+
+    func run(_ command: Command) async throws -> CommandResult { try await hosts.run(command, on: name) }
+
+    func get<Value: Decodable>(_ route: AgentRoute<NoContent, Value>, within seconds: Double = 6) async throws -> Value
+    {
+        try await hosts.ask(route, of: [name], within: seconds)
+    }
+
+    /// The agent's response as text, for a reader that decodes it itself.
+    package func text(at target: String) async throws -> String {
+        try await hosts.agent(AgentRequest("GET", target), on: name, within: 6)
+    }
+
+    /// Passes on the lines of a log as they come.
+    package func log(_ target: String, _ hear: @escaping LogReader.Hear) async throws {
+        let decoder = StatusCoding.decoder()
+        try await hosts.stream(AgentRequest("GET", target), on: name) { chunk in
+            for line in chunk.split(separator: "\n") {
+                if let entry = try? decoder.decode(LogEntry.self, from: Data(line.utf8)) { await hear(entry) }
+            }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package import Workspace
+import Hosts
+import AgentAPI
+import Systems
+import Planning
+import Estate
+
+/// Everything outside itself that a workflow uses. Tests replace the hosts, the programs, the operator and the clock.
+package struct OperationContext: Sendable {
+    package let workspace: Workspace
+    package var dialogue: any Dialogue
+    var connections: any Connections
+    var programs: any Programs = LocalPrograms()
+    var time = Stopwatch()
+
+    package init(workspace: Workspace, dialogue: any Dialogue) {
+        self.workspace = workspace
+        self.dialogue = dialogue
+        connections = SSHConnections(workspace: workspace)
+    }
+
+    /// The same context for a step to which the operator has already agreed.
+    var agreed: OperationContext {
+        var context = self
+        context.dialogue.assumeYes = true
+        return context
+    }
+}
+
+/// The work behind a command.
+package protocol Workflow: Sendable {
+    var context: OperationContext { get }
+}
+
+extension Workflow {
+    package var workspace: Workspace { context.workspace }
+    package var dialogue: any Dialogue { context.dialogue }
+    var connections: any Connections { context.connections }
+    var programs: any Programs { context.programs }
+    var time: Stopwatch { context.time }
+    var agents: EstateClient { EstateClient(context) }
+
+    func say(_ text: String) { dialogue.say(text) }
+
+    /// - Parameter command: what other operators are told while they cannot get the lock.
+    func lock(_ hosts: any OpenHosts, for command: String) async throws {
+        try await hosts.lock(for: LockHolder(who: dialogue.operatorName, what: command))
+    }
+
+    /// Runs a change under the estate's lock. Its outcome goes to the journal and to the operator.
+    ///
+    /// - Parameter subject: the host, service or data that changes.
+    func change(_ subject: String, by command: String, _ body: @Sendable (any OpenHosts) async throws -> String)
+        async throws
+    {
+        let all = try workspace.estate().hosts
+        try await connections.withAll(all) { hosts in
+            try await lock(hosts, for: command)
+            let outcome = try await body(hosts)
+            await record(
+                JournalNote(who: dialogue.operatorName, what: command, subject: subject, detail: outcome),
+                among: all
+            )
+            say(outcome)
+        }
+    }
+
+    /// Prefers the journal of the host that has changed. It connects again, because that host may have rebooted.
+    private func record(_ note: JournalNote, among all: [Host]) async {
+        for hosts in [all.filter { $0.name == note.subject }, all] where !hosts.isEmpty {
+            let recorded = try? await connections.withAny(hosts, fallback: true) {
+                try await $0.hosts.ask(JournalAPI.record, note, of: [$0.name], within: 5)
+            }
+            if recorded != nil { return }
+        }
+    }
+}

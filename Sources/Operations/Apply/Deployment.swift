@@ -1,0 +1,52 @@
+import Workspace
+import Planning
+import Estate
+import Systems
+
+/// Deploys one stack, and changes nothing else of the estate.
+package struct Deployment: Workflow {
+    package let context: OperationContext
+
+    package init(_ context: OperationContext) { self.context = context }
+
+    package func deploy(_ stack: String, timeout: Int = 300) async throws {
+        var intent = try await workspace.intent(Selection(stack: stack))
+        guard let chosen = intent.stacks.first(where: { $0.name == stack }) else {
+            throw Failure.unknown("the estate has no stack", [stack], among: intent.stacks.map(\.name))
+        }
+        intent.stacks = [chosen]
+        let final = intent
+        try await connections.withAll(intent.estate.hosts) { sessions in
+            try await ApplyRun(
+                context: context,
+                intent: final,
+                sessions: sessions,
+                timeout: timeout,
+                needsOnlyOneHost: true
+            )
+            .perform(what: "trivet deploy \(stack)")
+        }
+        workspace.tellOfClosedDoors()
+        try await tellOfClosedPorts(of: chosen, intent)
+    }
+
+    /// Ports of `network.open` are the hosts' firewall's, which a deployment leaves as it is.
+    private func tellOfClosedPorts(
+        of stack: Stack,
+        _ intent: Design
+    ) async throws {
+        let ports = intent.estate.network.open.filter { open in
+            stack.services.contains { $0.fixedPorts.contains(where: open.overlaps) }
+        }
+        guard !ports.isEmpty else { return }
+        var intent = intent
+        intent.selection = Selection(only: [FirewallSystem.name])
+        let firewall = intent
+        let plan = try await connections.withAll(intent.estate.hosts) { sessions in
+            try await Survey.make(firewall, hosts: sessions).plan
+        }
+        guard !plan.steps.isEmpty else { return }
+        let list = ports.map { "\($0)" }.joined(separator: ", ")
+        say("note: the hosts' firewall is not as \(workspace.file) says: `trivet apply` opens port \(list)")
+    }
+}

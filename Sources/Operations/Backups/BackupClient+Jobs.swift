@@ -1,0 +1,42 @@
+import Systems
+import Estate
+import Planning
+
+extension BackupClient {
+    /// Saves these databases and volumes now, or everything when none is named.
+    package func save(_ what: [String]) async throws {
+        // Has the hosts look again at what there is.
+        _ = try await wish([])
+        let known = try await report()
+        let items = what.isEmpty ? known.items : try what.flatMap { try find($0, among: known.items) }
+        let wishes = try await wish(items)
+        let saved = try await follow(known.hosts.map(\.host)) { follower, _ in try await follower.follow(wishes) }
+        let failures =
+            saved.records.compactMap { record in
+                record.problem.map {
+                    Failure(.refused, "\(record.job) failed", host: record.host, words: $0, next: "trivet backup")
+                }
+            }
+            + saved.gone.map {
+                Failure(.refused, "no host can save \($0) now", next: "`trivet status` tells what is wrong")
+            }
+        guard failures.isEmpty else { throw Failures(all: failures) }
+        let read = saved.records.compactMap(\.read).reduce(0, +)
+        let added = saved.records.compactMap(\.added).reduce(0, +)
+        say("\(saved.records.count) saved: \(ByteCount.text(read)) read, \(ByteCount.text(added)) of it new")
+    }
+
+    /// Runs the restore tests of these databases and volumes, or reads a part of the repository when none is named.
+    package func check(_ what: [String]) async throws {
+        let backups = try await report()
+        let known = backups.items.filter { $0.kind.isData }
+        for item in try what.flatMap({ try find($0, among: known) }) {
+            let record = try await perform(.prove(item, rows: backups.proof(of: item)?.rows))
+            try record.check()
+            say("\(item): \(record.words.split(separator: "\n").last ?? "")")
+        }
+        guard what.isEmpty else { return }
+        try await perform(.check(part: Int.random(in: 0..<30))).check()
+        say("the repository is whole, as far as it was read")
+    }
+}

@@ -1,0 +1,36 @@
+import Workspace
+import Estate
+import Planning
+import AgentAPI
+package import Systems
+
+/// Has the leader's agent move tasks, one at a time.
+package struct Rebalancer: Workflow {
+    package let context: OperationContext
+
+    package init(_ context: OperationContext) { self.context = context }
+
+    package func plan() async throws -> Balance.Plan {
+        try await UpdateClient.with(context) { try await $0.ask(BalanceAPI.plan) }
+    }
+
+    package func perform(_ plan: Balance.Plan) async throws {
+        try dialogue.agree("Move them?", otherwise: "nothing was moved")
+        try await change(workspace.estate().name, by: "trivet rebalance") {
+            sessions in
+            let client = UpdateClient(context: context, hosts: sessions)
+            for move in plan.moves {
+                let now: Balance.Plan = try await client.ask(BalanceAPI.plan)
+                // A task that has just moved may still be ending.
+                if let why = now.stays[move.service], plan.moves.first(where: { $0.service == move.service }) == move {
+                    say("\(move.service) stays: \(why)")
+                    continue
+                }
+                say("\(move.service) moves from \(move.from)")
+                let failures: [Failure] = try await client.ask(BalanceAPI.move, move, within: 330)
+                if let failure = failures.first { throw failure }
+            }
+            return "The moves are done; `trivet rebalance` shows whether more would help."
+        }
+    }
+}

@@ -1,0 +1,26 @@
+import Estate
+import Workspace
+import Trust
+import Planning
+import Systems
+
+/// Gives the tunnel a new secret. If the operator declines the plan, the old secret stays.
+package struct TunnelRotation: Workflow {
+    package let context: OperationContext
+
+    package init(_ context: OperationContext) { self.context = context }
+
+    package func run() async throws {
+        guard try workspace.estate().edge.cloudflare != nil else {
+            throw Failure(.invalid, "the estate has no tunnel", next: "docs/way-in.md says how to get one")
+        }
+        try await Authority.rotateTunnel(workspace.store, by: 1)
+        do {
+            try await apply(Selection(only: [TunnelSystem.name]), for: "trivet edge rotate")
+        } catch let failure as Failure where failure.kind == .declined {
+            try await Authority.rotateTunnel(workspace.store, by: -1)
+            throw failure
+        }
+        say("Keep secrets.yaml.age in your version control.")
+    }
+}

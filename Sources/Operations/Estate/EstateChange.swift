@@ -1,0 +1,81 @@
+import Workspace
+import Estate
+package import Planning
+package import Systems
+
+/// Plans or applies the estate. Servers that are missing are ordered first.
+package struct EstateChange: Workflow {
+    package let context: OperationContext
+    let selection: Selection
+    /// The hosts to connect to; all when it is empty.
+    let hostNames: [String]
+    let takesOver: Bool
+
+    package init(_ context: OperationContext, selection: Selection, hostNames: [String], takesOver: Bool) {
+        self.context = context
+        self.selection = selection
+        self.hostNames = hostNames
+        self.takesOver = takesOver
+    }
+
+    package struct Preview: Sendable {
+        package var plan: Plan
+        /// While servers are missing, only their order can be planned.
+        package var servers: ServerPlan?
+    }
+
+    package func preview() async throws -> Preview {
+        let first = try await workspace.intent(selection)
+        if let servers = try await missingServers(of: first.estate)?.servers {
+            return Preview(plan: servers.plan, servers: servers)
+        }
+        let intent = try await completed(first)
+        return try await connections.withAll(intent.estate.chosen(hostNames)) { hosts in
+            Preview(plan: try await Survey.make(intent, hosts: hosts).plan)
+        }
+    }
+
+    /// - Parameter timeout: the seconds that a stack gets to become healthy.
+    package func apply(timeout: Int) async throws {
+        let first = try await workspace.intent(selection)
+        let isAgreed = try await orderServers(of: first.estate)
+        let intent = try await completed(first)
+        try await connections.withAll(intent.estate.chosen(hostNames)) { hosts in
+            try await ApplyRun(
+                context: isAgreed ? context.agreed : context,
+                intent: intent,
+                sessions: hosts,
+                timeout: timeout
+            ).perform(what: "trivet apply")
+        }
+        workspace.tellOfClosedDoors()
+        if selection.hasEstate, selection.has(StacksSystem.name) { workspace.forgetWhatRan() }
+    }
+
+    /// - Returns: whether the operator's agreement also covers the plan for the hosts.
+    private func orderServers(of estate: Estate) async throws -> Bool {
+        guard let missing = try await missingServers(of: estate) else { return false }
+        let plan = missing.servers.plan
+        guard plan.obstacles.isEmpty else { throw Failures(all: plan.obstacles) }
+        say(dialogue.text(ofOrder: missing.servers))
+        // If every host is new, a second plan cannot put anything at risk.
+        let isAllNew = !takesOver && plan.steps.count { $0.change.action == .create } == estate.hosts.count
+        try dialogue.agree(
+            isAllNew ? "Order them, and apply the estate to them?" : "Order this?",
+            otherwise: "nothing was ordered"
+        )
+        try await missing.account.provide(missing.servers.orders)
+        return isAllNew
+    }
+
+    private func missingServers(of estate: Estate) async throws -> ServerAccount.Missing? {
+        try await ServerAccount.missing(in: context, estate.chosen(hostNames), selection)
+    }
+
+    /// Asking the cloud may have revealed the addresses of servers, so the estate is then read again.
+    private func completed(_ first: Design) async throws -> Design {
+        var intent = first.estate.cloud == nil ? first : try await workspace.intent(selection)
+        intent.takesOver = takesOver
+        return intent
+    }
+}

@@ -1,0 +1,94 @@
+import Workspace
+import Estate
+import Platform
+import Planning
+import Systems
+
+/// Puts a new machine in the place of a dead host.
+package struct HostSuccession: Workflow {
+    package let context: OperationContext
+    let name: String
+    /// Whether the new machine is ordered at the estate's cloud.
+    let isOrdered: Bool
+    let fingerprint: String?
+    let timeout: Int
+
+    package init(_ context: OperationContext, name: String, isOrdered: Bool, fingerprint: String?, timeout: Int) {
+        self.context = context
+        self.name = name
+        self.isOrdered = isOrdered
+        self.fingerprint = fingerprint
+        self.timeout = timeout
+    }
+
+    package func run() async throws {
+        let account = isOrdered ? try await ServerAccount.of(context) : nil
+        // A machine that an earlier run has ordered is pinned by this.
+        let isUnfinished =
+            try await account?.servers().contains { $0.isOwn && $0.host == name && $0.entered == nil } ?? false
+        let host = try workspace.estate().chosen(name)
+        guard case .remote = host.ssh else {
+            throw Failure(.invalid, "it is this very machine, which cannot be another", host: name)
+        }
+        guard isOrdered == (host.server != nil) else {
+            throw Failure(
+                .invalid,
+                isOrdered ? "it has no `server:` to order" : "its next server must be ordered",
+                host: name,
+                next: isOrdered ? "leave out --new" : "add --new"
+            )
+        }
+        let intent = try await workspace.intent()
+        let isTrusted = try await connections.withAll(intent.estate.hosts) { sessions in
+            guard !sessions.reachable.contains(name) else { return true }
+            _ = try await look(intent, sessions)
+            return false
+        }
+        if let account, !isTrusted || isUnfinished {
+            try await account.replace(host)
+        } else if !isTrusted {
+            try await NewMachine(context: context, name: name, fingerprint: fingerprint).trust(host)
+        }
+        let located = isOrdered ? try await workspace.intent() : intent
+        try await connections.withAll(located.estate.hosts) { sessions in
+            if let failure = sessions.failures.first(where: { $0.host == name }) { throw failure }
+            try await replace(located, sessions)
+        }
+    }
+
+    /// - Returns: what is left of the dead machine.
+    private func look(_ intent: Design, _ sessions: any OpenHosts) async throws -> [String] {
+        let goal = HostReplacer.goal(of: intent)
+        let replacement = HostReplacement(host: name, hasCeph: goal != nil)
+        let seen = await HostReplacer.see(name, goal: goal, hosts: sessions)
+        if let refusal = replacement.refusal(seen) { throw refusal }
+        return replacement.remains(seen)
+    }
+
+    private func replace(_ intent: Design, _ sessions: any OpenHosts) async throws {
+        let remains = try await look(intent, sessions)
+        let replacement = HostReplacement(host: name, hasCeph: intent.estate.storage.engine == .ceph)
+        // The dead machine may have been just as small, and an outage is no time to refuse its successor.
+        var intent = intent
+        intent.selection.allowsLowMemory = true
+        var run = ApplyRun(context: context, intent: intent, sessions: sessions, timeout: timeout)
+        run.confirmation = .name(name)
+        run.review = { plan in
+            guard remains.isEmpty, replacement.isDone(plan) else { return }
+            throw replacement.isAlive
+        }
+        announce(remains, hasCeph: replacement.hasCeph)
+        try await run.perform(what: "trivet host replace")
+        say(
+            "\(name) is replaced." + (replacement.hasCeph ? " `trivet storage` shows how its copies are made." : "")
+        )
+    }
+
+    private func announce(_ remains: [String], hasCeph: Bool) {
+        guard !remains.isEmpty else { return say("Nothing of an earlier \(name) is left to remove.\n") }
+        say("Of the dead \(name) will be removed:")
+        for thing in remains { say("    \(thing)") }
+        let lost = hasCeph ? "What its own disk held beside Ceph's" : "What its own disk held, its volumes among it,"
+        say("\(lost) is gone with it.\n")
+    }
+}

@@ -1,0 +1,61 @@
+package import Systems
+import Planning
+
+extension UpdateClient {
+    /// Updates a unit now, and waits for the result.
+    package func take(_ unit: UpdateStatus) async throws -> UpdateStatus {
+        if unit.state == .unknown {
+            throw Failure(
+                .unreachable,
+                "\(unit.name): \(unit.reason ?? "")",
+                next: "trivet update \(unit.name) --check"
+            )
+        }
+        guard let new = unit.new else { return unit }
+        say("\(unit.name): \(new.change)")
+        if unit.state != .updating {
+            if let caution = unit.state == .refused ? unit.reason : new.caution {
+                say("  ! \(caution)")
+                try dialogue.agree(
+                    "Update it all the same?",
+                    otherwise: "\(unit.name) was not updated"
+                )
+            }
+            try await order(.now, unit.name, image: new.image)
+        }
+        let after = try await follow(unit.name)
+        guard after.image != new.image else { return after }
+        let isTried = after.last?.to == new.image
+        let isStranded = isTried && after.last?.isStranded == true && after.last?.mark != nil
+        throw Failure(
+            .failed,
+            "\(unit.name) was not updated",
+            words: isTried ? after.last?.outcome : after.reason,
+            next: isStranded
+                ? "trivet update back \(unit.name) --with-data"
+                : "trivet \(isTried ? "logs" : "update") \(unit.name)"
+        )
+    }
+
+    package func skip(_ name: String) async throws {
+        let unit = try await unit(name, otherwise: "no image that waits") {
+            $0.new != nil && $0.state != .updating
+        }
+        try await order(.skip, unit.name, image: unit.new?.image ?? "")
+        say(
+            "\(unit.name) skips \(unit.new?.change ?? ""); `trivet update \(unit.name) --now` takes it after all"
+        )
+    }
+
+    package func rollBack(_ name: String, withData: Bool) async throws {
+        let unit = try await unit(name, otherwise: "had no update since its image was deployed") {
+            $0.last != nil
+        }
+        guard let last = unit.last else { return }
+        if withData, let mark = last.mark {
+            return try await DataRollback(context: context, unit: unit, last: last, point: mark).run(on: hosts)
+        }
+        try await goBack(unit.name, from: last)
+        say("\(unit.name) runs the image that it had before \(LocalTime.text(last.began))")
+    }
+}

@@ -1,0 +1,85 @@
+import Trust
+import Workspace
+import Systems
+import FoundationEssentials
+import Planning
+import Estate
+import Hosts
+
+/// Builds a directory's Dockerfile on a host, and pushes the image to the estate's registry.
+package struct ImageBuild: Workflow {
+    package let context: OperationContext
+    let directory: String
+    var tag: String?
+    var file: String?
+    /// The values of `--build-arg`.
+    var arguments: [String] = []
+    /// Further options for `docker build`.
+    var options: [String] = []
+    var host: String?
+
+    package init(
+        _ context: OperationContext,
+        directory: String,
+        tag: String? = nil,
+        file: String? = nil,
+        arguments: [String] = [],
+        options: [String] = [],
+        host: String? = nil
+    ) {
+        self.context = context
+        self.directory = directory
+        self.tag = tag
+        self.file = file
+        self.arguments = arguments
+        self.options = options
+        self.host = host
+    }
+
+    private struct Request {
+        var source: BuildSource
+        var image: OwnImage
+    }
+
+    package func run() async throws -> PushedImage {
+        let estate = try workspace.estate()
+        let request = try request(in: estate, files: workspace.guardedFiles)
+        let source = request.source
+        let image = request.image
+        let values = try BuildArguments(arguments, environment: ProcessInfo.processInfo.environment)
+        let own = workspace.beside.map { "\(workspace.directory)/\($0)" } + [workspace.key.path]
+        let files = try source.context(neverSending: own)
+        let builder = try await ImageHost.find(host, in: context, isBuilder: true)
+        tell(files, to: builder.host)
+        let secrets = estate.registries.isEmpty ? [:] : try await workspace.store.load()
+        let login = Logins.configuration(estate.registries, secrets: secrets)?.reveal()
+        let delivery = ImageDelivery(context, host: builder, image: image)
+        let build = ImageScript.Build(image: image.name, file: source.name, options: values.options + options)
+        try await delivery.build(build, from: source.entries(login: login) + values.entries + files.entries)
+        return delivery.pushed
+    }
+
+    /// - Throws: all that is wrong with what was typed.
+    private func request(in estate: Estate, files: GuardedFiles) throws -> Request {
+        let source = Result { try BuildSource(directory, file: file, files: files) }
+        let image = Result {
+            guard let name = try tag ?? source.map(\.imageName).get() else {
+                throw Failure(.invalid, "the directory has no name for the image", next: "say it: --tag NAME")
+            }
+            return try OwnImage(named: name, in: estate)
+        }
+        if tag != nil, case .failure(let first) = source, case .failure(let second) = image {
+            throw Failures(all: [first, second].map { Failure.of($0) })
+        }
+        return try Request(source: source.get(), image: image.get())
+    }
+
+    private func tell(_ files: BuildContext, to host: Host) {
+        if !files.own.isEmpty {
+            say("left out, as the estate's own: \(files.own.joined(separator: ", "))")
+        }
+        let isLarge = files.size > 100 << 20
+        let hint = isLarge ? ", with \(files.largest); what the image does not need may stand in .dockerignore" : ""
+        say("sending \(directory) to \(host.name): \(ByteCount.text(files.size))\(hint)")
+    }
+}

@@ -1,0 +1,139 @@
+import Trust
+import Workspace
+import Escaping
+import Estate
+import Import
+import Systems
+import Planning
+import FoundationEssentials
+
+/// Moves an adopted application from its old server into the estate, or back.
+package struct ApplicationMove: Workflow {
+    package let context: OperationContext
+    /// The old server's login, if it is not the stack's `from`.
+    let from: String?
+    let back: Bool
+    /// The seconds that the application's pages get to respond.
+    let timeout: Int
+
+    package init(_ context: OperationContext, from: String?, back: Bool, timeout: Int) {
+        self.context = context
+        self.from = from
+        self.back = back
+        self.timeout = timeout
+    }
+
+    package func move(_ app: String, onlyCopy: Bool) async throws {
+        let link = try await link(app)
+        let target = back ? "at \(link.login)" : "here"
+        try await link.open()
+        guard try await link.perform("look").last != "place: \(back ? "there" : "here")" else {
+            return say("\(app) runs \(target).")
+        }
+        let data = (link.plan.folders.map(\.path) + link.plan.databases).joined(separator: ", ")
+        if back {
+            try dialogue.agree(
+                "Replace \(data) \(target) by what is here?",
+                otherwise: "nothing was changed"
+            )
+        }
+        if !back { try await bringImages(link) }
+        say("copying while \(app) runs: \(data)")
+        try await link.perform("warm")
+        for decision in link.plan.decisions + link.unforwardedNames where !back { say("  ! \(decision)") }
+        guard !onlyCopy else { return say("\(app) runs on where it is; without --warm it moves.") }
+        try dialogue.agree(
+            "Stop \(app), and start it \(target)?",
+            otherwise: "\(app) runs on where it is; the copy stays for the next time"
+        )
+        try await link.perform("cut_over")
+        if link.estate.backup != nil, !back {
+            _ = try? await BackupClient(context).wish(
+                link.plan.databases.map { BackupItem(.database, $0) }
+                    + link.plan.folders.map { BackupItem(.volume, $0.volume) }
+            )
+        }
+        say(
+            "\(app) runs \(target). "
+                + (back
+                    ? "Its names must lead there in the DNS."
+                    : "Try it, then change its names in the DNS; `trivet move \(app) --back` is the way back.")
+        )
+    }
+
+    package func endLink() async throws {
+        try dialogue.agree(
+            "Visitors who still come to the old server get errors from then on. End the link?",
+            otherwise: "it stays"
+        )
+        let link = try await OldLink(from ?? "", context)
+        // The link stays while a database follows, so it is restricted first. A failure of that must not prevent its removal.
+        try? await link.restrictEarlierLinks()
+        try await link.perform("unlink")
+        say("The link is gone. Remove `from:` from the stacks that have moved.")
+    }
+
+    private func link(_ app: String) async throws -> OldLink {
+        let known = try workspace.estate()
+        guard let stack = known.stack(named: app), let login = from ?? stack.from else {
+            throw Failure.unknown(
+                "no stack has an old server and the name",
+                [app],
+                among: known.stacks.filter { $0.from != nil }.map(\.name),
+                listing: "trivet adopt USER@OLD"
+            )
+        }
+        let file = Paths.join(Paths.directory(of: stack.compose), MovePlan.file)
+        guard var plan = try? JSONDecoder().decode(MovePlan.self, from: Data((workspace.files.text(file) ?? "").utf8))
+        else {
+            throw Failure(
+                .invalid,
+                "\(file) is missing or damaged",
+                next: "take it from version control, or remove the stack and `trivet adopt \(login)`"
+            )
+        }
+        plan.revealCron(of: stack, secrets: try await workspace.store.load())
+        guard plan.faults.isEmpty else {
+            throw InvalidEstate(
+                faults: plan.faults.map { Fault(file: file, problem: $0, remedy: "correct or remove that entry") }
+            )
+        }
+        guard known.hosts.count == 1 || known.storage.engine == .ceph || plan.folders.isEmpty else {
+            throw Failure(
+                .refused,
+                "each host has volumes of its own",
+                next: "hold the stack on one host by a constraint, and use `trivet volume copy --exact --host NAME`"
+            )
+        }
+        var link = try await OldLink(login, context)
+        (link.app, link.plan, link.isBack, link.timeout) = (app, plan, back, max(1, min(timeout, 86_400)))
+        return link
+    }
+
+    /// To the registry, into the paused services, and to all hosts: none of it belongs into the outage.
+    private func bringImages(_ link: OldLink) async throws {
+        let app = link.app
+        if let image = link.plan.build, let compose = link.estate.stack(named: app)?.compose {
+            let directory = Paths.join(workspace.directory, Paths.directory(of: compose))
+            let pushed = try await ImageBuild(
+                context,
+                directory: directory,
+                tag: image,
+                host: link.estate.hosts[0].name
+            ).run()
+            say("pushed \(pushed.image) from \(pushed.host)")
+        }
+        try await link.perform("fetch_images")
+        try await Deployment(context.agreed).deploy(app)
+        let images = try await workspace.intent().stacks.filter { $0.name == app }.flatMap(\.services).map(\.image)
+            .unique
+        // An image that needs a login is left to Swarm.
+        try await connections.withAll(link.estate.hosts) { sessions in
+            for image in images {
+                _ = await sessions.each {
+                    try await sessions.run(Command("docker", ["pull", "--quiet", image], timeout: 900), on: $0)
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,39 @@
+import Trust
+import Workspace
+import Escaping
+package import Import
+import Hosts
+
+/// Reads an old server, and writes its applications into the estate.
+package struct ServerAdopter: Workflow {
+    package let context: OperationContext
+
+    package init(_ context: OperationContext) { self.context = context }
+
+    package func adopt(_ login: String) async throws -> Adoption {
+        _ = try await workspace.intent()
+        let link = try await OldLink(login, context)
+        say("reading \(login), and the sizes of its directories")
+        let adoption = try await Adoption(
+            link.read("everything"),
+            login: login,
+            estate: link.estate,
+            text: workspace.text(),
+            source: workspace.files,
+            secrets: workspace.store.load()
+        )
+        try await write(adoption)
+        return adoption
+    }
+
+    /// The estate file comes last: until then the same command can be run again.
+    private func write(_ adoption: Adoption) async throws {
+        let stacks = ConfinedDirectory(workspace.absolute("stacks"))
+        for (path, text) in adoption.files { try stacks.write(text, to: Paths.rest(of: path, behind: "stacks")) }
+        if !adoption.secrets.isEmpty {
+            try await workspace.store.update { $0.merge(adoption.secrets) { old, _ in old } }
+        }
+        try ConfinedDirectory(workspace.directory).write(adoption.report, to: "MOVING.md")
+        try workspace.write(adoption.estateText)
+    }
+}

@@ -1,0 +1,34 @@
+import Estate
+import Workspace
+import AgentAPI
+import Planning
+package import Systems
+
+/// Runs a job now, and waits for its end.
+package struct JobStarter: Workflow {
+    package let context: OperationContext
+
+    package init(_ context: OperationContext) { self.context = context }
+
+    package func run(_ name: String) async throws -> JobRun {
+        try await connections.withAll(try workspace.draft().hosts) { sessions in
+            guard let manager = SwarmState.manager(among: sessions, seen: await SwarmState.read(sessions)) else {
+                throw Failure(.unreachable, "no Swarm manager with a quorum can be seen", next: "trivet status")
+            }
+            var run = try await sessions.ask(
+                JobsAPI.run.filling(name),
+                of: [manager]
+            )
+            if run.state == .running { say("\(name) runs, and goes on if you stop waiting") }
+            while run.state == .running {
+                try await time.sleep(.seconds(1))
+                let jobs = try await sessions.ask(JobsAPI.estate)
+                guard let now = jobs.flatMap(\.runs).first(where: { $0.job == name && $0.id == run.id }) else {
+                    throw Failure(.failed, "the run of \(name) was removed", next: "trivet jobs \(name)")
+                }
+                run = now
+            }
+            return run
+        }
+    }
+}

@@ -1,0 +1,58 @@
+import Workspace
+import Estate
+import EngineTypes
+import Planning
+import Trust
+import Systems
+
+/// Removes expired backups. Where hosts may only add, it does so from this machine with the recovery sheet's key.
+package struct BackupTidying: Workflow {
+    package let context: OperationContext
+    /// The IDs of further backups to remove.
+    let ids: [String]
+
+    package init(_ context: OperationContext, ids: [String]) {
+        self.context = context
+        self.ids = ids
+    }
+
+    package func run() async throws {
+        let client = BackupClient(context)
+        let known = try workspace.estate()
+        let chosen = try await choose(client)
+        if let spec = known.backup, spec.appendOnly {
+            if case .rest = spec.target {
+                throw Failure(
+                    .refused,
+                    "a server that only adds removes nothing for anybody",
+                    next: "on its own machine: restic -r DIRECTORY forget --prune --keep-within 30d"
+                )
+            }
+            let (source, line) = (try await RecoverySource(spec, context), try await RecoveryLine())
+            try await client.admit(line)
+            try await source.tidy(BackupSettings(spec, estate: known.name), removing: chosen, line)
+        } else if !chosen.isEmpty {
+            try await client.run(Command(BackupsSystem.program, ["forget"] + chosen, timeout: 300))
+        }
+        // Where hosts may not remove anything they see for themselves that nothing is left.
+        try await client.perform(.tidy).check()
+        say("done")
+    }
+
+    /// Their whole IDs, once somebody has agreed.
+    private func choose(_ client: BackupClient) async throws -> [String] {
+        guard !ids.isEmpty else { return [] }
+        let all = try await client.snapshots()
+        let chosen = try ids.map { id in
+            guard id.count >= 8, let one = all.first(where: { $0.id.hasPrefix(id) }) else {
+                throw Failure(.invalid, "there is no backup `\(id)`", next: "`trivet backup list` shows all")
+            }
+            return one
+        }
+        for one in chosen { say("  - \(one.tags.joined(separator: " ")) of \(LocalTime.text(one.time))") }
+        guard dialogue.assumeYes || dialogue.isInteractive && dialogue.confirm("Remove it for good?") else {
+            throw Failure(.declined, "nothing was removed", next: "add --yes where nobody can be asked")
+        }
+        return chosen.map(\.id)
+    }
+}

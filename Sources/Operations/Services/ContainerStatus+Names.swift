@@ -1,0 +1,16 @@
+import Systems
+
+extension ContainerStatus {
+    package var shortName: String { Self.short(name) }
+
+    /// Swarm adds the task's long identifier to a container's name; nobody reads it.
+    package static func short(_ name: String) -> String {
+        let parts = name.split(separator: ".")
+        return parts.count == 3 && parts[2].count == 25 ? "\(parts[0]).\(parts[1])" : name
+    }
+
+    package func matches(_ word: String) -> Bool {
+        guard !word.isEmpty else { return false }
+        return [stack, service, owner, host, name, shortName].contains(word) || (word.count >= 6 && id.hasPrefix(word))
+    }
+}

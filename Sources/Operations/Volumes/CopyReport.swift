@@ -1,0 +1,65 @@
+import Estate
+import Synchronization
+import Systems
+
+/// What rsync says, for people: files, bytes and rate while it runs.
+final class CopyReport: Sendable {
+    private struct Count {
+        var files = 0
+        var bytes = 0
+    }
+
+    private struct State {
+        var what = "copying"
+        /// Of all passes before this one.
+        var done = Count()
+        var now = Count()
+        var changes = 0
+        var words: [String] = []
+
+        var total: Count { Count(files: done.files + now.files, bytes: done.bytes + now.bytes) }
+    }
+    private let state = Mutex(State())
+    let line: any ProgressLine
+
+    init(line: any ProgressLine) { self.line = line }
+
+    /// Things that were not as they are at the source, times of directories aside.
+    var changes: Int { state.withLock { $0.changes } }
+    var words: String { state.withLock { $0.words.joined(separator: "\n") } }
+
+    var summary: String {
+        let total = state.withLock { $0.total }
+        return "\(total.files) file\(total.files == 1 ? "" : "s") sent, \(ByteCount.text(total.bytes))"
+    }
+
+    func begin(_ what: String) {
+        state.withLock { state in
+            state.what = what
+            state.done = state.total
+            state.now = Count()
+        }
+    }
+
+    func read(_ line: String) {
+        let (progress, rest) = CopyProgress.parts(of: line)
+        if let progress { show(progress) }
+        guard let line = rest else { return }
+        state.withLock { state in
+            if let isChange = CopyChange.isChange(line) {
+                state.changes += isChange ? 1 : 0
+            } else {
+                state.words = Array((state.words + [line]).suffix(8))
+            }
+        }
+    }
+
+    private func show(_ progress: CopyProgress) {
+        let what = state.withLock { state in
+            state.now = Count(files: max(state.now.files, progress.files), bytes: progress.bytes)
+            return state.what
+        }
+        let left = progress.left.map { ", \($0) to look at" } ?? ""
+        line.show("\(what): \(progress.files) files, \(ByteCount.text(progress.bytes)), \(progress.rate)\(left)")
+    }
+}

@@ -1,0 +1,42 @@
+internal import Escaping
+internal import Estate
+package import FoundationEssentials
+package import Planning
+
+/// What hosts run to put data back to a restore point.
+extension RestorePoint {
+    /// Makes a volume of the snapshot. It gets its name only when it is whole.
+    package func copying(_ volume: String, to copy: String) -> Command {
+        let script = """
+            cd \(VolumeConfig.root)
+            [ ! -d "volumes/$3" ] || exit 0
+            [ -d "volumes/$1/.snap/$2" ]
+            mkdir -p -m 700 .making
+            rsync -aHAXS --numeric-ids --delete "volumes/$1/.snap/$2/" ".making/$3"
+            sh -c "$4" ".making/$3" 0
+            sync -f ".making/$3"
+            mv -T ".making/$3" "volumes/$3"
+            """
+        let arguments = [volume, snapshot, copy, CopiedFiles.handOver]
+        return Command("sh", ["-ec", script, "trivet-copy"] + arguments, timeout: 86_400)
+    }
+
+    package func changedFiles(of volume: String, since: Date) -> Command {
+        let script = #"cd "$0" && find . -type f -newerct "@$1" -printf '%P\n' | head -n 10008"#
+        return Command(
+            "sh",
+            ["-c", script, "\(VolumeConfig.root)/volumes/\(volume)", "\(Int(since.timeIntervalSince1970) - 1)"],
+            timeout: 600
+        )
+    }
+
+    /// MariaDB forgets the times of writes when it restarts.
+    package func changedTables(of database: String) -> Command {
+        let since = "FROM_UNIXTIME(\(Int(time.timeIntervalSince1970)))"
+        return DatabaseCommands.run(
+            Secret(
+                "SELECT table_name FROM information_schema.tables WHERE table_schema = \(Quote.sqlString(database)) AND (create_time >= \(since) OR update_time >= \(since)) ORDER BY 1"
+            )
+        )
+    }
+}

@@ -1,0 +1,127 @@
+import Engines
+import Escaping
+import EngineTypes
+package import Systems
+package import Planning
+import Synchronization
+import FoundationEssentials
+import Hosts
+import Estate
+import Trust
+
+extension Workspace {
+    /// The estate with its stacks and secrets, ready to be planned.
+    ///
+    /// - Throws: ``InvalidEstate`` with every fault of every file.
+    package func intent(_ selection: Selection = Selection()) async throws -> Design {
+        let secrets = try await store.load()
+        let read = ReadFiles(from: files)
+        let checked = EstateCheck.check(
+            estateText: try text(),
+            file: file,
+            files: read.source,
+            secretNames: Set(secrets.keys),
+            values: secrets
+        )
+        guard checked.faults.isEmpty, let estate = checked.estate.map(located) else {
+            throw InvalidEstate(faults: checked.faults)
+        }
+        let authority = try Authority(directory: directory, secrets: secrets)
+        // Through what remembers them: with `directory` they come back after a loss.
+        let named: [String: String] = try [estate.edge.acme?.root].compactMap(\.self).reduce(into: [:]) {
+            $0[$1] = try read.source.text($1)
+        }
+        var design = Design(
+            estate: estate,
+            stacks: continued(checked.stacks),
+            certificates: try authority.certificates(for: estate),
+            logins: Logins.configuration(estate.registries, secrets: secrets),
+            passwords: passwords(of: estate, secrets),
+            files: named,
+            directory: estate.backup == nil ? [:] : await kept(with: read.texts, secrets),
+            cloudflare: estate.edge.cloudflare.map { cloudflare($0, secrets) },
+            selection: selection
+        )
+        design.send = { [connector] source, script, host in
+            let receiver = connector.command(for: host, script: script)
+            return try await Shell.run(VolumeSeeding.sending(absolute(source), to: receiver))
+        }
+        return design
+    }
+
+    /// Of an estate that is recovered each service's image with its digest, as it ran last.
+    package static let lastImages = "last-images.json"
+
+    /// What ran in the same version runs again, and not what its tag leads to by now.
+    private func continued(_ stacks: [Stack]) -> [Stack] {
+        let text = HostFile.text("\(directory)/\(Self.lastImages)") ?? "{}"
+        let running = (try? JSONDecoder().decode([String: String].self, from: Data(text.utf8))) ?? [:]
+        return stacks.map { stack in
+            var stack = stack
+            for index in stack.services.indices {
+                let service = stack.services[index]
+                guard let last = running["\(stack.name)_\(service.name)"].map(ImageReference.origin) else { continue }
+                let (old, new) = (ImageReference(last), ImageReference(service.image))
+                if service.accepts(old), old.digest != nil, new.digest == nil { stack.services[index].lastImage = last }
+            }
+            return stack
+        }
+    }
+
+    /// Once the stacks run, the hosts know it.
+    package func forgetWhatRan() { try? FileManager.default.removeItem(atPath: "\(directory)/\(Self.lastImages)") }
+
+    /// `TRIVET_CLOUDFLARE` names another server, for rehearsals.
+    private func cloudflare(_ spec: CloudflareSpec, _ secrets: [String: Secret]) -> Cloudflare.Client {
+        Cloudflare.Client(
+            account: spec.account,
+            token: secrets[spec.token.name]?.reveal() ?? "",
+            address: ProcessInfo.processInfo.environment["TRIVET_CLOUDFLARE"] ?? Cloudflare.address
+        ) { seconds in
+            say("Cloudflare's rate limit is reached: waiting \(seconds) s")
+            return (try? await Task.sleep(for: .seconds(seconds))) != nil
+        }
+    }
+
+    /// All by which the estate could be applied from another machine. What lies outside of its directory is not kept.
+    private func kept(with read: [String: String], _ secrets: [String: Secret]) async -> [String: String] {
+        let own = read.filter { path, _ in Paths.staysInside(path) }
+        var all = beside.reduce(into: own) { $0[$1] = HostFile.text("\(directory)/\($1)") }
+        all[EstateSeal.name] = await seal(secrets)?.text(of: all)
+        return all
+    }
+
+    /// Where several operators apply the estate, those of the recovery sheets count: their own would differ.
+    private func seal(_ secrets: [String: Secret]) async -> EstateSeal? {
+        if let shared = EstateSeal(secrets) { return shared }
+        guard !store.isShared else { return nil }
+        return (try? await RecoveryLine()).map(EstateSeal.init)
+    }
+
+    private func passwords(of estate: Estate, _ secrets: [String: Secret]) -> [String: Secret] {
+        let users = estate.database?.allUsers.map(\.password) ?? []
+        let others = (estate.monitoring?.secrets ?? []) + [estate.backup?.password].compactMap(\.self)
+        let names = Set((users + others).map(\.name))
+        return secrets.filter { names.contains($0.key) }
+    }
+}
+
+/// Remembers what was read.
+private final class ReadFiles: Sendable {
+    private let all = Mutex<[String: String]>([:])
+    private let origin: FileSource
+
+    init(from origin: FileSource) { self.origin = origin }
+
+    var texts: [String: String] { all.withLock { $0 } }
+
+    var source: FileSource {
+        var source = origin
+        source.read = { [self] path in
+            let text = try origin.read(path)
+            if let text { all.withLock { $0[path] = text } }
+            return text
+        }
+        return source
+    }
+}

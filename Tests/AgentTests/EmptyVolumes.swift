@@ -1,0 +1,13 @@
+import Estate
+import Planning
+import Systems
+import DataStores
+
+/// A plain directory without any volume.
+struct EmptyVolumes: LocalVolumes {
+    func config() -> VolumeConfig { VolumeConfig(engine: .directory) }
+    func list(within seconds: Double) -> [String] { [] }
+    func makeSnapshot(_ snapshot: String, of name: String) throws {
+        throw Failure(.invalid, "there is no volume \(name)")
+    }
+}

@@ -1,0 +1,56 @@
+import Workspace
+import Import
+import Estate
+import FoundationEssentials
+import Hosts
+import Planning
+import Testing
+
+@testable import Operations
+
+struct AddTests {
+    @Test(arguments: [
+        (
+            "https://github.com/ann/apps/blob/main/wiki/compose.yaml#L3",
+            "https://raw.githubusercontent.com/ann/apps/main/wiki/compose.yaml"
+        ),
+        ("https://github.com/ann/wiki", "https://raw.githubusercontent.com/ann/wiki/HEAD"),
+        ("https://git.example/ann/apps/-/blob/main/Wiki.yml", "https://git.example/ann/apps/-/raw/main/Wiki.yml"),
+    ])
+    func `the address of a page leads to its file, which names the stack`(page: String, file: String) {
+        #expect(AddSource.raw(page) == file && StackAdder.name(of: file) == "wiki")
+    }
+
+    @Test func `what the Compose file needs is copied with it, and nothing else`() async throws {
+        let root = "/tmp/trivet-add-\(UUID().uuidString)"
+        defer { try? FileManager.default.removeItem(atPath: root) }
+        let files = [
+            "estate/trivet.yaml": "estate: tern\nhosts: { box: local }\n", "old/a.conf": "a", "old/wiki/pages/a": "a",
+            "old/wiki/notes": "a",
+            "old/wiki/compose.yaml": "services: { web: { image: a, volumes: ['../a.conf:/a', './pages:/b'] } }",
+        ]
+        for (path, text) in files { try HostFile.write("\(root)/\(path)", Array(text.utf8), owner: nil, group: nil) }
+        let workspace = try Workspace(named: "\(root)/estate")
+        let source = try AddSource("\(root)/old/wiki", allowing: ["\(root)/old/a.conf"], for: workspace)
+        let addition = StackAddition(
+            name: "site",
+            compose: try await source.composeFile(),
+            to: try workspace.estate(),
+            from: source.files,
+            answers: .init()
+        )
+        try await AddedStack(addition, from: source, into: workspace, secrets: [:]).write()
+        let copied = try await Shell.check(
+            Command("find", ["\(root)/estate/stacks/site", "-type", "f", "-printf", "%P\\n"])
+        )
+        #expect(copied.lines.sorted() == ["a.conf", "wiki/compose.yaml", "wiki/pages/a"])
+        #expect(try workspace.check(secrets: [:]).stacks.first?.volumes.map(\.seed) == ["stacks/site/wiki/pages"])
+
+        let foreign = try AddSource("https://apps.example/compose.yaml", for: workspace)
+        #expect(try foreign.files.read("/etc/passwd") == nil)
+        let failure = #expect(throws: Failure.self) {
+            try AddedStack(addition, from: foreign, into: workspace, secrets: [:])
+        }
+        #expect(failure?.what == "the downloaded file wants /etc/passwd from this machine")
+    }
+}

@@ -1,0 +1,40 @@
+import Hosts
+import Planning
+import Testing
+
+@testable import Operations
+
+@Suite struct `Programs in containers` {
+    @Test func `user, directory and variables stand before the container, and the program's own words behind`() throws {
+        let program = ContainerProgram(
+            container: "c1",
+            words: ["env", "--user", "x"],
+            user: "www-data",
+            directory: "/srv",
+            variables: try ContainerProgram.variables(["A=1 2", "HOME"], ["HOME": "/home/ann"])
+        )
+        #expect(
+            program.command(isInteractive: true).arguments == [
+                "exec", "-it", "--user", "www-data", "--workdir", "/srv", "--env", "A=1 2", "--env", "HOME=/home/ann",
+                "c1",
+                "env", "--user", "x",
+            ]
+        )
+        #expect(throws: Failure.self) { try ContainerProgram.variables(["NOWHERE"], [:]) }
+    }
+
+    @Test func `that the container does not have the program is told on standard error, with 127`() async throws {
+        let words =
+            #"OCI runtime exec failed: exec failed: exec: "nosuch": executable file not found in $PATH: unknown"#
+        let docker = "printf '%s\\r\\n' '\(words)'; exit 126"
+        let result = try await Shell.run(ContainerProgram.sorting("sh", ["-c", docker]))
+        #expect(result.status == 127 && result.output.isEmpty && result.errors.contains("nosuch"))
+    }
+
+    @Test func `what a program says and how it ends is passed on as it is`() async throws {
+        var command = ContainerProgram.sorting("sh", ["-c", "cat; echo no >&2; exit 7"])
+        command.input = "a\n\nb"
+        let result = try await Shell.run(command)
+        #expect(result == CommandResult(status: 7, output: "a\n\nb", errors: "no\n"))
+    }
+}

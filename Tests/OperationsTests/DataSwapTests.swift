@@ -1,0 +1,129 @@
+import DataStores
+import Planning
+import Systems
+import Testing
+
+@testable import Operations
+
+@Suite struct `Replacing a volume` {
+    private static let outcome = "site_pages is replaced; `trivet volume replace site_pages old` undoes it"
+
+    private static func estate(_ set: (inout FakeEstate.State) -> Void = { _ in }) -> FakeEstate {
+        FakeEstate { state in
+            state.volumes = ["site_pages", "copy"]
+            state.services = ["site_web": .init(replicas: 2, volume: "site_pages")]
+            set(&state)
+        }
+    }
+
+    private static func replace(
+        _ estate: FakeEstate,
+        stopping: @escaping @Sendable () -> Bool = { false }
+    ) async throws -> String {
+        let bench = try await Workbench()
+        let access = try EstateClient(bench.context(estate)).storeAccess(through: estate, stopping: stopping)
+        let replacement = Replacement(name: "site_pages", other: "copy", aside: "old")
+        return try await DataSwap(
+            store: VolumeStore(),
+            replacement: replacement,
+            access: access,
+            timeout: .seconds(300)
+        ).run()
+    }
+
+    private static func failures(_ body: () async throws -> String) async -> [Failure] {
+        do {
+            _ = try await body()
+            return []
+        } catch { return (error as? Failures)?.all ?? [Failure.of(error)] }
+    }
+
+    @Test func `each step is told, and what is waited for`() async throws {
+        let estate = Self.estate { $0.usedFor = 2 }
+        #expect(try await Self.replace(estate) == Self.outcome)
+        #expect(
+            estate.said == [
+                "site_web is stopped; should this be cut off, `trivet apply` starts it",
+                "copy takes the place of site_pages", "waiting: the volume site_pages is used by a container",
+                "site_web runs again",
+            ]
+        )
+        #expect(estate.now.volumes == ["site_pages", "old"])
+        #expect(estate.now.services["site_web"]?.replicas == 2)
+    }
+
+    @Test(arguments: ["--replicas 0", "/v1/volumes/replace", "--replicas 2"], [true, false])
+    func `a lost answer does not stop it`(request: String, isDone: Bool) async throws {
+        let estate = Self.estate { $0.troubles = [(request, isDone ? .answerIsLost : .requestIsLost)] }
+        #expect(try await Self.replace(estate) == Self.outcome)
+        #expect(estate.now.volumes == ["site_pages", "old"])
+        #expect(estate.now.services["site_web"]?.replicas == 2)
+    }
+
+    @Test(arguments: ["--replicas 0", "/v1/volumes/replace", "--replicas 2"])
+    func `where the manager dies another host goes on`(request: String) async throws {
+        let estate = Self.estate { $0.troubles = [(request, .death("a"))] }
+        #expect(try await Self.replace(estate) == Self.outcome)
+        #expect(estate.now.volumes == ["site_pages", "old"])
+        #expect(estate.now.services["site_web"]?.replicas == 2)
+    }
+
+    @Test func `a name that is taken leaves all as it was, and the services run again`() async {
+        let estate = Self.estate { $0.volumes.insert("old") }
+        let failures = await Self.failures { try await Self.replace(estate) }
+        #expect(failures == [Failure(.invalid, "a volume old exists already")])
+        #expect(estate.now.volumes == ["site_pages", "copy", "old"])
+        #expect(estate.said.last == "site_web runs again")
+    }
+
+    @Test func `a service that does not start again is named, and that the volume is replaced`() async {
+        let estate = Self.estate()
+        let failures = await Self.failures {
+            try await Self.replace(estate) {
+                estate.change { $0.services["site_web"]?.isStuck = true }
+                return false
+            }
+        }
+        #expect(failures.map(\.kind) == [.timeout])
+        #expect(
+            failures.first?.what
+                == "the change of site_web is not complete: waiting for site_web 0 of 2 (no suitable node)"
+        )
+        #expect(estate.said.last == Self.outcome)
+    }
+
+    @Test func `Ctrl-C before the exchange starts the services again, and the same command finishes the work`()
+        async throws
+    {
+        let estate = Self.estate()
+        let failures = await Self.failures {
+            try await Self.replace(estate) { estate.now.services["site_web"]?.replicas == 0 }
+        }
+        #expect(failures.map(\.what) == ["stopped as you asked: site_pages was not replaced"])
+        #expect(failures.map(\.kind) == [.interrupted])
+        #expect(estate.now.volumes == ["site_pages", "copy"])
+        #expect(estate.said.last == "site_web runs again")
+        #expect(try await Self.replace(estate) == Self.outcome)
+    }
+
+    @Test(arguments: [("replacement", 2), ("", 0), (nil, 0)] as [(String?, Int)])
+    func `it starts a service that a cut-off replacement has stopped, but none that a rollback or a person has`(
+        hold: String?,
+        replicas: Int
+    ) async throws {
+        let estate = Self.estate { state in
+            state.services["site_web"]?.replicas = 0
+            state.services["site_web"]?.labels = ["trivet.paused": "2", "trivet.undoing": hold].compactMapValues(\.self)
+        }
+        #expect(try await Self.replace(estate) == Self.outcome)
+        #expect(estate.now.services["site_web"]?.replicas == replicas)
+    }
+
+    @Test func `after a cut-off run the same command says who still has no tasks`() async throws {
+        let estate = Self.estate { $0.services["site_web"]?.replicas = 0 }
+        #expect(try await Self.replace(estate) == Self.outcome)
+        #expect(
+            estate.said.first == "site_web has no tasks: `trivet apply` gives it those of its Compose file"
+        )
+    }
+}

@@ -1,0 +1,133 @@
+@testable import Commands
+import EngineTypes
+import FoundationEssentials
+import Planning
+import Platform
+import Systems
+import Testing
+
+@testable import Operations
+
+@Suite struct `What people name` {
+    private static func service(
+        _ name: String,
+        _ running: Int,
+        of desired: Int,
+        update: String? = nil,
+        _ problem: String? = nil,
+        paused: Int? = nil
+    ) -> ServiceStatus {
+        let parts = name.split(separator: "_").map(String.init)
+        return ServiceStatus(
+            id: name,
+            stack: parts[0],
+            service: parts[1],
+            image: "app:1",
+            running: running,
+            desired: desired,
+            update: update.map(Docker.UpdateState.init(name:)),
+            problem: problem,
+            paused: paused
+        )
+    }
+
+    private static func container(_ host: String, _ name: String, _ id: String, _ state: String = "running")
+        -> ContainerStatus
+    {
+        let parts = name.split { "_.".contains($0) }.map(String.init)
+        let isOfSwarm = parts.count > 2
+        return ContainerStatus(
+            host: host,
+            stack: isOfSwarm ? parts[0] : "",
+            service: isOfSwarm ? parts[1] : "",
+            id: id,
+            name: name,
+            image: "registry.internal:5000/weather/site:1@sha256:5ac3cf7ae5e1",
+            state: .init(name: state),
+            health: .healthy,
+            since: Date(timeIntervalSinceNow: -100),
+            ports: ["0.0.0.0:36296->80/tcp", "[::]:36296->80/tcp"]
+        )
+    }
+
+    private static let inventory = Inventory(
+        hosts: ["kestrel", "osprey"],
+        services: [
+            service("blog_web", 1, of: 1, update: "updating", "No such image: blog:2"),
+            service("guestbook_web", 0, of: 1, "No such image: app:1"),
+            service("site_feeder", 0, of: 0, paused: 1), service("site_web", 2, of: 2),
+        ],
+        containers: [
+            container("kestrel", "site_web.1.dxumsbd2b1zpubppb3vhu9gka", "aaaaaaaaaaaaaaaa"),
+            container("osprey", "site_web.2.dxumsbd2b1zpubppb3vhu9gkb", "bbbbbbbbbbbbbbbb"),
+            container("osprey", "by-hand", "cccccccccccccccc"),
+        ]
+    )
+
+    @Test(arguments: [
+        ("site_web", ["service=site_web"]), ("site", ["service=site_feeder", "service=site_web"]),
+        ("web", ["service=blog_web", "service=guestbook_web", "service=site_web"]),
+        ("site_web.2", ["service=site_web of site_web.2"]),
+        ("guestbook_web.1", ["service=guestbook_web of guestbook_web.1"]),
+        ("osprey", ["service=site_web on osprey", "container=cccccccccccccccc"]),
+        ("by-hand", ["container=cccccccccccccccc"]), ("bbbbbb", ["container=bbbbbbbbbbbbbbbb"]),
+    ])
+    func `a service, a stack, a replica, a host and a container have their logs`(name: String, logs: [String]) {
+        let found = Self.inventory.logs(of: [name]).map { log in
+            log.query + (log.source.map { " of \($0)" } ?? "") + (log.host.map { " on \($0)" } ?? "")
+        }
+        #expect(found == logs)
+    }
+
+    @Test func `a log that several names mean is read once`() {
+        let logs = Self.inventory.logs(of: ["osprey", "site_web", "site", "site_web.1"])
+        #expect(logs.map(\.query) == ["container=cccccccccccccccc", "service=site_web", "service=site_feeder"])
+        #expect(logs.allSatisfy { $0.host == nil && $0.source == nil })
+    }
+
+    @Test func `names that nothing has are refused together, with what was meant`() throws {
+        let failure = try #require(throws: Failure.self) {
+            try Self.inventory.check(["site_wbe", "osprey", "nonsense"])
+        }
+        #expect(failure.kind == .invalid)
+        #expect(failure.what == "there is no stack, service, host or container site_wbe, nonsense")
+        #expect(failure.next?.contains("did you mean `site_web`?") == true)
+    }
+
+    @Test func `a host that does not answer may run what is asked for`() throws {
+        var inventory = Self.inventory
+        inventory.missing = ["merlin": "no answer"]
+        try inventory.check(["by-other-hand"])
+    }
+
+    @Test(arguments: [
+        ("guestbook", ["no container of guestbook_web runs: No such image: app:1"]),
+        ("site", ["site_feeder is paused; `trivet service resume site_feeder` starts it"]),
+        ("blog_web", ["the update of blog_web does not get on: No such image: blog:2"]), ("site_web", []),
+    ])
+    func `what does not run as it should has a reason, also while it is updated`(name: String, words: [String]) {
+        #expect(Self.inventory.troubles(of: [name]).compactMap(\.trouble) == words)
+    }
+
+    @Test func `where a task that never started leaves nothing to show, that is a failure`() throws {
+        let never = Self.inventory.troubles(of: ["guestbook"])
+        let failure = try #require(throws: Failure.self) { try never.explain(isEmpty: true, to: FakeOperator()) }
+        #expect(failure.kind == .failed && failure.words == "No such image: app:1")
+        try never.explain(isEmpty: false, to: FakeOperator())
+        try Self.inventory.troubles(of: ["site_feeder"]).explain(isEmpty: true, to: FakeOperator())
+    }
+
+    @Test func `a container's row fits a terminal of 80 columns`() {
+        let table = Listing.table([ContainerStatus.columns] + Self.inventory.containers.map(\.cells))
+        #expect(table.split(separator: "\n").allSatisfy { $0.count <= 80 })
+        #expect(table.contains("  weather/site:1  ") && !table.contains("tcp"))
+    }
+
+    @Test func `a program runs in a container, not on a host, and a paused service says that it is`() throws {
+        #expect(try Self.inventory.container(toRunIn: "site_web").name.hasPrefix("site_web.1"))
+        let host = try #require(throws: Failure.self) { try Self.inventory.container(toRunIn: "osprey") }
+        #expect(host.next == "trivet host shell osprey")
+        let paused = try #require(throws: Failure.self) { try Self.inventory.container(toRunIn: "site_feeder") }
+        #expect(paused.words?.contains("paused") == true)
+    }
+}

@@ -1,0 +1,86 @@
+import Engines
+import Estate
+import FoundationEssentials
+import Planning
+import Platform
+import Synchronization
+import Systems
+import TestSupport
+@testable import Operations
+
+/// The agents.
+extension FakeEstate.State {
+    mutating func reboot(_ host: String) -> CommandResult {
+        boots[host] = (boots[host] ?? 1) + 1
+        outdated.remove(host)
+        return CommandResult(status: 0)
+    }
+
+    private mutating func noteExchange() {
+        if lock == nil || services.values.contains(where: { $0.replicas > 0 }) { wasExchangedUnsafely = true }
+    }
+
+    mutating func copySnapshot(to volume: String) -> CommandResult {
+        volumes.insert(volume)
+        return CommandResult(status: 0)
+    }
+
+    mutating func upgrade(_ host: String) -> CommandResult {
+        if behind.remove(host) != nil { outdated.insert(host) }
+        return CommandResult(status: 0)
+    }
+
+    mutating func exchangeTables() -> CommandResult {
+        noteExchange()
+        guard databases.contains(databaseCopy) else {
+            let words = "ERROR 1644 (45000) at line 2: there are no such tables to take their place"
+            return CommandResult(status: 1, errors: words)
+        }
+        guard !databases.contains(databaseAside) else {
+            let words = "ERROR 1007 (HY000) at line 2: Can't create database 'forum_old'; database exists"
+            return CommandResult(status: 1, errors: words)
+        }
+        databases = databases.subtracting([databaseCopy]).union([databaseAside])
+        return CommandResult(status: 0, output: "1\n")
+    }
+
+    mutating func replace(_ order: VolumeOrder) -> VolumeReply {
+        noteExchange()
+        guard usedFor == 0 else {
+            usedFor -= 1
+            return VolumeReply(failure: Failure(.refused, "the volume \(order.volume) is used by a container"))
+        }
+        guard let other = order.other, let aside = order.aside, volumes.contains(other) else {
+            return VolumeReply(failure: Failure(.invalid, "there is no such volume"))
+        }
+        guard !volumes.contains(aside) else {
+            return VolumeReply(failure: Failure(.invalid, "a volume \(aside) exists already"))
+        }
+        if volumes.remove(order.volume) != nil { volumes.insert(aside) }
+        volumes.remove(other)
+        volumes.insert(order.volume)
+        return VolumeReply()
+    }
+
+    mutating func start(_ job: BackupJob, on host: String) -> BackupReply {
+        if let own = jobs[host], own.looks > 0 {
+            return BackupReply(failure: Failure(.locked, "it is \(own.job)"))
+        }
+        var next = FakeEstate.Job(job: job, began: (jobs[host]?.began ?? 0) + 100)
+        if case .restore(let restore) = job {
+            let isThere = volumes.union(databases).contains(restore.into)
+            if isThere { (next.looks, next.status) = (0, BackupCommands.Status.present) }
+            if restore.item.kind == .database { databases.insert(restore.into) } else { volumes.insert(restore.into) }
+        }
+        jobs[host] = next
+        return BackupReply()
+    }
+
+    mutating func records(of host: String) -> [BackupRecord] {
+        guard let own = jobs[host], let job = try? StatusCoding.encoder().encode(own.job) else { return [] }
+        let head = "\(BackupRecord.begin) \(own.began) \(String(decoding: job, as: UTF8.self))"
+        defer { if own.looks > 0 { jobs[host]?.looks -= 1 } }
+        let end = "\n\(BackupRecord.end) \(own.began + 90) \(own.status)"
+        return [BackupRecord(log: head + (own.looks > 0 ? "" : end), host: host, isAlive: true)].compactMap(\.self)
+    }
+}

@@ -1,0 +1,318 @@
+import Escaping
+import Engines
+import Estate
+import FoundationEssentials
+import Planning
+import Platform
+import Synchronization
+import Systems
+import TestSupport
+
+@testable import Operations
+
+/// An estate in miniature: its hosts, Docker and agents do what they are asked, and fail where a test says.
+final class FakeEstate: HostAccess {
+    struct Service {
+        var replicas = 1
+        var volume: String?
+        /// No host can run its tasks.
+        var isStuck = false
+        /// Restarts and moves make new tasks.
+        var generation = 1
+        var labels: [String: String] = [:]
+    }
+    struct Job {
+        var job: BackupJob
+        var began: Double
+        /// So many looks see it run.
+        var looks = 1
+        var status = 0
+    }
+    enum Trouble {
+        case answerIsLost, requestIsLost
+        /// Before the request is heard.
+        case death(String)
+    }
+    struct State {
+        var down: Set<String> = []
+        var drained: Set<String> = []
+        var notes: [String: String] = [:]
+        var boots: [String: Int] = [:]
+        /// Hosts with packages to upgrade, and those that are to be rebooted after it.
+        var behind: Set<String> = []
+        var outdated: Set<String> = []
+        /// Tasks that Swarm still lists on hosts that are down.
+        var ghosts: [String: [String]] = [:]
+        var services: [String: Service] = [:]
+        var volumes: Set<String> = []
+        /// `databaseCopy` takes the place of `forum`, which becomes `databaseAside`.
+        var databases: Set<String> = []
+        /// So often a volume cannot be replaced yet.
+        var usedFor = 0
+        var jobs: [String: Job] = [:]
+        var offers: [BackupItem] = []
+        /// Each happens once, at the first request that contains the text.
+        var troubles: [(text: String, trouble: Trouble)] = []
+        /// A trouble for the request with this position among all that are heard.
+        var numberedTroubles: [Int: Trouble] = [:]
+        var heard: [String] = []
+        var databaseCopy = "forum_copy"
+        var databaseAside = "forum_old"
+        /// The command that holds the estate's lock.
+        var lock: String?
+        /// Data was exchanged while a service had tasks, or without the lock.
+        var wasExchangedUnsafely = false
+        var updates: [UpdateStatus] = []
+        var snapshots: [String] = []
+        var backups: [Restic.Snapshot] = []
+        var backupSettings: BackupSettings?
+        /// The volumes that no container gets, because a copy into them is under way.
+        var reserved: Set<String> = []
+    }
+
+    /// The hosts that were up when the last connections were opened.
+    var reachable: [String] { connected.withLock { $0 } }
+    let failures: [Failure] = []
+    private let hosts: [String]
+    private let connected: Mutex<[String]>
+    private let state: Mutex<State>
+    private let told = Mutex<[String]>([])
+
+    init(_ hosts: [String] = ["a", "b", "c"], _ set: (inout State) -> Void = { _ in }) {
+        self.hosts = hosts
+        connected = Mutex(hosts)
+        var first = State()
+        set(&first)
+        state = Mutex(first)
+    }
+
+    var now: State { state.withLock { $0 } }
+    /// What the operator was told.
+    var said: [String] { told.withLock { $0 } }
+    func say(_ line: String) { told.withLock { $0.append(line) } }
+    func change(_ change: (inout State) -> Void) { state.withLock { change(&$0) } }
+
+    func connect() {
+        let down = now.down
+        connected.withLock { $0 = hosts.filter { !down.contains($0) } }
+    }
+
+    func facts(of host: String) -> Facts? { nil }
+    func observe(_ resources: [Resource], on host: String) async throws -> [Observation] { [] }
+    func apply(
+        _ resource: Resource,
+        _ change: Change,
+        system: SystemName,
+        on host: String,
+        report: @escaping Reporter
+    ) async throws {}
+
+    func run(_ command: Command, on host: String) async throws -> CommandResult {
+        try hear("\(command) \(command.input ?? "")", on: host) { state in
+            switch command.executable {
+            case "cat": CommandResult(status: 0, output: "boot\(state.boots[host] ?? 1)")
+            case "systemctl": state.reboot(host)
+            case _ where command.input?.contains("RENAME TABLE") == true: state.exchangeTables()
+            case _ where command.input?.contains("SELECT EXISTS") == true:
+                CommandResult(status: 0, output: state.databases.contains(state.databaseAside) ? "1\n" : "0\n")
+            case _ where "\(command)".contains("\nlook'"):
+                CommandResult(
+                    status: 0,
+                    output: (state.behind.contains(host) ? "Inst runc [1] (2 Debian)\n" : "")
+                        + (state.outdated.contains(host) ? "Outdated kernel\n" : "")
+                )
+            case _ where "\(command)".contains("\ninstall'"): state.upgrade(host)
+            case _ where command.arguments.dropFirst(2).first == "trivet-copy" && command.arguments.count == 7:
+                state.copySnapshot(to: command.arguments[5])
+            case BackupsSystem.program:
+                CommandResult(
+                    status: 0,
+                    output: String(decoding: try StatusCoding.encoder().encode(state.backups), as: UTF8.self)
+                )
+            case "docker": docker(command.arguments, host, &state)
+            default: CommandResult(status: 0)
+            }
+        }
+    }
+
+    func agent(_ request: AgentRequest, on host: String, within seconds: Double) async throws -> String {
+        try hear("\(request.method) \(request.path)", on: host) { state in
+            guard request.receiver != .docker else { return swarm(state).answer(request.path) }
+            let body = Data((request.body ?? "").utf8)
+            func text(_ value: some Encodable) throws -> String {
+                String(decoding: try StatusCoding.encoder().encode(value), as: UTF8.self)
+            }
+            switch request.path {
+            case "/v1/estate": return try text(status(state))
+            case "/v1/estate/volumes":
+                let volumes = state.volumes.sorted().map { VolumeStatus(name: $0) }
+                return try text(EstateVolumes(engine: .ceph, volumes: volumes, removed: []))
+            case "/v1/volumes/replace":
+                return try text(state.replace(try StatusCoding.decoder().decode(VolumeOrder.self, from: body)))
+            case "/v1/backups": return try text(HostBackups(host: host, records: state.records(of: host)))
+            case "/v1/backups/start":
+                let job = try StatusCoding.decoder().decode(BackupJob.self, from: body)
+                return try text(state.start(job, on: host))
+            case "/v1/estate/backups":
+                let hosts = reachable.map {
+                    HostBackups(
+                        host: $0,
+                        offers: state.offers,
+                        records: state.records(of: $0),
+                        changes: Date(timeIntervalSince1970: 0)
+                    )
+                }
+                return try text(EstateBackups(hosts: hosts, settings: state.backupSettings))
+            case "/v1/status":
+                var status = HostStatus(name: host, address: "", answered: true)
+                status.swarm = .init(role: .manager, leader: host == hosts.first { !state.down.contains($0) })
+                return try text(status)
+            case "/v1/updates": return try text(state.updates)
+            case "/v1/updates/orders":
+                state.updates[0].last?.isUndone = true
+                return try text(state.updates)
+            case "/v1/volumes/fill", "/v1/volumes/filled":
+                let order: VolumeOrder = try AgentBody.decode(body)
+                state.reserved = request.path == "/v1/volumes/fill" ? [order.volume] : []
+                return try text(VolumeReply(path: "/srv/\(order.volume)"))
+            case "/v1/volumes/snapshots?volume=site_pages": return try text(VolumeReply(snapshots: state.snapshots))
+            default: return "{}"
+            }
+        }
+    }
+
+    private func hear<Answer>(_ request: String, on host: String, _ body: (inout State) throws -> Answer) throws
+        -> Answer
+    {
+        let lost = Failure(.unreachable, "the connection to the host was lost", host: host)
+        return try state.withLock { state in
+            let index = state.troubles.firstIndex { request.contains($0.text) }
+            let trouble =
+                state.down.contains(host)
+                ? nil
+                : index.map { state.troubles.remove(at: $0).trouble }
+                    ?? state.numberedTroubles.removeValue(forKey: state.heard.count)
+            if case .death(let dead) = trouble {
+                state.ghosts[dead] = tasks(state).filter { $0.host == dead }.map(\.name)
+                state.down.insert(dead)
+            }
+            guard !state.down.contains(host) else { throw lost }
+            if case .requestIsLost = trouble { throw lost }
+            state.heard.append("\(host) \(request)")
+            let answer = try body(&state)
+            if case .answerIsLost = trouble { throw lost }
+            return answer
+        }
+    }
+}
+
+/// The Swarm.
+extension FakeEstate {
+    private struct Task {
+        var id: String
+        var name: String
+        var host: String
+        var isRunning = true
+
+        var row: String {
+            SwarmSample.task(
+                id,
+                isRunning ? "running" : "pending",
+                name: name,
+                host: host,
+                error: isRunning ? "" : "no suitable node"
+            )
+        }
+    }
+
+    private func tasks(_ state: State) -> [Task] {
+        let able = reachable.filter { !state.down.contains($0) && !state.drained.contains($0) }
+        return state.services.sorted { $0.key < $1.key }.flatMap { name, service in
+            (0..<service.replicas).map { index in
+                let isRunning = !service.isStuck && !able.isEmpty
+                let host = isRunning ? able[index % able.count] : ""
+                let id = "\(name)\(index)\(host)\(service.generation)"
+                return Task(id: id, name: "\(name).\(index + 1)", host: host, isRunning: isRunning)
+            }
+        }
+    }
+
+    private func swarm(_ state: State) -> SwarmSample {
+        let ghosts = state.ghosts.flatMap { host, names in
+            names.map { SwarmSample.task("ghost", "running", name: $0, host: host, desired: "shutdown") }
+        }
+        return SwarmSample(
+            services: state.services.map { name, service in
+                let count = tasks(state).count { $0.name.hasPrefix("\(name).") && $0.isRunning }
+                return SwarmSample.service(
+                    name,
+                    replicas: service.replicas,
+                    running: count,
+                    volume: service.volume,
+                    labels: service.labels
+                )
+            },
+            tasks: tasks(state).map(\.row) + ghosts,
+            nodes: reachable.map {
+                SwarmSample.node(
+                    $0,
+                    isDown: state.down.contains($0),
+                    isDrained: state.drained.contains($0),
+                    note: state.notes["id-\($0)"]
+                )
+            }
+        )
+    }
+
+    private func docker(_ words: [String], _ host: String, _ state: inout State) -> CommandResult {
+        let last = words.last ?? ""
+        let output: [String]
+        switch words.prefix(2) {
+        case ["info", "--format"]:
+            output = [#"{"NodeID":"id-\#(host)","LocalNodeState":"active","ControlAvailable":true}"#]
+        case ["node", "ls"]: output = nodes(state)
+        case ["node", "update"]:
+            let host = String(last.dropFirst(3))
+            if words.contains("drain") { state.drained.insert(host) }
+            if words.contains("active") { state.drained.remove(host) }
+            if let note = words.first(where: { $0.hasPrefix("\(HostReboot.label)=") }) {
+                state.notes[last] = String(note.dropFirst(HostReboot.label.count + 1))
+            }
+            if words.contains("--label-rm") { state.notes[last] = nil }
+            output = [last]
+        case ["service", "update"]:
+            if let flag = words.firstIndex(of: "--replicas") {
+                state.services[last]?.replicas = Int(words[flag + 1]) ?? 0
+            }
+            for (option, value) in zip(words, words.dropFirst()) where option.hasPrefix("--label-") {
+                state.services[last]?.labels[value.bytes(before: "=")] = value.bytes(after: "=")
+            }
+            state.services[last]?.generation += 1
+            output = []
+        default: output = []
+        }
+        return CommandResult(status: 0, output: output.joined(separator: "\n"))
+    }
+
+    private func nodes(_ state: State) -> [String] {
+        let leader = reachable.first { !state.down.contains($0) }
+        return reachable.map { host in
+            let (isDown, isDrained) = (state.down.contains(host), state.drained.contains(host))
+            return #"{"ID":"id-\#(host)","Hostname":"\#(host)","Status":"\#(isDown ? "Down" : "Ready")","#
+                + #""ManagerStatus":"\#(host == leader ? "Leader" : "Reachable")","#
+                + #""Availability":"\#(isDrained ? "Drain" : "Active")"}"#
+        }
+    }
+
+    private func status(_ state: State) -> EstateStatus {
+        let hosts = reachable.map { host in
+            HostStatus(name: host, address: "", answered: !state.down.contains(host), docker: "27")
+        }
+        var status = EstateStatus(estate: "tern", at: Date(), hosts: hosts, services: [], routes: [])
+        guard !state.databases.isEmpty else { return status }
+        let synced = HostDatabase(unit: .running, live: .init(isPrimary: true, position: .init("cluster", 1)))
+        status.database = DatabaseStatus(DatabaseCluster(engine: .galera, members: []), hosts: [:])
+        status.database?.members = hosts.map { .init(host: $0.name, state: $0.answered ? synced : nil) }
+        return status
+    }
+}
