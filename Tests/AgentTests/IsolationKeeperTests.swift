@@ -7,6 +7,14 @@ import Testing
 @testable import Agent
 
 struct IsolationKeeperTests {
+    private static let thirdOfThreeHosts = AgentSettings(
+        estate: "home",
+        host: "h3",
+        address: "10.78.0.3",
+        peers: [.init(name: "h1", address: "10.78.0.1"), .init(name: "h2", address: "10.78.0.2")],
+        edgePort: 80
+    )
+
     @Test func `a host that isolates itself tells the others first, and counts as cut off until it is with them again`()
         async throws
     {
@@ -22,13 +30,7 @@ struct IsolationKeeperTests {
         let base = "http+unix://" + peer.path.replacing("/", with: "%2F")
         let suspects = Suspects()
         let keeper = IsolationKeeper(
-            settings: AgentSettings(
-                estate: "home",
-                host: "h3",
-                address: "10.78.0.3",
-                peers: [.init(name: "h1", address: "10.78.0.1"), .init(name: "h2", address: "10.78.0.2")],
-                edgePort: 80
-            ),
+            settings: Self.thirdOfThreeHosts,
             peers: Peers(
                 all: ["h1", "h2"].map { .init(name: $0, address: "10.78.0.\($0.dropFirst())", base: base) },
                 deadline: .seconds(60)

@@ -80,28 +80,7 @@ struct SwarmReader: Sendable {
         let listed = Set(services.map(\.id))
         let tasks = tasks.filter { listed.contains($0.service ?? "") }
         let failed = Dictionary(grouping: tasks.filter(\.hasFailed)) { $0.service ?? "" }
-        let up = Set(nodes.filter { $0.status?.state != .down }.map(\.id))
-        let running = tasks.filter { $0.status?.state == .running && $0.desiredState == .running }
-            .filter { $0.node.map(up.contains) ?? false }
-            .reduce(into: [String: Int]()) { $0[$1.service ?? "", default: 0] += 1 }
-        // One that finds no host has not failed, and says why it waits.
-        let stuck = Dictionary(grouping: tasks.filter { $0.waiting?.words != nil }) { $0.service ?? "" }
-        let statuses = services.filter { $0.spec.labels?[Labels.job] == nil }.map { service in
-            let failed = (failed[service.id] ?? []) + (stuck[service.id] ?? [])
-            var status = service.status(failed: failed, running: running[service.id] ?? 0)
-            let finished = service.finished(among: tasks).count
-            // The deployment tells of a job that fails.
-            status.desired = service.isJob ? status.running : max(0, status.desired - finished)
-            if status.desired == 0, finished > 0 {
-                (status.outcome, status.problem) = ("done", nil)
-            } else if service.isJob,
-                tasks.filter({ $0.service == service.id }).newest.contains(where: { $0.defeat != nil })
-            {
-                status.outcome = "failed"
-            }
-            return status
-        }
-        .sorted { $0.name < $1.name }
+
         let names = Dictionary(services.map { ($0.id, $0.spec.name) }) { first, _ in first }
         let delays = services.reduce(into: [:]) {
             $0[$1.id] = Duration.nanoseconds($1.spec.taskTemplate?.restart?.delay ?? 0)
@@ -114,7 +93,7 @@ struct SwarmReader: Sendable {
         return Reading(
             view: view,
             nodes: nodes.map { $0.status(settings) }.sorted { $0.name < $1.name },
-            services: statuses,
+            services: statuses(of: services, nodes: nodes, tasks: tasks, failed: failed),
             failures: failed.reduce(into: [:]) { failures, entry in
                 if let name = names[entry.key] { failures[name] = Set(entry.value.map(\.id)) }
             },
@@ -125,6 +104,38 @@ struct SwarmReader: Sendable {
             balancing: services.filter { $0.spec.labels?[Labels.balancing] != nil }.map(\.id),
             marked: nodes.filter { $0.spec?.labels?[Labels.lost] != nil }.map(\.id)
         )
+    }
+
+    /// - Parameter failed: the failed tasks, by service ID.
+    private static func statuses(
+        of services: [Docker.Service],
+        nodes: [Docker.Node],
+        tasks: [Docker.Task],
+        failed: [String: [Docker.Task]]
+    ) -> [ServiceStatus] {
+        let up = Set(nodes.filter { $0.status?.state != .down }.map(\.id))
+        let running = tasks.filter { $0.status?.state == .running && $0.desiredState == .running }
+            .filter { $0.node.map(up.contains) ?? false }
+            .reduce(into: [String: Int]()) { counts, task in counts[task.service ?? "", default: 0] += 1 }
+        // A task that finds no host has not failed, but its reason for waiting is worth showing.
+        let stuck = Dictionary(grouping: tasks.filter { $0.waiting?.words != nil }) { $0.service ?? "" }
+        return services.filter { $0.spec.labels?[Labels.job] == nil }.map { service in
+            let troubled = (failed[service.id] ?? []) + (stuck[service.id] ?? [])
+            var status = service.status(failed: troubled, running: running[service.id] ?? 0)
+            let finished = service.finished(among: tasks).count
+            // A job never counts as short of tasks, because the deployment reports its failure.
+            status.desired = service.isJob ? status.running : max(0, status.desired - finished)
+            if status.desired == 0, finished > 0 {
+                status.outcome = "done"
+                status.problem = nil
+            } else if service.isJob,
+                tasks.filter({ $0.service == service.id }).newest.contains(where: { $0.defeat != nil })
+            {
+                status.outcome = "failed"
+            }
+            return status
+        }
+        .sorted { $0.name < $1.name }
     }
 }
 

@@ -16,54 +16,50 @@ struct VolumesPart: AgentPart {
     private let full = NewsBoard<[FullVolume]>([])
 
     init(_ context: AgentContext, gate: any VolumeGate) {
-        let (settings, paths, docker, peers) = (context.settings, context.paths, context.docker, context.peers)
-        let (table, journal, logger) = (context.table, context.journal, context.logger)
         let runner = VolumeRunner()
-        let files = VolumeFiles(runner: runner, configPath: paths.volumeConfig)
-        let keeper = VolumeKeeper(
+        files = VolumeFiles(runner: runner, configPath: context.paths.volumeConfig)
+        keeper = VolumeKeeper(
             files: files,
             gate: gate,
-            store: HeldFile(path: paths.volumesHeld),
-            journal: journal,
-            logger: logger,
-            end: { volume in await VolumeUsers(docker: docker).end { $0 == volume } }
+            store: HeldFile(path: context.paths.volumesHeld),
+            journal: context.journal,
+            logger: context.logger,
+            end: { [docker = context.docker] volume in await VolumeUsers(docker: docker).end { $0 == volume } }
         )
-        let meter = VolumeMeter(files: files, path: paths.volumeSizes)
+        meter = VolumeMeter(files: files, path: context.paths.volumeSizes)
         let reader = VolumeReader(
-            host: settings.host,
+            host: context.settings.host,
             files: files,
             keeper: keeper,
             meter: meter,
-            docker: docker,
-            peers: peers
+            docker: context.docker,
+            peers: context.peers
         )
-        let trash = VolumeTrash(keeper: keeper, reader: reader, peers: peers, journal: journal)
+        let trash = VolumeTrash(keeper: keeper, reader: reader, peers: context.peers, journal: context.journal)
+        api = VolumeHandlers(reader: reader, trash: trash, journal: context.journal)
+        let chores = VolumeChores(
+            files: files,
+            trash: trash,
+            journal: context.journal,
+            logger: context.logger,
+            full: full,
+            leader: context.leader
+        )
+        services = [runner, meter] + Self.driverServices(context, keeper: keeper, trash: trash) + [chores]
+    }
 
-        self.keeper = keeper
-        self.files = files
-        self.meter = meter
-        api = VolumeHandlers(reader: reader, trash: trash, journal: journal)
-        services = [
-            runner,
-            meter,
-            PluginListener(
-                path: paths.plugin,
-                plugin: VolumePlugin(driver: VolumeDriverAnswers(keeper: keeper, trash: trash), logger: logger),
-                logger: logger
-            ),
+    /// The services that answer Docker's requests for volumes and reconcile the held volumes with its containers.
+    private static func driverServices(_ context: AgentContext, keeper: VolumeKeeper, trash: VolumeTrash)
+        -> [any Service]
+    {
+        let plugin = VolumePlugin(driver: VolumeDriverAnswers(keeper: keeper, trash: trash), logger: context.logger)
+        return [
+            PluginListener(path: context.paths.plugin, plugin: plugin, logger: context.logger),
             VolumeReconciler(
-                docker: docker,
+                docker: context.docker,
                 keeper: keeper,
-                logger: logger,
-                pause: { try await table.doze(.seconds(10)) }
-            ),
-            VolumeChores(
-                files: files,
-                trash: trash,
-                journal: journal,
-                logger: logger,
-                full: full,
-                leader: context.leader
+                logger: context.logger,
+                pause: { [table = context.table] in try await table.doze(.seconds(10)) }
             ),
         ]
     }

@@ -36,15 +36,7 @@ package enum EstateCheck {
         )
         // An estate with faults is still good enough to find those of its stacks.
         guard let estate = reading.value ?? draft else { return result }
-        if let root = estate.edge.acme?.root, (try? files.read(root)) ?? nil == nil {
-            result.faults.append(
-                reading.places.fault(
-                    at: "edge.acme.root",
-                    "there is no file `\(root)`",
-                    "write the path of a PEM file, beside the estate file or absolute"
-                )
-            )
-        }
+        result.faults += missingRootCertificate(of: estate, files: files, places: reading.places)
         let standIns = Dictionary(reading.secretUses.map { ($0.name, Secret("secret-\($0.name)")) }) { first, _ in first
         }
         for stack in estate.stacks where !stack.compose.isEmpty {
@@ -66,6 +58,12 @@ package enum EstateCheck {
         result.faults += unused(of: estate, result.stacks, places: reading.places)
         if estate.storage.engine == .ceph { result.faults += borrowed(result.stacks) }
         return result
+    }
+
+    private static func missingRootCertificate(of estate: Estate, files: FileSource, places: Places) -> [Fault] {
+        guard let root = estate.edge.acme?.root, (try? files.read(root)) ?? nil == nil else { return [] }
+        let remedy = "write the path of a PEM file, beside the estate file or absolute"
+        return [places.fault(at: "edge.acme.root", "there is no file `\(root)`", remedy)]
     }
 
     private static func jobs(of estate: Estate, _ stacks: [Stack], places: Places) -> [Fault] {

@@ -13,13 +13,7 @@ extension StackAddition {
         else { return false }
         let app = (try? source.text(beside("umbrel-app.yml"))).flatMap(YAMLNode.read)?["id"]?.text ?? spec.name
         let services = (root["services"]?.entries ?? []).filter { $0.key != "app_proxy" }
-        var exports: [String: String] = [:]
-        let lines = (catalogueFile("exports.sh") ?? "").split(separator: "\n").filter {
-            $0.hasPrefix("export ") && !$0.contains("$(")
-        }
-        EnvironmentFile.read(lines.joined(separator: "\n"), into: &exports, faults: catalogueFaults) {
-            $0 == "EXPORTS_APP_DIR" ? "." : nil
-        }
+        var exports = umbrelExports()
         for service in services where service.value["network_mode"] == nil {
             changes.set(
                 ["services", service.key, "networks", "default", "aliases"],
@@ -31,23 +25,7 @@ extension StackAddition {
         }
         if let settings = proxy?["environment"].map(ComposeMerge.keyed) {
             changes.set(["services", "app_proxy"], to: .tagged(.reset, .null))
-            let value = {
-                Interpolation(
-                    spend: { self.catalogueFaults.spend($0, of: .bytes, at: nil) },
-                    lookup: { exports[$0] },
-                    report: { _ in }
-                ).expand(settings[$0]?.text ?? "")
-            }
-            let host = value("APP_HOST")
-            let service = services.first {
-                $0.key == host || host.hasSuffix("_\($0.key)_1") || $0.value["container_name"]?.text == host
-            }
-            let caution =
-                value("PROXY_AUTH_ADD") == "false"
-                ? nil : "Umbrel puts its own login in front of it, and a route lets everybody in"
-            if let service {
-                name(ForeignRoute(service: service.key, port: Names.port(value("APP_PORT")), caution: caution))
-            }
+            routeUmbrelProxy(settings, to: services, exports: exports)
         }
         convention = { [self] variable, _ in
             if ["APP_DOMAIN", "DEVICE_DOMAIN_NAME", "DEVICE_HOSTNAME"].contains(variable) {
@@ -62,6 +40,37 @@ extension StackAddition {
             return nil
         }
         return true
+    }
+
+    /// The variables that `exports.sh` sets without running a command.
+    private func umbrelExports() -> [String: String] {
+        var exports: [String: String] = [:]
+        let lines = (catalogueFile("exports.sh") ?? "").split(separator: "\n").filter {
+            $0.hasPrefix("export ") && !$0.contains("$(")
+        }
+        EnvironmentFile.read(lines.joined(separator: "\n"), into: &exports, faults: catalogueFaults) {
+            $0 == "EXPORTS_APP_DIR" ? "." : nil
+        }
+        return exports
+    }
+
+    /// Offers a route to the service that the settings of `app_proxy` point to.
+    private func routeUmbrelProxy(_ settings: YAMLNode, to services: [YAMLNode.Entry], exports: [String: String]) {
+        func setting(_ key: String) -> String {
+            Interpolation(
+                spend: { self.catalogueFaults.spend($0, of: .bytes, at: nil) },
+                lookup: { exports[$0] },
+                report: { _ in }
+            ).expand(settings[key]?.text ?? "")
+        }
+        let host = setting("APP_HOST")
+        let target = services.first { service in
+            service.key == host || host.hasSuffix("_\(service.key)_1") || service.value["container_name"]?.text == host
+        }
+        let hasLogin = setting("PROXY_AUTH_ADD") != "false"
+        let caution = hasLogin ? "Umbrel puts its own login in front of it, and a route lets everybody in" : nil
+        guard let target else { return }
+        name(ForeignRoute(service: target.key, port: Names.port(setting("APP_PORT")), caution: caution))
     }
 
     /// `SERVICE_URL_WEB_3000` asks for a route, and the names of other variables say what to make.

@@ -20,19 +20,8 @@ extension Application {
             "\(volume(for: top, called: "files")):\(top)", "./site.conf:/etc/apache2/sites-enabled/site.conf:ro",
         ])
         let isApache = site.server == "apache2"
-        let dropped = [
-            "ssl", "errorlog", "customlog", "transferlog", "include", "sethandler \"proxy:", "sethandler proxy:",
-        ]
-        var rules =
-            isApache
-            ? site.lines.filter { !dropped.contains(where: $0.lowercased().hasPrefix) } : ["DocumentRoot \(root)"]
-        for (index, words) in rules.map({ $0.split(separator: " ", maxSplits: 2).map(String.init) }).enumerated()
-        where words.count == 3 && words[0].lowercased() == "setenv" && Self.isSecret(words[1], words[2]) {
-            service["environment"]?[words[1]] = .text(
-                "${\(variable(words[1], holding: words[2].replacingBytes("\"", with: "")))}"
-            )
-            rules[index] = "PassEnv \(words[1])"
-        }
+        var rules = isApache ? Self.portableRules(of: site) : ["DocumentRoot \(root)"]
+        moveSecrets(from: &rules, to: &service)
         var document = YAMLValue.mapping([])
         document.set(["services", "web"], to: service)
         document.set(["volumes", "files"], to: .mapping([]))
@@ -42,20 +31,49 @@ extension Application {
         ]
         plan.build = image
         route(site, to: "web", port: 80, keepsRules: isApache)
-        if !isApache, site.has("location", "rewrite", "fastcgi") {
+        if isApache {
+            noteDependencies(ofApacheSite: site, outside: top, on: old)
+        } else if site.has("location", "rewrite", "fastcgi") {
             plan.decisions.append("Apache serves it here: write its rules of nginx into site.conf")
         }
-        for line in site.lines
-        where isApache && !line.contains(top) && !line.contains("letsencrypt") && !line.contains("trivet-moving")
-            && ["include", "alias", "scriptalias", "authuserfile", "proxypass ", "assignuserid", "wsgi"].contains(
-                where: line.lowercased().hasPrefix
-            )
-        {
-            plan.decisions.append("`\(line)` names what does not move with it")
+        addCronJobs(of: old, below: top)
+    }
+
+    /// The directives of an Apache site, without those for TLS, logs, included files and PHP-FPM.
+    private static func portableRules(of site: OldSite) -> [String] {
+        let dropped = [
+            "ssl", "errorlog", "customlog", "transferlog", "include", "sethandler \"proxy:", "sethandler proxy:",
+        ]
+        return site.lines.filter { !dropped.contains(where: $0.lowercased().hasPrefix) }
+    }
+
+    /// Replaces each `SetEnv` of a secret with `PassEnv`, and sets the variable in the service's environment.
+    private mutating func moveSecrets(from rules: inout [String], to service: inout YAMLValue) {
+        for (index, rule) in rules.enumerated() {
+            let words = rule.split(separator: " ", maxSplits: 2).map(String.init)
+            guard words.count == 3, words[0].lowercased() == "setenv", Self.isSecret(words[1], words[2]) else {
+                continue
+            }
+            let key = words[1]
+            let value = words[2].replacingBytes("\"", with: "")
+            service["environment"]?[key] = .text("${\(variable(key, holding: value))}")
+            rules[index] = "PassEnv \(key)"
         }
-        if isApache, old.lines("host", "ports").contains(where: { $0.hasSuffix(" 25") }) {
+    }
+
+    /// Tells the operator about files and services that the site may need and that stay on the old server.
+    private mutating func noteDependencies(ofApacheSite site: OldSite, outside top: String, on old: OldServer) {
+        let directives = ["include", "alias", "scriptalias", "authuserfile", "proxypass ", "assignuserid", "wsgi"]
+        for line in site.lines where directives.contains(where: line.lowercased().hasPrefix) {
+            let isHandled = line.contains(top) || line.contains("letsencrypt") || line.contains("trivet-moving")
+            if !isHandled { plan.decisions.append("`\(line)` names what does not move with it") }
+        }
+        if old.lines("host", "ports").contains(where: { $0.hasSuffix(" 25") }) {
             plan.decisions.append("if it sends mail by the old server, give it a relay")
         }
+    }
+
+    private mutating func addCronJobs(of old: OldServer, below top: String) {
         for line in CronLine.all(of: old) where line.command.contains(top + "/") || line.command.contains(top + " ") {
             add(line, to: "web", script: line.command, launcher: ["with-database", "runuser", "-u", line.user, "--"])
             if !["root", "www-data"].contains(line.user) {

@@ -12,6 +12,14 @@ struct OldService {
         var isReadOnly: Bool
     }
 
+    struct Port {
+        var published: Int
+        /// The port in the container, followed by its protocol unless that is TCP.
+        var target: String
+        /// False if the port is published only on 127.0.0.1.
+        var isPublic: Bool
+    }
+
     /// Its Compose project, its stack, or its own name.
     var group: String
     var name: String
@@ -21,7 +29,7 @@ struct OldService {
     var environment: [String: String]
     var keys = YAMLValue.mapping([])
     var mounts: [Mount]
-    var ports: [(published: Int, target: String, isPublic: Bool)]
+    var ports: [Port]
     /// With their restart policies.
     var containers: [String: String] = [:]
     var composeFiles: [String] = []
@@ -58,117 +66,6 @@ struct OldService {
             }).sorted { ($0.group, $0.name) < ($1.group, $1.name) }
     }
 
-    private init(container: JSONValue, image found: JSONValue) {
-        let (config, host, own) = (
-            container["Config"], container["HostConfig"], String(container["Name"].text?.dropFirst() ?? "")
-        )
-        let label = { (name: String) in config["Labels"]["com.docker.compose.\(name)"].text }
-        let named = config["Image"].text ?? ""
-        let isDiscourse = named.hasBytePrefix("local_discourse/")
-        (group, name) = (label("project") ?? (isDiscourse ? "discourse" : own), label("service") ?? own)
-        composeFiles =
-            label("project.config_files")?.split(separator: ",").map {
-                Paths.join(label("project.working_dir") ?? "", String($0))
-            } ?? []
-        containers[own] = host["RestartPolicy"]["Name"].text.flatMap { $0.isEmpty ? nil : $0 } ?? "no"
-        // Its tag may lead to another image by now.
-        let digest =
-            ImageReference(named).digest
-            ?? found["RepoDigests"].items.compactMap(\.text).first {
-                $0.hasPrefix(ImageReference(named).repository + "@")
-            }.flatMap { ImageReference($0).digest }
-        image = digest.map { "\(named.prefix { $0 != "@" })@\($0)" } ?? named
-        localImage =
-            digest == nil || ["127.", "localhost"].contains(where: named.hasPrefix) ? container["Image"].text : nil
-        environment = config["Env"].items.filter { !found["Config"]["Env"].items.contains($0) }.compactMap(\.text)
-            .reduce(into: [:]) {
-                $0[String($1.prefix { $0 != "=" })] = String($1.drop { $0 != "=" }.dropFirst())
-            }
-        mounts = container["Mounts"].items.filter { $0["Type"] != "tmpfs" }.map {
-            Mount(
-                path: $0["Source"].text ?? "",
-                volume: $0["Name"].text,
-                target: $0["Destination"].text ?? "",
-                isReadOnly: $0["RW"] == false
-            )
-        }.sorted { $0.target < $1.target }
-        ports = host["PortBindings"].members.flatMap { target, bindings in
-            bindings.items.compactMap { one in
-                Int(one["HostPort"].text ?? "").map {
-                    ($0, target.replacingBytes("/tcp", with: ""), one["HostIp"] != "127.0.0.1")
-                }
-            }
-        }.sorted { $0.0 < $1.0 }
-        for (key, name) in [
-            ("Entrypoint", "entrypoint"), ("Cmd", "command"), ("WorkingDir", "working_dir"), ("User", "user"),
-            ("StopSignal", "stop_signal"), ("Tty", "tty"),
-        ] {
-            let isOwn = config[key] != found["Config"][key] || key == "Cmd" && keys["entrypoint"] != nil
-            if isOwn { keys[name] = Self.value(config[key]) } else { defaults[name] = Self.value(config[key]) }
-        }
-        for (key, name) in [
-            ("CapAdd", "cap_add"), ("CapDrop", "cap_drop"), ("Init", "init"), ("ReadonlyRootfs", "read_only"),
-            ("Sysctls", "sysctls"), ("Dns", "dns"), ("Memory", "mem_limit"),
-        ] {
-            keys[name] = Self.value(host[key])
-        }
-        keys["tmpfs"] = Self.value(.array(host["Tmpfs"].members.keys.sorted().map(JSONValue.string)))
-        keys["extra_hosts"] = Self.value(
-            .array(host["ExtraHosts"].items.filter { $0.text?.hasSuffix("host-gateway") == false })
-        )
-        keys["labels"] = Self.value(
-            .object(
-                config["Labels"].members.filter {
-                    !$0.key.hasPrefix("com.docker.") && !$0.key.hasBytePrefix(Labels.prefix)
-                        && found["Config"]["Labels"][$0.key] != $0.value
-                }
-            )
-        )
-        if host["ShmSize"].integer != 64 << 20 { keys["shm_size"] = Self.value(host["ShmSize"]) }
-        if let cpus = host["NanoCpus"].integer, cpus > 0 { keys["cpus"] = .number("\(Double(cpus) / 1e9)") }
-        for limit in host["Ulimits"].items {
-            keys.set(
-                ["ulimits", limit["Name"].text ?? ""],
-                to: .inline(
-                    .mapping(
-                        ["Soft", "Hard"].map {
-                            .init(key: $0.lowercased(), value: .number("\(limit[$0].integer ?? 0)"))
-                        }
-                    )
-                )
-            )
-        }
-        if config["Healthcheck"] != found["Config"]["Healthcheck"] {
-            keys["healthcheck"] = Self.value([
-                "test": config["Healthcheck"]["Test"], "retries": config["Healthcheck"]["Retries"],
-            ])
-            for (key, name) in [("Interval", "interval"), ("Timeout", "timeout"), ("StartPeriod", "start_period")] {
-                keys["healthcheck"]?[name] = config["Healthcheck"][key].integer.map { .text("\($0 / 1_000_000)ms") }
-            }
-        }
-        unnamedPrivileges =
-            container["NetworkSettings"]["Networks"].members.keys.map { Privilege(.externalNetwork, $0) }
-            + [Privilege(.logDriver, host["LogConfig"]["Type"].text ?? "")]
-        if host["NetworkMode"] == "host" { keys["network_mode"] = .text("host") }
-        if own != name, !own.hasPrefix(group) { keys["container_name"] = .text(own) }
-        keys["restart"] = .text("always")
-        isDatabase =
-            isDiscourse
-            || ["postg", "redis", "valkey", "mongo", "mysql", "mariadb", "timescale", "pgvector"].contains {
-                named.contains($0)
-            }
-        keys["stop_grace_period"] = isDatabase ? .text("10m") : config["StopTimeout"].integer.map { .text("\($0)s") }
-        if host["Privileged"] == true || !(host["Devices"].items + host["DeviceRequests"].items).isEmpty
-            || host["PidMode"] == "host"
-        {
-            obstacle = "is privileged or has devices, which no Swarm gives"
-        } else if mounts.contains(where: { $0.path.hasSuffix("docker.sock") }) {
-            obstacle = "manages Docker, as Trivet does here"
-        } else if host["AutoRemove"] == true {
-            obstacle = "is removed when it stops, so there would be no way back; run it without --rm"
-        }
-    }
-
     /// - Parameter tasks: its containers on this node, which know more than its spec.
     private init(service spec: JSONValue, tasks: [JSONValue], image found: JSONValue) {
         let task = spec["TaskTemplate"]["ContainerSpec"]
@@ -187,9 +84,13 @@ struct OldService {
         (swarm, containers, group) = (spec, [:], spec["Labels"][Labels.stack].text ?? whole)
         name = String(whole.trimmingPrefix(group + "_"))
         ports = spec["EndpointSpec"]["Ports"].items.compactMap { port in
-            port["PublishedPort"].integer.map {
-                (Int($0), "\(port["TargetPort"].integer ?? 0)\(port["Protocol"] == "udp" ? "/udp" : "")", true)
-            }
+            guard let published = port["PublishedPort"].integer else { return nil }
+            let suffix = port["Protocol"] == "udp" ? "/udp" : ""
+            return Port(
+                published: Int(published),
+                target: "\(port["TargetPort"].integer ?? 0)\(suffix)",
+                isPublic: true
+            )
         }
         let replicas = spec["Mode"]["Replicated"]["Replicas"].integer
         keys["container_name"] = nil
@@ -200,19 +101,6 @@ struct OldService {
         if replicas == nil {
             obstacle =
                 obstacle ?? "runs on every node, and cannot be stopped for a move; `trivet add` takes its Compose file"
-        }
-    }
-
-    /// Nil for what is empty, false or 0.
-    private static func value(_ json: JSONValue) -> YAMLValue? {
-        switch json {
-        case .string(let text) where !text.isEmpty: .text(Escape.dollars(text))
-        case .integer(let number) where number != 0: .number("\(number)")
-        case .bool(true): .flag(true)
-        case .array(let items) where !items.isEmpty: .list(items.map { value($0) ?? .text("") })
-        case .object(let members) where !members.isEmpty:
-            members.keys.sorted().reduce(into: YAMLValue.mapping([])) { $0[$1] = value(json[$1]) }
-        default: nil
         }
     }
 }

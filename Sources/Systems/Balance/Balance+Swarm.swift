@@ -15,17 +15,7 @@ extension Balance.Service {
         volumes: VolumeConfig?
     ) {
         let task = service.spec.taskTemplate
-        let constraints = (task?.placement?.constraints ?? []).compactMap(Constraint.init)
-        let fitting = nodes.filter { node in
-            constraints.allSatisfy {
-                $0.isMet(
-                    hostname: node.name,
-                    role: node.spec?.role?.name,
-                    id: node.id,
-                    labels: node.spec?.labels ?? [:]
-                )
-            }
-        }
+        let fitting = Self.nodes(nodes, meetingConstraintsOf: service)
         self.init(name: service.spec.name, hosts: containers.map(\.host).sorted(), allowed: Set(fitting.map(\.name)))
         let reserved = Int(task?.resources?["Reservations"]["MemoryBytes"].integer ?? 0)
         memory = min(1 << 44, max(reserved, peak / max(1, hosts.count), containers.compactMap(\.memory).max() ?? 0))
@@ -36,34 +26,60 @@ extension Balance.Service {
         isReplaceable =
             containers.allSatisfy { $0.health != nil } && ports.isEmpty
             && (hosts.count > 1 || service.spec.labels?[Labels.routes] != nil)
-        let texts =
-            (task?.containerSpec?.environment ?? [])
-            + ([task?.containerSpec?.hostname] + service.mounts.map(\.source)).compactMap(\.self)
-        usesSlot = texts.contains { $0.contains(".Task.Slot") }
+        usesSlot = Self.usesSlotTemplate(service)
+        let mountHindrances = service.mounts.filter { $0.kind != "tmpfs" && $0.source != "/etc/localtime" }.compactMap {
+            mount in
+            mountHindrance(mount.source ?? "its volume", of: service, among: all, volumes: volumes)
+        }
+        hindrance = mountHindrances.last ?? taskHindrance(of: service, containers: containers)
+    }
+
+    private static func nodes(_ nodes: [Docker.Node], meetingConstraintsOf service: Docker.Service) -> [Docker.Node] {
+        let constraints = (service.spec.taskTemplate?.placement?.constraints ?? []).compactMap(Constraint.init)
+        return nodes.filter { node in
+            constraints.allSatisfy { constraint in
+                constraint.isMet(
+                    hostname: node.name,
+                    role: node.spec?.role?.name,
+                    id: node.id,
+                    labels: node.spec?.labels ?? [:]
+                )
+            }
+        }
+    }
+
+    private static func usesSlotTemplate(_ service: Docker.Service) -> Bool {
+        let container = service.spec.taskTemplate?.containerSpec
+        let names = ([container?.hostname] + service.mounts.map(\.source)).compactMap(\.self)
+        return ((container?.environment ?? []) + names).contains { $0.contains(".Task.Slot") }
+    }
+
+    private func taskHindrance(of service: Docker.Service, containers: [ContainerStatus]) -> String? {
         if service.isJob || service.spec.labels?[Labels.configuration] == nil {
-            hindrance = "it is a job, or not of the estate's stacks"
-        } else if hosts.count != service.tasks?.desired
-            || containers.contains(where: { $0.health ?? .healthy != .healthy })
-        {
-            hindrance = "a task of it is not healthy"
-        } else if task?.placement?.preferences?.isEmpty == false {
-            hindrance = "its Compose file says how it is spread"
+            return "it is a job, or not of the estate's stacks"
         }
-        for mount in service.mounts where mount.kind != "tmpfs" && mount.source != "/etc/localtime" {
-            let source = mount.source ?? "its volume"
-            guard volumes?.engine == .ceph, let volume = volumes?.volumes[source] else {
-                hindrance = "\(source) lies on its host"
-                continue
-            }
-            guard volume.exclusive else { continue }
-            if hosts.count > 1 || startsFirst
-                || all.contains(where: {
-                    $0.id != service.id && !$0.isJob && $0.mounts.contains { $0.source == source }
-                })
-            {
-                hindrance = "it shares the exclusive volume \(source) with other tasks"
-            }
+        if hosts.count != service.tasks?.desired || containers.contains(where: { $0.health ?? .healthy != .healthy }) {
+            return "a task of it is not healthy"
         }
+        let hasPreferences = service.spec.taskTemplate?.placement?.preferences?.isEmpty == false
+        return hasPreferences ? "its Compose file says how it is spread" : nil
+    }
+
+    private func mountHindrance(
+        _ source: String,
+        of service: Docker.Service,
+        among all: [Docker.Service],
+        volumes: VolumeConfig?
+    ) -> String? {
+        guard volumes?.engine == .ceph, let volume = volumes?.volumes[source] else {
+            return "\(source) lies on its host"
+        }
+        guard volume.exclusive else { return nil }
+        let hasOtherUsers = all.contains { other in
+            other.id != service.id && !other.isJob && other.mounts.contains { $0.source == source }
+        }
+        guard hosts.count > 1 || startsFirst || hasOtherUsers else { return nil }
+        return "it shares the exclusive volume \(source) with other tasks"
     }
 }
 

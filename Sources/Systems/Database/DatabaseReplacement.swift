@@ -28,18 +28,7 @@ package struct DatabaseReplacement: Sendable, Equatable {
     package var command: Command {
         let quoted = Quote.sqlName
         let text = Quote.sqlString
-        // Names are compared to the letter, as MariaDB's files are.
-        let both = { (column: String) in "BINARY \(column) IN (\(text(database)), \(text(other)))" }
-        let only = { (column: String) in table.map { " AND BINARY \(column) = \(text($0))" } ?? "" }
-        let tables = "information_schema.tables WHERE table_type <> 'VIEW'\(only("table_name"))"
-        // Keys between tables that move together go with them; others would go on to point at what is aside.
-        let tied =
-            table.map { table in
-                """
-                (\(both("constraint_schema")) OR \(both("unique_constraint_schema")))
-                    AND \(text(table)) IN (BINARY table_name, BINARY referenced_table_name)
-                """
-            } ?? "BINARY unique_constraint_schema = \(text(database)) AND BINARY constraint_schema <> \(text(database))"
+        let tables = "information_schema.tables WHERE table_type <> 'VIEW'\(andIsChosenTable("table_name"))"
         return DatabaseCommands.run(
             within: 300,
             Secret(
@@ -55,9 +44,9 @@ package struct DatabaseReplacement: Sendable, Equatable {
                         (SELECT IF(COUNT(*), NULL, 'there are no such tables to take their place')
                             FROM \(tables) AND BINARY table_schema = \(text(other))),
                         (SELECT CONCAT('triggers cannot go to another database: ', GROUP_CONCAT(trigger_name SEPARATOR ', '))
-                            FROM information_schema.triggers WHERE \(both("trigger_schema"))\(only("event_object_table"))),
+                            FROM information_schema.triggers WHERE \(isEitherDatabase("trigger_schema"))\(andIsChosenTable("event_object_table"))),
                         (SELECT CONCAT('foreign keys tie it to other tables: ', GROUP_CONCAT(constraint_name SEPARATOR ', '))
-                            FROM information_schema.referential_constraints WHERE \(tied)));
+                            FROM information_schema.referential_constraints WHERE \(isBlockingForeignKey)));
                     IF why IS NOT NULL THEN
                         SET why = LEFT(why, 128);
                         SIGNAL SQLSTATE \(Quote.sqlString(Self.refusal)) SET MESSAGE_TEXT = why;
@@ -67,7 +56,7 @@ package struct DatabaseReplacement: Sendable, Equatable {
                             IF(table_schema = \(text(other)), \(text(quoted(database))), \(text(quoted(aside)))),
                             '.`', REPLACE(table_name, '`', '``'), '`'
                             ORDER BY table_schema = \(text(other)) SEPARATOR ', '
-                        ) INTO moves FROM \(tables) AND \(both("table_schema"));
+                        ) INTO moves FROM \(tables) AND \(isEitherDatabase("table_schema"));
                     CREATE DATABASE \(quoted(aside)) CHARACTER SET utf8mb4;
                     EXECUTE IMMEDIATE CONCAT('RENAME TABLE ', moves);
                     BEGIN
@@ -81,6 +70,30 @@ package struct DatabaseReplacement: Sendable, Equatable {
                 """
             )
         )
+    }
+
+    /// An SQL condition. Names are compared byte by byte, like the names of MariaDB's files.
+    private func isEitherDatabase(_ column: String) -> String {
+        "BINARY \(column) IN (\(Quote.sqlString(database)), \(Quote.sqlString(other)))"
+    }
+
+    /// An addition to an SQL condition. It is empty when all tables are replaced.
+    private func andIsChosenTable(_ column: String) -> String {
+        table.map { " AND BINARY \(column) = \(Quote.sqlString($0))" } ?? ""
+    }
+
+    /// An SQL condition for foreign keys that would still point at a table after it is set aside.
+    /// Keys between tables that move together are harmless.
+    private var isBlockingForeignKey: String {
+        let text = Quote.sqlString
+        guard let table else {
+            return
+                "BINARY unique_constraint_schema = \(text(database)) AND BINARY constraint_schema <> \(text(database))"
+        }
+        return """
+            (\(isEitherDatabase("constraint_schema")) OR \(isEitherDatabase("unique_constraint_schema")))
+                AND \(text(table)) IN (BINARY table_name, BINARY referenced_table_name)
+            """
     }
 
     /// Prints 1 once it is done: all tables move in one statement.

@@ -64,7 +64,7 @@ enum AlertmanagerFile {
     private static func receiver(_ notify: NotifySpec, _ secrets: [String: Secret], isQuiet: Bool, isNews: Bool = false)
         -> [SealedText.Part]
     {
-        let ends = "send_resolved: \(!isNews)"
+        let sendResolved = "send_resolved: \(!isNews)"
         var parts: [SealedText.Part] = [.text("- name: \(isNews ? "news" : isQuiet ? "silent" : "loud")\n")]
         if let telegram = notify.telegram {
             parts += [.text("  telegram_configs:\n  - bot_token: "), secret(telegram.token, secrets)]
@@ -74,7 +74,7 @@ enum AlertmanagerFile {
 
                         chat_id: \(telegram.chat)
                         parse_mode: HTML
-                        \(ends)
+                        \(sendResolved)
                         disable_notifications: \(isQuiet)
                         message: '{{ template "trivet.telegram" . }}'
                     \(telegram.api.map { "    api_url: \(Quote.yaml($0))\n" } ?? "")
@@ -83,19 +83,47 @@ enum AlertmanagerFile {
             )
         }
         if let email = notify.email {
-            let head =
-                "to: \(email.to), from: \(email.from), smarthost: \(Quote.yamlPreferringSingle(email.server)), \(ends)"
-            let text =
-                #"headers: { subject: '{{ template "trivet.subject" . }}' }, text: '{{ template "trivet.text" . }}', html: ''"#
-            parts.append(.text("  email_configs:\n  - { \(head), \(text)"))
-            if let user = email.user { parts.append(.text(", auth_username: \(Quote.yaml(user))")) }
-            if let password = email.password { parts += [.text(", auth_password: "), secret(password, secrets)] }
-            parts.append(.text(" }\n"))
+            parts += emailConfigs(email, secrets, sendResolved: sendResolved)
         }
+        parts += webhookConfigs(notify, secrets, isQuiet: isQuiet, sendResolved: sendResolved)
+        let words = #"title: '{{ template "trivet.subject" . }}'"#
+        if let slack = notify.slack {
+            let text = #"\#(words), text: '{{ template "trivet.text" . }}', \#(sendResolved) }"#
+            parts += [.text("  slack_configs:\n  - { api_url: "), secret(slack, secrets), .text(", \(text)\n")]
+        }
+        if let discord = notify.discord {
+            let text = #"\#(words), message: '{{ template "trivet.text" . }}', \#(sendResolved) }"#
+            parts += [.text("  discord_configs:\n  - { webhook_url: "), secret(discord, secrets), .text(", \(text)\n")]
+        }
+        return parts
+    }
+
+    private static func emailConfigs(_ email: NotifySpec.Email, _ secrets: [String: Secret], sendResolved: String)
+        -> [SealedText.Part]
+    {
+        let head =
+            "to: \(email.to), from: \(email.from), smarthost: \(Quote.yamlPreferringSingle(email.server)), \(sendResolved)"
+        let text =
+            #"headers: { subject: '{{ template "trivet.subject" . }}' }, text: '{{ template "trivet.text" . }}', html: ''"#
+        var parts: [SealedText.Part] = [.text("  email_configs:\n  - { \(head), \(text)")]
+        if let user = email.user { parts.append(.text(", auth_username: \(Quote.yaml(user))")) }
+        if let password = email.password { parts += [.text(", auth_password: "), secret(password, secrets)] }
+        parts.append(.text(" }\n"))
+        return parts
+    }
+
+    /// Alertmanager reaches ntfy through a webhook, so ntfy and the operator's own webhook share one list.
+    private static func webhookConfigs(
+        _ notify: NotifySpec,
+        _ secrets: [String: Secret],
+        isQuiet: Bool,
+        sendResolved: String
+    ) -> [SealedText.Part] {
+        var parts: [SealedText.Part] = []
         if notify.ntfy != nil || notify.webhook != nil { parts.append(.text("  webhook_configs:\n")) }
         if let ntfy = notify.ntfy {
             parts.append(
-                .text("  - { url: \(Quote.yaml(address(ntfy, isQuiet: isQuiet))), max_alerts: 5, \(ends)")
+                .text("  - { url: \(Quote.yaml(address(ntfy, isQuiet: isQuiet))), max_alerts: 5, \(sendResolved)")
             )
             if let token = ntfy.token {
                 parts += [
@@ -105,16 +133,7 @@ enum AlertmanagerFile {
             parts.append(.text(" }\n"))
         }
         if let webhook = notify.webhook {
-            parts += [.text("  - { url: "), secret(webhook, secrets), .text(", \(ends) }\n")]
-        }
-        let words = #"title: '{{ template "trivet.subject" . }}'"#
-        if let slack = notify.slack {
-            let text = #"\#(words), text: '{{ template "trivet.text" . }}', \#(ends) }"#
-            parts += [.text("  slack_configs:\n  - { api_url: "), secret(slack, secrets), .text(", \(text)\n")]
-        }
-        if let discord = notify.discord {
-            let text = #"\#(words), message: '{{ template "trivet.text" . }}', \#(ends) }"#
-            parts += [.text("  discord_configs:\n  - { webhook_url: "), secret(discord, secrets), .text(", \(text)\n")]
+            parts += [.text("  - { url: "), secret(webhook, secrets), .text(", \(sendResolved) }\n")]
         }
         return parts
     }
