@@ -1,0 +1,118 @@
+/// Rates a placement of tasks.
+extension Balance {
+    /// The drawbacks of a placement. Costs are compared field by field, in the order of declaration.
+    struct Cost: Comparable {
+        /// At least one field must fall by its margin, so that tasks do not move back and forth.
+        private static let margins = Cost(surplusReplicas: 1, memoryShortage: 1, fullestHost: 2, unevenTasks: 2)
+
+        /// The replicas that share a host although they could be spread.
+        var surplusReplicas: Int
+        /// The memory that would be missing, summed over the failure of each host, in units of 64 MiB.
+        var memoryShortage: Int
+        /// The used memory of the fullest host, in tenths.
+        var fullestHost: Int
+        /// The differences between task counts beyond the tolerance, summed over all pairs of hosts.
+        var unevenTasks: Int
+
+        static func < (left: Cost, right: Cost) -> Bool {
+            (left.surplusReplicas, left.memoryShortage, left.fullestHost, left.unevenTasks)
+                < (right.surplusReplicas, right.memoryShortage, right.fullestHost, right.unevenTasks)
+        }
+
+        /// Returns the reason for a move that leads to this cost, or nil if the move gains too little.
+        func improvement(over before: Cost, leaving host: String) -> String? {
+            func hasFallen(_ field: (Cost) -> Int) -> Bool { field(before) - field(self) >= field(Self.margins) }
+            guard self < before else { return nil }
+            if hasFallen(\.surplusReplicas) { return "its replicas share a host" }
+            if hasFallen(\.memoryShortage) { return "a host's failure would leave too little memory" }
+            if hasFallen(\.fullestHost) { return "\(host) has the least memory left" }
+            if hasFallen(\.unevenTasks) { return "\(host) runs more tasks" }
+            return nil
+        }
+    }
+
+    struct Load {
+        var tasks = 0
+        var bytes = 0
+
+        mutating func addTask(of service: Service) {
+            tasks += 1
+            bytes += service.memory
+        }
+    }
+
+    /// The load of each usable host, by its name.
+    typealias Loads = [String: Load]
+
+    private static let shortageUnitBytes = 64 << 20
+    private static let toleratedTaskDifference = 2
+
+    var loads: Loads {
+        var loads = memory.mapValues { _ in Load() }
+        for service in services {
+            for host in service.hosts { loads[host]?.addTask(of: service) }
+        }
+        return loads
+    }
+
+    var cost: Cost {
+        let loads = loads
+        let counts = loads.values.map(\.tasks)
+        var unevenTasks = 0
+        for count in counts {
+            for other in counts { unevenTasks += max(0, count - other - Self.toleratedTaskDifference) }
+        }
+        let missingBytes = memory.keys.flatMap { shortage(without: $0, loads).values }.reduce(0, +)
+        return Cost(
+            surplusReplicas: services.map(surplus).reduce(0, +),
+            memoryShortage: missingBytes / Self.shortageUnitBytes,
+            fullestHost: memory.keys.map { usedTenths(of: $0, loads) }.max() ?? 0,
+            unevenTasks: unevenTasks
+        )
+    }
+
+    func usedTenths(of host: String, _ loads: Loads) -> Int {
+        (loads[host]?.bytes ?? 0) * 10 / max(1, memory[host] ?? 0)
+    }
+
+    /// Counts the tasks of a service that exceed their host's share of an even spread.
+    func surplus(of service: Service) -> Int {
+        guard service.hosts.count > 1 else { return 0 }
+        let fairShare = (service.hosts.count - 1) / max(1, service.allowed.count) + 1
+        return Set(service.hosts).reduce(0) { sum, host in sum + max(0, service.tasks(on: host) - fairShare) }
+    }
+
+    /// Returns the bytes that each host would lack after Swarm has rescheduled the tasks of a lost host.
+    func shortage(without lost: String, _ loads: Loads) -> [String: Int] {
+        var loads = loads
+        for var service in services where !service.isGlobal {
+            for index in service.hosts.indices where service.hosts[index] == lost {
+                guard let host = place(service, without: lost, loads) else { continue }
+                service.hosts[index] = host
+                loads[host]?.addTask(of: service)
+            }
+        }
+        var missing: [String: Int] = [:]
+        for (host, available) in memory where host != lost {
+            if let needed = loads[host]?.bytes, needed > available { missing[host] = needed - available }
+        }
+        return missing
+    }
+
+    /// Predicts Swarm's choice: the host with the fewest tasks of the service, and then with the fewest in total.
+    func place(_ service: Service, without excluded: String, _ loads: Loads) -> String? {
+        let rank = { (host: String) in (service.tasks(on: host), loads[host]?.tasks ?? 0, host) }
+        return memory.keys.filter { host in host != excluded && fits(service, on: host) }.min { rank($0) < rank($1) }
+    }
+
+    func fits(_ service: Service, on host: String) -> Bool {
+        guard service.allowed.contains(host), service.tasks(on: host) < service.mostPerHost else { return false }
+        guard !service.ports.isEmpty else { return true }
+        return !services.contains { other in other.hosts.contains(host) && !other.ports.isDisjoint(with: service.ports)
+        }
+    }
+}
+
+extension Balance.Service {
+    fileprivate func tasks(on host: String) -> Int { hosts.count { $0 == host } }
+}
