@@ -1,3 +1,4 @@
+internal import EngineTypes
 internal import Logging
 internal import Dispatch
 internal import FoundationEssentials
@@ -30,7 +31,7 @@ struct MemberLook: Sendable {
             )
         }
         guard unit[.load] == "loaded" else { return HostDatabase(unit: .absent) }
-        var host = HostDatabase(unit: Self.states[unit[.active] ?? ""] ?? .stopped)
+        var host = HostDatabase(unit: Self.states[UnitState(name: unit[.active] ?? "")] ?? .stopped)
         // systemd forgets a unit that is neither enabled nor active.
         host.isHeld = host.unit == .stopped && has(DatabaseNames.ran) && !has(DatabaseNames.wanted)
         let arguments = HostFile.text("/proc/\(unit[.process] ?? "0")/cmdline")?.split(separator: "\0") ?? []
@@ -55,9 +56,9 @@ struct MemberLook: Sendable {
         return host
     }
 
-    private static let states: [String: HostDatabase.Unit] = [
-        "active": .running, "reloading": .running, "activating": .starting, "deactivating": .stopping,
-        "failed": .failed,
+    private static let states: [UnitState: HostDatabase.Unit] = [
+        .active: .running, .reloading: .running, .activating: .starting, .deactivating: .stopping,
+        .failed: .failed,
     ]
 
     private func has(_ path: String) -> Bool { HostFile.exists(root + path) }

@@ -14,6 +14,11 @@ struct StatusPage: Page {
         var text: String
         var isBad: Bool
         var next = ""
+
+        /// Alerts and problems have no field that names their watch. The alert rules put the name first instead.
+        func isAbout(_ watch: AlertsReport.Watch) -> Bool {
+            text.hasPrefix("\(watch.name) ") || text.hasPrefix("\(watch.name):")
+        }
     }
 
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
@@ -138,12 +143,11 @@ struct StatusPage: Page {
         return rows.isEmpty ? "" : "<section><div class=\"head\"><h2>Data</h2></div>\(rows)</section>"
     }
 
-    /// But those that have been told of above.
+    /// Lists the watches, except failing ones that the news already mention.
     private func watches(_ snapshot: Snapshot, _ news: [News], _ now: Date) -> HTML {
         let all = snapshot.alerts?.watches ?? []
         let rest = all.filter { watch in
-            watch.isWell
-                || !news.contains { $0.text.hasPrefix("\(watch.name) ") || $0.text.hasPrefix("\(watch.name):") }
+            watch.isWell || !news.contains { $0.isAbout(watch) }
         }
         guard !rest.isEmpty else { return "" }
         return """

@@ -43,6 +43,7 @@ extension StackConversion {
         fault.path = secrets.shown(fault.path)
         fault.problem = secrets.shown(fault.problem)
         fault.remedy = secrets.shown(fault.remedy)
+        if let path = fault.missingFile?.path { fault.missingFile?.path = secrets.shown(path) }
         return fault
     }
 }

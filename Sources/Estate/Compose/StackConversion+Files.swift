@@ -21,8 +21,8 @@ extension StackConversion {
                 "`\(found)` is merged into it, as by `docker compose up`; `compose: [\(spec.compose)]` leaves it out"
             )
         }
-        return merged([spec.compose] + (spec.overrides ?? found.map { [$0] } ?? []), project, within: []) {
-            self.fault(inEstate: "compose", $0, $1)
+        return merged([spec.compose] + (spec.overrides ?? found.map { [$0] } ?? []), project, within: []) { diagnosis in
+            self.fault(inEstate: "compose", diagnosis.problem, diagnosis.remedy, missingFile: diagnosis.missingFile)
         }
     }
 
@@ -36,14 +36,14 @@ extension StackConversion {
     }
 
     /// - Parameter within: the files that include these.
-    private func merged(_ paths: [String], _ project: Project, within: [String], fault: (String, String) -> Void)
+    private func merged(_ paths: [String], _ project: Project, within: [String], report: (Diagnosis) -> Void)
         -> YAMLNode?
     {
         var anchors: [String: YAMLNode] = [:]
         var whole: YAMLNode?
         var isWhole = true
         for path in paths where path == paths.first || !hasCommentsOnly(path) {
-            guard var file = load(path, project, anchors: &anchors, isOfEstate: within.isEmpty, fault: fault) else {
+            guard var file = load(path, project, anchors: &anchors, isOfEstate: within.isEmpty, report: report) else {
                 isWhole = false
                 continue
             }
@@ -71,15 +71,14 @@ extension StackConversion {
         _ project: Project,
         anchors: inout [String: YAMLNode],
         isOfEstate: Bool = false,
-        fault: (String, String) -> Void
+        report: (Diagnosis) -> Void
     ) -> YAMLNode? {
         guard faults.spend(1, of: .composeFiles, at: nil) else { return nil }
         do {
             guard let text = try files.text(path) else {
-                fault(
-                    "there is no file `\(path)`",
+                let remedy =
                     "make it, or correct the path: it counts from the \(isOfEstate ? "estate" : "Compose") file"
-                )
+                report(Diagnosis(missing: .init(path: path), remedy: remedy))
                 return nil
             }
             let own = FaultList(file: path, budget: faults.budget)
@@ -87,7 +86,7 @@ extension StackConversion {
             projects[path] = projects[path] ?? project
             return YAMLText.read(text, faults: own, anchors: &anchors).map { interpolate($0, path: "") }
         } catch {
-            fault(error.problem, error.remedy)
+            report(Diagnosis(problem: error.problem, remedy: error.remedy))
             return nil
         }
     }
@@ -110,7 +109,8 @@ extension StackConversion {
         if let named = mapping?["file"], let path = named.text(example).map({ Paths.join(project.directory, $0) }) {
             var anchors: [String: YAMLNode] = [:]
             project.directory = Paths.directory(of: path)
-            guard let loaded = extendedFiles[path] ?? load(path, project, anchors: &anchors, fault: named.fault) else {
+            guard let loaded = extendedFiles[path] ?? load(path, project, anchors: &anchors, report: named.report)
+            else {
                 return service
             }
             extendedFiles[path] = loaded
@@ -148,7 +148,7 @@ extension StackConversion {
             let directory = paths(mapping?["project_directory"]).first ?? Paths.directory(of: first)
             let given = paths(mapping?["env_file"])
             for path in given.unique where (try? files.text(path)) == nil && !files.hasFile(path) {
-                item.fault("there is no file `\(path)`", "make it, or correct the path")
+                item.report(Diagnosis(missing: .init(path: path), remedy: "make it, or correct the path"))
             }
             let own = Project(
                 directory: directory,
@@ -157,7 +157,7 @@ extension StackConversion {
                     under: project.variables
                 )
             )
-            guard let included = merged(named, own, within: within, fault: item.fault) else { continue }
+            guard let included = merged(named, own, within: within, report: item.report) else { continue }
             // Two may include the same file.
             var fresh = included
             var services = included["services"]

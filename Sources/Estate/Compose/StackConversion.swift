@@ -93,9 +93,11 @@ package final class StackConversion {
     }
 
     /// A fault at the stack's part of the estate file.
-    func fault(inEstate path: String, _ problem: String, _ remedy: String) {
+    func fault(inEstate path: String, _ problem: String, _ remedy: String, missingFile: Fault.MissingFile? = nil) {
         guard faults.spend(1, of: .faults, at: nil) else { return }
-        otherFaults.append(places.fault(at: "stacks.\(spec.name).\(path)", problem, remedy))
+        var fault = places.fault(at: "stacks.\(spec.name).\(path)", problem, remedy)
+        fault.missingFile = missingFile
+        otherFaults.append(fault)
     }
 
     /// A note at the stack's part of the estate file.
@@ -116,12 +118,12 @@ package final class StackConversion {
             }
             guard isRequired else { return nil }
             let isAbsolute = Paths.isAbsolute(path)
-            cursor.fault(
-                "there is no file `\(beside(path, at: cursor))`\(isAbsolute ? " on this machine" : "")",
+            let missing = Fault.MissingFile(path: beside(path, at: cursor), mayBeOnHosts: isAbsolute)
+            let remedy =
                 isAbsolute
-                    ? "copy it beside the Compose file, and write its path from there"
-                    : "make it, or correct the path: it counts from the Compose file"
-            )
+                ? "copy it beside the Compose file, and write its path from there"
+                : "make it, or correct the path: it counts from the Compose file"
+            cursor.report(Diagnosis(missing: missing, remedy: remedy))
         } catch {
             cursor.fault(error.problem, error.remedy)
         }

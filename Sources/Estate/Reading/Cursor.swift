@@ -8,6 +8,10 @@ struct Cursor {
 
     func fault(_ problem: String, _ remedy: String) { faults.add(problem, remedy, path: path, at: position) }
 
+    func report(_ diagnosis: Diagnosis) {
+        faults.add(diagnosis.problem, diagnosis.remedy, path: path, at: position, missingFile: diagnosis.missingFile)
+    }
+
     func note(_ text: String, keepsVisitorsOut: Bool = false) {
         faults.note(text, path: path, at: position, keepsVisitorsOut: keepsVisitorsOut)
     }

@@ -1,5 +1,15 @@
 /// One thing that is wrong in a file the operator wrote, and what to write instead.
 package struct Fault: Sendable, Hashable, Codable {
+    struct MissingFile: Sendable, Hashable {
+        var path: String
+        /// Whether the operator may have meant a path on the hosts.
+        var mayBeOnHosts = false
+
+        var problem: String { "there is no file `\(path)`\(mayBeOnHosts ? " on this machine" : "")" }
+    }
+
+    private enum CodingKeys: String, CodingKey { case file, line, column, path, problem, remedy }
+
     /// As the operator named it, relative to the estate file's directory where it lies below.
     package var file: String
     /// From 1; nil when the fault is of the file as a whole.
@@ -11,6 +21,8 @@ package struct Fault: Sendable, Hashable, Codable {
     package var problem: String
     /// What to write or do instead.
     package var remedy: String
+    /// Set if the problem is that a file of a stack does not exist. It is not part of the JSON.
+    var missingFile: MissingFile?
 
     package init(file: String, line: Int? = nil, column: Int? = nil, path: String = "", problem: String, remedy: String)
     {
@@ -20,6 +32,14 @@ package struct Fault: Sendable, Hashable, Codable {
         self.path = path
         self.problem = problem
         self.remedy = remedy
+    }
+
+    /// If the fault is about a missing file, puts a prefix before that file's path.
+    package mutating func prefixMissingFile(with prefix: String) {
+        guard var missing = missingFile else { return }
+        missing.path = prefix + missing.path
+        missingFile = missing
+        problem = missing.problem
     }
 }
 

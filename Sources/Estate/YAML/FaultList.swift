@@ -13,25 +13,37 @@ package final class FaultList {
         self.budget = budget
     }
 
-    func add(_ problem: String, _ remedy: String, path: String = "", at position: Position? = nil) {
+    func add(
+        _ problem: String,
+        _ remedy: String,
+        path: String = "",
+        at position: Position? = nil,
+        missingFile: Fault.MissingFile? = nil
+    ) {
         guard spend(1, of: .faults, at: position),
             spend(problem.utf8.count + remedy.utf8.count, of: .bytes, at: position)
         else { return }
-        record(problem, remedy, path: path, at: position)
+        record(problem, remedy, path: path, at: position, missingFile: missingFile)
     }
 
     /// Adds a fault whatever the budget says.
-    func record(_ problem: String, _ remedy: String, path: String = "", at position: Position?) {
-        faults.append(
-            Fault(
-                file: position?.file ?? file,
-                line: position?.line,
-                column: position?.column,
-                path: path,
-                problem: problem,
-                remedy: remedy
-            )
+    func record(
+        _ problem: String,
+        _ remedy: String,
+        path: String = "",
+        at position: Position?,
+        missingFile: Fault.MissingFile? = nil
+    ) {
+        var fault = Fault(
+            file: position?.file ?? file,
+            line: position?.line,
+            column: position?.column,
+            path: path,
+            problem: problem,
+            remedy: remedy
         )
+        fault.missingFile = missingFile
+        faults.append(fault)
     }
 
     func note(_ text: String, path: String, at position: Position, keepsVisitorsOut: Bool = false) {

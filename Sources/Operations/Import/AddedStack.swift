@@ -66,11 +66,9 @@ package struct AddedStack {
 
     private static func named(_ fault: Fault, at source: AddSource) -> Fault {
         var fault = fault
-        if fault.file != "trivet.yaml" { fault.file = "\(source.server ?? "")/\(fault.file)" }
-        fault.problem = fault.problem.replacingBytes(
-            "there is no file `",
-            with: "there is no file `\(source.server ?? "")/"
-        )
+        let prefix = "\(source.server ?? "")/"
+        if fault.file != "trivet.yaml" { fault.file = prefix + fault.file }
+        fault.prefixMissingFile(with: prefix)
         return fault
     }
 

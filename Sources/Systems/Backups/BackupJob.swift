@@ -90,14 +90,17 @@ package struct BackupRecord: Sendable, Equatable, Codable {
     /// The last lines of the programs.
     package var words: String
 
-    /// Of a database that was restored to try it.
+    /// The number of rows in a database that was restored as a test.
     package var rows: Int? {
-        let counted = words.split(separator: "\n").last { $0.contains(" rows restored") }
+        let counted = words.split(separator: "\n").last { $0.contains(Self.rowCountMarker) }
         return counted?.split(separator: " ").first.flatMap { Int($0) }
     }
 
     package static let begin = "JOB"
     package static let end = "END"
+    /// Follows the row count in a log. It is part of the log's format: `backups.sh` writes it, and stored logs and
+    /// records from other agents have no other field for the count.
+    private static let rowCountMarker = " rows restored"
 
     /// - Parameter isAlive: whether a job runs on the host now; a log without an end is of that one, or was cut off.
     package init?(log: String, host: String, isAlive: Bool) {

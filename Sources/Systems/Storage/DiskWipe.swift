@@ -47,7 +47,7 @@ package enum DiskWipe {
                 )
             )
         }
-        let uses = found.contents.filter { $0.hasPrefix("mounted at") || $0.hasPrefix("in use") }
+        let uses = found.activeUses
         guard uses.isEmpty else {
             let remedy = """
                 if nothing on it is needed, release it (`umount`, `swapoff`, `vgchange -an` for LVM, `mdadm --stop` for RAID), \

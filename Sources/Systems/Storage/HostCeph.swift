@@ -58,6 +58,14 @@ package struct HostCeph: Sendable, Equatable, Codable {
             self.contents = contents
             self.label = label
         }
+
+        /// These prefixes are part of the format in which `ceph.sh` and the agents report a disk's contents.
+        private static let activeUsePrefixes = ["mounted at", "in use"]
+
+        /// The entries of ``contents`` which show that the kernel is using the disk.
+        var activeUses: [String] {
+            contents.filter { entry in Self.activeUsePrefixes.contains { entry.hasPrefix($0) } }
+        }
     }
 
     package struct Service: Sendable, Equatable, Codable {
