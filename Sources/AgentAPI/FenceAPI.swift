@@ -36,5 +36,8 @@ package struct YieldResponse: Codable, Sendable {
     /// The same, as agents of format 1 read it.
     package var word: Handover.Answer?
 
-    package init(answer: Handover.Answer) { (self.answer, word) = (answer, answer) }
+    package init(answer: Handover.Answer) {
+        self.answer = answer
+        word = answer
+    }
 }

@@ -61,7 +61,8 @@ extension Workspace {
             for index in stack.services.indices {
                 let service = stack.services[index]
                 guard let last = running["\(stack.name)_\(service.name)"].map(ImageReference.origin) else { continue }
-                let (old, new) = (ImageReference(last), ImageReference(service.image))
+                let old = ImageReference(last)
+                let new = ImageReference(service.image)
                 if service.accepts(old), old.digest != nil, new.digest == nil { stack.services[index].lastImage = last }
             }
             return stack

@@ -19,7 +19,9 @@ struct BackupsPart: AgentPart {
     private let peers: Peers
 
     init(_ context: AgentContext, volumes: VolumeFiles, isWriter: @escaping @Sendable () async -> Bool) {
-        let (settings, peers, table) = (context.settings, context.peers, context.table)
+        let settings = context.settings
+        let peers = context.peers
+        let table = context.table
         let memo = FileMemo<BackupSettings?>()
         let runner = BackupRunner(
             host: settings.host,
@@ -60,7 +62,9 @@ struct BackupsPart: AgentPart {
     }
 
     func addRoutes(to router: Router<BasicRequestContext>, isForPeers: Bool) {
-        let (keeper, runner, peers) = (keeper, runner, peers)
+        let keeper = keeper
+        let runner = runner
+        let peers = peers
         router.serve(BackupsAPI.host) { _ in await keeper.own() }
         router.serve(BackupsAPI.estate) { _ in await keeper.estate() }
         router.serve(BackupsAPI.start) { call in

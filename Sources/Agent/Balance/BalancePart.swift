@@ -93,7 +93,9 @@ struct BalancePart: AgentPart, Service {
         }
         let containers = Dictionary(grouping: running) { $0.stack.isEmpty ? $0.service : "\($0.stack)_\($0.service)" }
         let nodes = try await context.docker.nodes().filter { $0.isReady && $0.spec?.availability == .active }
-        let (all, moved, peaks) = try await (context.docker.services(), store.read().moved, peaks())
+        let all = try await context.docker.services()
+        let moved = try await store.read().moved
+        let peaks = await peaks()
         let memory = status.hosts.filter { nodes.map(\.name).contains($0.name) }.reduce(into: [String: Int]()) {
             memory,
             host in
@@ -135,9 +137,8 @@ struct BalancePart: AgentPart, Service {
         }
         let result = await Result.of {
             try await store.change { $0.moved[move.service] = Date() }
-            let (nodes, known) = try await (
-                context.docker.nodes(), context.docker.tasks(filters: ["service": [move.service]])
-            )
+            let nodes = try await context.docker.nodes()
+            let known = try await context.docker.tasks(filters: ["service": [move.service]])
             try await context.docker.change(service: move.service) { move.begin(&$0, nodes: nodes) }
             try await follow(move, from: nodes.filter { $0.name == move.from }.map(\.id), known: known)
         }

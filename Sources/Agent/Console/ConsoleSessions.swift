@@ -82,7 +82,8 @@ struct ConsoleSessions: Sendable {
     }
 
     private func join(_ answer: PasskeyAnswer, _ challenge: String) async throws(Refusal) {
-        let (link, time) = (try read(answer.link), now())
+        let link = try read(answer.link)
+        let time = now()
         guard challenge == answer.link, answer.isKey else {
             throw Refusal(words: "this passkey was not made for this link: open the link again")
         }

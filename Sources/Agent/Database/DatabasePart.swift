@@ -21,7 +21,9 @@ struct DatabasePart: AgentPart {
     private let isWanted: @Sendable () -> Bool
 
     init(_ context: AgentContext) {
-        let (settings, peers, table) = (context.settings, context.peers, context.table)
+        let settings = context.settings
+        let peers = context.peers
+        let table = context.table
         let memo = FileMemo<DatabaseCluster?>()
         let path = context.paths.databaseConfig
         let config: @Sendable () -> DatabaseCluster? = {

@@ -68,7 +68,8 @@ struct EdgeFeeder: Service {
         let forwarded = Self.forwardedStacks()
         let isSame = memory.table == table && memory.certificates == known && memory.forwardedStacks == forwarded
         memory.forwardedStacks = forwarded
-        (memory.table, memory.certificates) = (table, known)
+        memory.table = table
+        memory.certificates = known
         let text =
             try (isSame ? memory.loaded : nil)
             ?? CaddyConfiguration.render(
@@ -86,7 +87,8 @@ struct EdgeFeeder: Service {
         memory.loaded = nil
         try await caddy.load(text)
         // Remembered only once Caddy has given it back, so that a failure in between loads it again.
-        (memory.loaded, memory.echo) = (text, try await caddy.configuration())
+        memory.echo = try await caddy.configuration()
+        memory.loaded = text
         health.loads.add(1, ordering: .relaxed)
         logger.info("routes loaded", metadata: ["routes": "\(table.routes.count)"])
     }

@@ -91,7 +91,8 @@ struct EdgePart: AgentPart {
     }
 
     func addRoutes(to router: Router<BasicRequestContext>) {
-        let (files, peers) = (files, context.peers)
+        let files = files
+        let peers = context.peers
         router.serve(EdgeAPI.certificates) { _ in
             (files?.all() ?? []).map { CertificateSummary(name: $0.name, until: $0.until) }
         }

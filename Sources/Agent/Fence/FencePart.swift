@@ -54,8 +54,11 @@ struct Fence: Sendable {
     /// What runs; the driver's part is made after the gate, and told of by the gate's doubts.
     fileprivate func services(volumes: VolumeKeeper) -> [any Service] {
         let config = config
-        let (settings, docker, suspects) = (context.settings, context.docker, context.suspects)
-        let (journal, logger) = (context.journal, context.logger)
+        let settings = context.settings
+        let docker = context.docker
+        let suspects = context.suspects
+        let journal = context.journal
+        let logger = context.logger
         let isWanted: @Sendable () -> Bool = { (try? config())?.engine == .ceph }
         let users = VolumeUsers(docker: docker)
         let quick = ceph.within(.seconds(5))

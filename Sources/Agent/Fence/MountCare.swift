@@ -98,7 +98,8 @@ struct MountCare: Service {
         guard (try? await clock.sleep(for: Self.grace)) != nil else { return }
         await users.end { _ in true }
         await unit.start()
-        (memory.broken, memory.hung) = (0, 0)
+        memory.broken = 0
+        memory.hung = 0
         // The gate is opened by the next look that finds the new mount working.
         memory.device = nil
         let detail = ended.isEmpty ? "nothing used them" : "ended: \(ended.joined(separator: ", "))"

@@ -86,7 +86,8 @@ struct ImageUpdatesPart: AgentPart {
     }
 
     private func statuses() async throws -> [UpdateStatus] {
-        let (problems, progress) = await (keeper.starter.watch.problems, store.progress)
+        let problems = await keeper.starter.watch.problems
+        let progress = await store.progress
         let choice = try await keeper.starter.choice()
         return try await store.units().map {
             UpdateStatus($0, choice, problem: problems[$0.name], progress: progress[$0.name])

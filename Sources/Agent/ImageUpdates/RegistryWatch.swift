@@ -109,7 +109,8 @@ actor RegistryWatch {
         }
         let name = "\(image.repository):\(tag)"
         let digest = if let known = digests[name] { known } else { try await client.digest(of: image.path, tag) }
-        (digests[name], problems[unit.name]) = (digest, nil)
+        digests[name] = digest
+        problems[unit.name] = nil
         let newest = "\(name)@\(digest)"
         guard digest != running else {
             if memory.offers[unit.name] != nil { try await store.change { $0.see(newest, for: unit, now: Date()) } }

@@ -80,7 +80,11 @@ actor UpdateStore {
         return new
     }
 
-    func forget() { (known, knownUnits, progress) = (nil, [], [:]) }
+    func forget() {
+        known = nil
+        knownUnits = []
+        progress = [:]
+    }
 
     func note(_ words: String?, of unit: String) { progress[unit] = words }
 
@@ -99,7 +103,8 @@ actor UpdateStore {
         return knownUnits.reduce(into: [:]) { all, unit in
             var images = ServiceStatus.Images()
             let offer = known.offer(for: unit)
-            (images.new, images.link) = (offer?.change, offer?.link)
+            images.new = offer?.change
+            images.link = offer?.link
             images.refusal = offer.flatMap { known.refusal(of: $0.image, in: unit.settings.stack)?.reason }
             images.canGoBack = known.runs[unit.name]?.offer.image == unit.image
             for service in unit.services where images != ServiceStatus.Images() { all[service.spec.name] = images }

@@ -32,7 +32,8 @@ struct JobClock: Service {
 
     /// - Parameter begun: the last turn of each job that is known to have begun, so that the Swarm is not asked again.
     private func pass(_ begun: inout [String: Int]) async throws {
-        let (jobs, now) = (jobs, Date())
+        let jobs = jobs
+        let now = Date()
         if await table.lastReading()?.view.services.contains(where: { $0.name.hasPrefix(JobRunner.prefix) }) == true {
             try await runner.collect(jobs, now: now, ended: ended)
         }

@@ -26,8 +26,8 @@ struct JobRunner: Sendable {
         let name = "\(job.stack)_\(job.service)"
         let model = try await docker.services().first { $0.spec.name == name }
         guard let model, model.spec.labels?[Labels.paused] == nil else {
-            (run.state, run.reason) =
-                model == nil ? (.failed, "\(name) is not deployed") : (.skipped, "\(name) is paused")
+            run.state = model == nil ? .failed : .skipped
+            run.reason = model == nil ? "\(name) is not deployed" : "\(name) is paused"
             run.end = now
             try await record(run)
             return run

@@ -55,7 +55,8 @@ struct JobsPart: AgentPart {
     }
 
     private func statuses() async throws -> [JobStatus] {
-        let (runs, now) = (try await clock.runner.runs(), Date())
+        let runs = try await clock.runner.runs()
+        let now = Date()
         return clock.jobs.map { job in
             let last = job.schedule.last(before: Int(now.timeIntervalSince1970), zone: LocalZone.offset(at: now))
             return JobStatus(

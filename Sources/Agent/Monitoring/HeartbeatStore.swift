@@ -42,7 +42,8 @@ struct HeartbeatStore: Service {
         self.watches = watches
         self.now = now
         state = SharedState(path: path, route: MonitoringAPI.shareHeartbeats, peers: peers) { heard in
-            let (names, time) = (watches().map(\.name), now())
+            let names = watches().map(\.name)
+            let time = now()
             heard = heard.filter { names.contains($0.key) && $0.value.isPossible(at: time) }
             for name in names where heard[name] == nil { heard[name] = JobRecord(since: time) }
         }

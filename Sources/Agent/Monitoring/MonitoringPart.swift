@@ -35,7 +35,8 @@ struct MonitoringPart: AgentPart {
             services = []
             return
         }
-        let (table, address) = (context.table, settings.address)
+        let table = context.table
+        let address = settings.address
 
         var services: [any Service] = [
             FreshnessKeeper(sources: FreshnessSources(), board: watches.freshness, leader: context.leader),
@@ -59,7 +60,9 @@ struct MonitoringPart: AgentPart {
     }
 
     func addRoutes(to router: Router<BasicRequestContext>) {
-        let (alertmanagers, watches, table) = (alertmanagers, watches, table)
+        let alertmanagers = alertmanagers
+        let watches = watches
+        let table = table
         router.serve(MonitoringAPI.alerts) { _ in
             async let known = watches.all()
             let (alerts, silences) = try await alertmanagers.first {
@@ -102,7 +105,8 @@ struct MonitoringPart: AgentPart {
     }
 
     func addConsoleRoutes(to router: Router<BasicRequestContext>) {
-        let (heartbeats, watches) = (watches.heartbeats, watches)
+        let watches = watches
+        let heartbeats = watches.heartbeats
         router.get(RouterPath("\(MonitoringAPI.prometheus.path)/**")) { request, _ in
             let path = request.uri.path.dropFirst(MonitoringAPI.prometheus.path.utf8.count)
             guard let login = HostFile.text(MonitoringSystem.login), request.headers[.authorization] == login else {

@@ -44,7 +44,10 @@ struct OwnUpgrades: Service {
 
     /// Does all that can be done now.
     func pass(_ memory: inout Memory, isOpen: Bool) async {
-        if !isOpen { (memory.isOver, memory.hasDownloaded) = (false, false) }
+        if !isOpen {
+            memory.isOver = false
+            memory.hasDownloaded = false
+        }
         guard let estate = await status() else { return }
         guard OwnUpgrade.isTurn(of: settings.host, in: estate, isOpen: isOpen && !memory.isOver) else { return }
         while let step = await next(estate, memory), await perform(step, estate, &memory) {}
@@ -138,7 +141,8 @@ struct OwnUpgrades: Service {
     }
 
     private static func localTime() -> (weekday: Int, minute: Int) {
-        var (now, parts) = (Glibc.time(nil), unsafe tm())
+        var now = Glibc.time(nil)
+        var parts = unsafe tm()
         _ = unsafe localtime_r(&now, &parts)
         return (unsafe Int(parts.tm_wday), unsafe Int(parts.tm_hour * 60 + parts.tm_min))
     }

@@ -5,7 +5,8 @@ internal import Glibc
 enum LocalZone {
     /// Seconds east of Greenwich.
     static func offset(at now: Date) -> Int {
-        var (seconds, parts) = (time_t(now.timeIntervalSince1970), unsafe tm())
+        var seconds = time_t(now.timeIntervalSince1970)
+        var parts = unsafe tm()
         _ = unsafe localtime_r(&seconds, &parts)
         return unsafe Int(parts.tm_gmtoff)
     }

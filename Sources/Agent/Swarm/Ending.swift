@@ -21,7 +21,9 @@ struct Ending: Sendable {
         )
         guard let task = complete.max(by: { $0.status?.timestamp ?? "" < $1.status?.timestamp ?? "" }), task.id != known
         else { return nil }
-        (self.service, self.task, node) = (service, task, nodes.first { $0.id == task.node })
+        self.service = service
+        self.task = task
+        node = nodes.first { $0.id == task.node }
     }
 
     /// The task's end is reported before its Docker goes, or when that is back.

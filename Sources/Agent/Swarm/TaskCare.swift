@@ -48,7 +48,8 @@ struct TaskCare: Service {
     private func settle(_ reading: SwarmReader.Reading, _ settled: inout Set<String>) async {
         settled.formIntersection(reading.endings.map(\.task.id))
         for ending in reading.endings where !settled.contains(ending.task.id) {
-            let (id, name) = (ending.service.id, ending.service.spec.name)
+            let id = ending.service.id
+            let name = ending.service.spec.name
             let host = reading.nodes.first { $0.id == ending.task.node }?.address
             switch ending.verdict(docker: await dockerStart(at: host), now: Date()) {
             case .unknown: continue

@@ -38,7 +38,8 @@ struct TunnelPart: AgentPart {
     }
 
     func addRoutes(to router: Router<BasicRequestContext>) {
-        let (keeper, peers) = (keeper, peers)
+        let keeper = keeper
+        let peers = peers
         router.serve(TunnelAPI.host) { _ in await keeper.status() }
         router.serve(TunnelAPI.estate) { _ in
             let others = await peers.ask(TunnelAPI.host)

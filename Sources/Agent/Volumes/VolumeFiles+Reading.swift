@@ -55,7 +55,8 @@ extension VolumeFiles {
     }
 
     private static func refusal(_ config: VolumeConfig) -> VolumeScripts.Refusal? {
-        let (cephFS, fuse) = (0xC3_6400, 0x6573_5546)
+        let cephFS = 0xC3_6400
+        let fuse = 0x6573_5546
         guard let kind = try? FileSystem.facts(config.root).kind else { return .noRoot }
         guard kind == fuse || (kind == cephFS) == (config.engine == .ceph) else { return .otherFileSystem }
         return config.engine == .ceph || FileSystem.isDirectory("\(config.root)/volumes") ? nil : .noVolumes

@@ -10,7 +10,10 @@ struct LogPast: Sendable {
         var source: String
         var host: String
 
-        init(_ entry: LogEntry) { (source, host) = (entry.source, entry.host) }
+        init(_ entry: LogEntry) {
+            source = entry.source
+            host = entry.host
+        }
     }
 
     struct Line: Sendable {
@@ -51,7 +54,10 @@ struct LogPast: Sendable {
 
     /// - Returns: the lines that are wanted, and what Docker had to remark. Neither is kept.
     mutating func take() -> (lines: [Line], remarks: [LogEntry]) {
-        defer { (lines, remarks) = ([], []) }
+        defer {
+            lines = []
+            remarks = []
+        }
         shorten(to: range.tail ?? lines.count)
         return (lines, remarks)
     }

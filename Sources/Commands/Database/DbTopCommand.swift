@@ -42,7 +42,9 @@ struct DbTopCommand: AsyncParsableCommand {
             }
             return
         }
-        let (name, all, table) = (client.estate.name, all, LiveTable())
+        let name = client.estate.name
+        let all = all
+        let table = LiveTable()
         while true {
             // When its host goes, another one is asked.
             do {

@@ -30,7 +30,8 @@ struct LabStartCommand: AsyncParsableCommand {
     func run() async throws {
         try Tools.check("start")
         let lab = try options.lab()
-        let (power, hosts) = (options.power(lab), try choice.hosts(of: lab))
+        let power = options.power(lab)
+        let hosts = try choice.hosts(of: lab)
         if fresh || newDisk { try await power.renew(hosts, fresh ? .machine : .disk) }
         try await power.start(hosts)
     }

@@ -39,7 +39,8 @@ enum WrittenTime {
 
     /// Seconds since 1970 of what this machine's clock shows, given as if that were UTC.
     private static func seconds(of wall: Int) -> Int? {
-        var (seconds, parts) = (time_t(wall), unsafe tm())
+        var seconds = time_t(wall)
+        var parts = unsafe tm()
         _ = unsafe gmtime_r(&seconds, &parts)
         unsafe parts.tm_isdst = -1
         let found = unsafe mktime(&parts)

@@ -33,7 +33,9 @@ enum CommandWords {
 
     /// Follows the names of commands as far as they go.
     private static func read(_ words: [String]) -> (path: [Command], estate: [String], rest: ArraySlice<String>) {
-        var (path, estate, rest) = ([Command](), [String](), words[...])
+        var path: [Command] = []
+        var estate: [String] = []
+        var rest = words[...]
         while let word = rest.first {
             let below = (path.last ?? TrivetCommand.self).configuration.subcommands
             if let next = below.first(where: { $0._commandName == word }) {

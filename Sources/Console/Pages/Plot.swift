@@ -13,7 +13,8 @@ enum Plot {
         }
         // The style sheet cuts a line into marks: a hundred services draw theirs on one page.
         func path(_ wanted: Bool) -> String {
-            var (path, begin) = ("", 0)
+            var path = ""
+            var begin = 0
             for (index, value) in (isMissing + [nil]).enumerated() where value != wanted {
                 if begin < index { path += "M\(begin * 3) 6h\((index - begin) * 3 - 1)" }
                 begin = index + 1
@@ -63,7 +64,8 @@ enum Plot {
     }
 
     static func picture(_ plot: Line, step: Int) -> HTML {
-        let (values, text) = (plot.values, plot.text)
+        let values = plot.values
+        let text = plot.text
         let known = values.enumerated().compactMap { index, value in value.map { (index: index, value: $0) } }
         guard let newest = known.last, let most = known.max(by: { $0.value < $1.value }) else { return "" }
         func time(_ index: Int) -> String {
@@ -86,7 +88,8 @@ enum Plot {
 
     /// The line, and what lies below it. Both break where nobody measured.
     private static func paths(_ points: [(x: Int, y: Int)]) -> (line: String, area: String) {
-        var (line, area) = ("", "")
+        var line = ""
+        var area = ""
         for (index, point) in points.enumerated() {
             let isFirst = index == 0 || points[index - 1].x + 10 < point.x
             let isLast = index + 1 == points.count || points[index + 1].x > point.x + 10

@@ -266,7 +266,8 @@ struct ConsoleServer: Sendable {
 
     /// An event every ten seconds even if nothing changes: what goes silent is not live. A session that is over hears no more.
     private func tellChanges(_ request: Request, to events: AsyncStream<String>.Continuation) async {
-        var (seen, told) = (0, ContinuousClock.now - .seconds(60))
+        var seen = 0
+        var told = ContinuousClock.now - .seconds(60)
         while !Task.isCancelled {
             let revision = state.change { state in
                 state.looked = .now
@@ -277,7 +278,8 @@ struct ConsoleServer: Sendable {
                 // An agent that restarts ends no session.
                 let isOver = (try? await login.visitor(request) == nil) ?? false
                 if isOver { break }
-                (seen, told) = (revision, .now)
+                seen = revision
+                told = .now
                 events.yield("event: change\ndata: \(revision)\n\n")
             }
             guard (try? await Task.sleep(for: .milliseconds(100))) != nil else { break }
@@ -291,10 +293,12 @@ struct ConsoleServer: Sendable {
         _ terminals: Terminals,
         to events: AsyncStream<String>.Continuation
     ) async {
-        var (seen, changed) = (Screen?.none, ContinuousClock.now)
+        var seen = Screen?.none
+        var changed = ContinuousClock.now
         while !Task.isCancelled, let screen = await terminals.screen(id) {
             if screen != seen {
-                (seen, changed) = (screen, .now)
+                seen = screen
+                changed = .now
                 events.yield("event: change\ndata: screen\n\n")
             }
             let pause = Duration.milliseconds(.now - changed < .seconds(5) ? 40 : 150)

@@ -16,7 +16,11 @@ struct FreshLines {
 
     /// Those since the last time, and how many were left out before them.
     mutating func take() -> [LogEntry] {
-        defer { (lines, leftOut, most) = ([], 0, 500) }
+        defer {
+            lines = []
+            leftOut = 0
+            most = 500
+        }
         let note = LogEntry(source: "", host: "", stream: "", time: "", text: "… \(leftOut) lines left out")
         return (leftOut > 0 ? [note] : []) + lines
     }

@@ -12,7 +12,9 @@ struct LocalVisitors {
     /// A link's code; nil when there was one a moment ago, so that nobody floods the terminal.
     mutating func open(_ fresh: String, now: Double) -> String? {
         guard now - printed >= 5 else { return nil }
-        (code, until, printed) = (fresh, now + 120, now)
+        code = fresh
+        until = now + 120
+        printed = now
         return fresh
     }
 

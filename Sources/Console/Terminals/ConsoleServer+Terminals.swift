@@ -23,7 +23,8 @@ extension ConsoleServer {
         // What a browser's script sends is JSON; an empty form closes it.
         router.post("terminals/:id") { request, context in
             guard login.isOwnSite(request), try await login.visitor(request) != nil else { return Self.refusal }
-            let (id, body) = (try context.parameters.require("id"), try await request.body.collect(upTo: 1 << 20))
+            let id = try context.parameters.require("id")
+            let body = try await request.body.collect(upTo: 1 << 20)
             guard body.readableBytes > 0 else {
                 await terminals.close(id)
                 await listTerminals()

@@ -18,7 +18,9 @@ struct Screen: Sendable, Equatable {
     }
 
     private static func html(_ line: Substring, _ style: inout Style, cursor: Int?) -> HTML {
-        var (parts, run, column) = ([HTML](), "", 0)
+        var parts: [HTML] = []
+        var run = ""
+        var column = 0
         func end(_ style: Style) {
             if !run.isEmpty {
                 parts.append(style.classes.isEmpty ? "\(run)" : "<span class=\"\(style.classes)\">\(run)</span>")
@@ -87,7 +89,8 @@ extension Screen {
 /// How letters look, as classes of the style sheet.
 private struct Style {
     var draws = false
-    private var (ink, paper): (Int?, Int?) = (nil, nil)
+    private var ink: Int?
+    private var paper: Int?
     private var isBold = false
     private var isUnderlined = false
     private var isTurned = false

@@ -33,7 +33,8 @@ package struct DatabaseReplacer: Sendable {
     ///   those that came.
     /// - Returns: what is true afterwards.
     package func run(thenSaving save: () async -> Void) async throws -> String {
-        let (database, other) = (replacement.database, replacement.other)
+        let database = replacement.database
+        let other = replacement.other
         await report("exchanging the tables, after the statements that use them now")
         let result = try await exchange()
         let isRefused = result.errors.contains("(\(DatabaseReplacement.refusal))")

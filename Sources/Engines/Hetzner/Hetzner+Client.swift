@@ -48,7 +48,8 @@ package enum Hetzner {
 
         package func wait(for actions: [JSONValue], patience: Int = 600) async throws {
             for var action in actions {
-                let (id, name) = (action["id"].integer ?? 0, action["command"].text ?? "an action")
+                let id = action["id"].integer ?? 0
+                let name = action["command"].text ?? "an action"
                 var waited = 0
                 while Hetzner.Status(of: action) == .running {
                     guard waited < patience else {

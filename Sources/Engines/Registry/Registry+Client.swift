@@ -62,7 +62,8 @@ extension Registry {
 
         package mutating func tags(of repository: String) async throws -> [String] {
             struct Page: Decodable { var tags: [String]? }
-            var (tags, query) = ([String](), "?n=1000")
+            var tags: [String] = []
+            var query = "?n=1000"
             for _ in 0..<100 where tags.count < 100_000 {
                 let answer = try await ask(.get, repository, "tags/list\(query)")
                 tags += try Self.read(Page.self, answer).tags?.filter { $0.utf8.count <= 128 } ?? []

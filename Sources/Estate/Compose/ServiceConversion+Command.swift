@@ -47,7 +47,8 @@ enum ShellWords {
     ) -> String? {
         var output = String.UnicodeScalarView()
         var quote: Unicode.Scalar?
-        var (isEscaped, isStart) = (false, true)
+        var isEscaped = false
+        var isStart = true
         let scalars = text.unicodeScalars
         for index in scalars.indices {
             let scalar = scalars[index]

@@ -77,7 +77,8 @@ extension Stack {
     /// Its services in the order of a deployment: each job alone, after all that do not wait for a job that is yet to run.
     package var rounds: [[Service]] {
         let direct = services.reduce(into: [:]) { $0[$1.name] = $1.needs }
-        var (rest, rounds) = (services, [[Service]]())
+        var rest = services
+        var rounds = [[Service]]()
         while !rest.isEmpty {
             let jobs = Set(rest.filter(\.isJob).map(\.name))
             let waiting = Self.waiting(for: jobs, in: direct)

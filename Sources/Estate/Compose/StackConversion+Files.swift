@@ -105,7 +105,8 @@ extension StackConversion {
             cursor.fault("`\(name)` extends itself", "remove one `extends` of the circle")
             return service
         }
-        var (source, project) = (file, project)
+        var source = file
+        var project = project
         if let named = mapping?["file"], let path = named.text(example).map({ Paths.join(project.directory, $0) }) {
             var anchors: [String: YAMLNode] = [:]
             project.directory = Paths.directory(of: path)

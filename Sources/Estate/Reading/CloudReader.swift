@@ -10,10 +10,8 @@ enum CloudReader {
             secret: provider.rawValue,
             key: "token"
         )
-        let (type, location) = (
-            name(mapping.require("type", "write `type: cx43`")),
-            name(mapping.require("location", "write `location: fsn1`"))
-        )
+        let type = name(mapping.require("type", "write `type: cx43`"))
+        let location = name(mapping.require("location", "write `location: fsn1`"))
         let image = mapping["image"]?.text(
             "`debian-13` or `debian-12`",
             where: ["debian-13", "debian-12"].contains,

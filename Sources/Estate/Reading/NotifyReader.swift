@@ -58,7 +58,8 @@ enum NotifyReader {
             where: { $0.contains(":") && Names.isServer($0) },
             { "`\($0)` is no server with a port" }
         )
-        let (to, from) = (address("to"), address("from"))
+        let to = address("to")
+        let from = address("from")
         let password = mapping["password"]?.password(secret: "smtp")
         guard let to, let from, let server else { return nil }
         return NotifySpec.Email(

@@ -52,7 +52,8 @@ enum RegistriesReader {
             { "`\($0)` cannot name the registry" }
         )
         let builders = mapping["builders"]?.list("a list, such as `builders: [10.0.0.50, containers]`") ?? []
-        let (containers, places) = (builders.filter(isContainers), builders.filter { !isContainers($0) })
+        let containers = builders.filter(isContainers)
+        let places = builders.filter { !isContainers($0) }
         return OwnRegistry(
             name: name ?? usual.name,
             port: mapping["port"]?.port("a number from 1 to 65535, such as `port: 5000`") ?? usual.port,

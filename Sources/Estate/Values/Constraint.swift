@@ -8,7 +8,9 @@ package struct Constraint: Sendable {
     package init?(_ text: String) {
         guard let cut = text.firstRange(of: "==") ?? text.firstRange(of: "!=") else { return nil }
         func trimmed(_ text: Substring) -> String { text.split(separator: " ").joined(separator: " ") }
-        (key, value, isEqual) = (trimmed(text[..<cut.lowerBound]), trimmed(text[cut.upperBound...]), text[cut] == "==")
+        key = trimmed(text[..<cut.lowerBound])
+        value = trimmed(text[cut.upperBound...])
+        isEqual = text[cut] == "=="
         guard !key.isEmpty, !value.isEmpty, !value.contains(where: "\"'=!".contains) else { return nil }
     }
 

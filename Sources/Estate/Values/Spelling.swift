@@ -25,10 +25,8 @@ package enum Spelling {
     /// Insertions, deletions, replacements and swaps of neighbours between two words. Any number above the limit means "too many".
     static func distance(_ left: String, _ right: String, upTo limit: Int) -> Int {
         let shared = zip(left.unicodeScalars, right.unicodeScalars).prefix(while: ==).count
-        let (left, right) = (
-            Array(left.unicodeScalars.dropFirst(shared).prefix(64)),
-            Array(right.unicodeScalars.dropFirst(shared).prefix(64))
-        )
+        let left = Array(left.unicodeScalars.dropFirst(shared).prefix(64))
+        let right = Array(right.unicodeScalars.dropFirst(shared).prefix(64))
         var rows = [Array(0...right.count)]
         for (i, a) in left.enumerated() {
             var row = [i + 1]

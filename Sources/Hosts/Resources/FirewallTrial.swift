@@ -64,7 +64,8 @@ struct FirewallTrial: Sendable {
 
     /// It has no `$`, which systemd would replace.
     private var rollback: Command {
-        let (previous, claimed) = (Quote.shell(previousRules), Quote.shell(previousRules + ".restored"))
+        let previous = Quote.shell(previousRules)
+        let claimed = Quote.shell(previousRules + ".restored")
         return Command(
             "/bin/sh",
             ["-c", "if mv \(previous) \(claimed); then \(Quote.shell(nft)) -f \(claimed); fi"]

@@ -37,10 +37,8 @@ extension Stack {
     func check(_ images: [String: String], over running: [Observed.Service]) async throws {
         let refused = try await refused()
         for there in running {
-            let (old, new) = (
-                ImageReference(ImageReference.origin(of: there.image)),
-                ImageReference(ImageReference.origin(of: images[there.name] ?? ""))
-            )
+            let old = ImageReference(ImageReference.origin(of: there.image))
+            let new = ImageReference(ImageReference.origin(of: images[there.name] ?? ""))
             guard old != new, old.repository == new.repository, refused.contains(where: { $0 == new.digest }) else {
                 continue
             }

@@ -10,9 +10,11 @@ package enum EstateText {
     /// - Parameter path: its last key must be new.
     package static func adding(_ value: YAMLValue, at path: [String], to text: String) -> String? {
         guard let root = YAMLNode.read(text), root.position == root.entries.first?.position else { return nil }
-        var (parent, rest) = (YAMLNode.Entry?.none, path[...])
+        var parent = YAMLNode.Entry?.none
+        var rest = path[...]
         while let next = (parent?.value ?? root).entries.first(where: { $0.key == rest.first }) {
-            (parent, rest) = (next, rest.dropFirst())
+            parent = next
+            rest = rest.dropFirst()
         }
         guard !rest.isEmpty else { return nil }
         var new = YAMLValue.mapping([])

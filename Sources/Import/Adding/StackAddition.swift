@@ -86,7 +86,11 @@ package final class StackAddition {
 
     /// For a stack that has its values already.
     package init(fitting spec: StackSpec, secrets: [String: Secret], to estate: Estate, from source: FileSource) {
-        (self.spec, self.secrets, self.estate, self.source, answers) = (spec, secrets, estate, source, Answers())
+        self.spec = spec
+        self.secrets = secrets
+        self.estate = estate
+        self.source = source
+        answers = Answers()
         findRoutes(convert().services)
         let services = convert().services
         services.forEach(dropPorts)

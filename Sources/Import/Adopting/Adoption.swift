@@ -41,7 +41,8 @@ package struct Adoption: Sendable {
         source: FileSource,
         secrets known: [String: Secret]
     ) {
-        (estateText, self.login) = (text, login)
+        estateText = text
+        self.login = login
         let all = Self.applications(of: old, in: estate, login: login)
         let search = KnownSecrets(all, of: old, besides: known)
         for var application in all {
@@ -133,7 +134,8 @@ package struct Adoption: Sendable {
         let taken =
             application.placed.filter { (try? source.read($0)) ?? $1 != $1 }.map(\.key)
             + application.secrets.filter { known[$0] ?? $1 != $1 }.map { "the secret \($0.key)" }
-        let (files, secrets) = (files.merging(application.placed) { $1 }, secrets.merging(application.secrets) { $1 })
+        let files = files.merging(application.placed) { $1 }
+        let secrets = secrets.merging(application.secrets) { $1 }
         let values = known.merging(secrets) { $1 }
         let faults = EstateCheck.check(
             estateText: text,
@@ -142,7 +144,11 @@ package struct Adoption: Sendable {
             secretNames: Set(values.keys),
             values: values
         ).faults
-        if faults.isEmpty, taken.isEmpty { (estateText, self.files, self.secrets) = (text, files, secrets) }
+        if faults.isEmpty, taken.isEmpty {
+            estateText = text
+            self.files = files
+            self.secrets = secrets
+        }
         return taken.sorted().map { "\($0) is there already, with other contents" }
             + faults.map { "\($0.path): \($0.problem); \($0.remedy)" }
     }
@@ -170,7 +176,8 @@ package struct Adoption: Sendable {
     }
 
     private func entry(_ application: Application, _ old: OldServer) -> Entry {
-        let (plan, sizes) = (application.plan, application.plan.folders.compactMap { old.size(of: $0.path) })
+        let plan = application.plan
+        let sizes = application.plan.folders.compactMap { old.size(of: $0.path) }
         let rows = plan.databases.compactMap { old.databases.sizes[$0] }.reduce(0, +)
         let compared = plan.folders.filter(\.isDatabase).compactMap { old.size(of: $0.path)?.bytes }.reduce(rows, +)
         var moves = zip(plan.folders, sizes).map {

@@ -16,7 +16,8 @@ extension Application {
             var keys = YAMLValue.texts(["image": service.image])
             if let id = service.localImage {
                 let image = "\(estate.registry?.server ?? "")/\(name)/\(Paths.slug(service.name.lowercased())):1"
-                (keys["image"], plan.images[image]) = (.text(image), id)
+                keys["image"] = .text(image)
+                plan.images[image] = id
             }
             keys["environment"] = environment(of: service, old, estate)
             for entry in service.keys.entries { keys[entry.key] = hiding(entry.value) }
@@ -170,7 +171,8 @@ extension Application {
         let configs = old.docker("configs")
         for (kind, key) in [("Config", "configs"), ("Secret", "secrets")] {
             for use in service.swarm["TaskTemplate"]["ContainerSpec"]["\(kind)s"].items {
-                let (name, target) = (Paths.slug(use["\(kind)Name"].text ?? ""), use["File"]["Name"].text ?? "")
+                let name = Paths.slug(use["\(kind)Name"].text ?? "")
+                let target = use["File"]["Name"].text ?? ""
                 if let data = configs.first(where: { $0["ID"] == use["ConfigID"] })?["Spec"]["Data"].text.flatMap({
                     Data(base64Encoded: $0)
                 }) {
@@ -228,7 +230,8 @@ extension Application {
     /// As `trivet add` does: routes from labels, the engines' ports, volumes that services share.
     mutating func fit(to estate: Estate) {
         let addition = StackAddition(fitting: spec, secrets: secrets, to: estate, from: FileSource(placed))
-        (spec, secrets) = (addition.spec, addition.secrets)
+        spec = addition.spec
+        secrets = addition.secrets
         for (path, text) in addition.written { files[String(path.trimmingBytePrefix("stacks/\(name)/"))] = text }
         plan.decisions += addition.remarks
     }

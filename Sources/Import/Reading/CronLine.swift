@@ -25,10 +25,9 @@ struct CronLine: Equatable {
         let count = (first == "@" ? 1 : 5) + (user == nil ? 1 : 0)
         let words = line.split(maxSplits: count, whereSeparator: \.isWhitespace).map(String.init)
         guard words.count > count else { return nil }
-        (text, self.user, command) = (
-            line, user ?? words[count - 1],
-            String(words[count].drop(while: \.isWhitespace)).replacingBytes("\\%", with: "%")
-        )
+        text = line
+        self.user = user ?? words[count - 1]
+        command = String(words[count].drop(while: \.isWhitespace)).replacingBytes("\\%", with: "%")
         schedule =
             first == "@"
             ? ["@hourly": "hourly", "@daily": "daily 00:00", "@weekly": "sunday 00:00"][words[0]] : Self.schedule(words)

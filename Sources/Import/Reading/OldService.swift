@@ -81,7 +81,9 @@ struct OldService {
         container["Config"]["Labels"] = .object(spec["Labels"].members.merging(task["Labels"].members) { $1 })
         self.init(container: container, image: found)
         let whole = spec["Name"].text ?? ""
-        (swarm, containers, group) = (spec, [:], spec["Labels"][Labels.stack].text ?? whole)
+        swarm = spec
+        containers = [:]
+        group = spec["Labels"][Labels.stack].text ?? whole
         name = String(whole.trimmingPrefix(group + "_"))
         ports = spec["EndpointSpec"]["Ports"].items.compactMap { port in
             guard let published = port["PublishedPort"].integer else { return nil }

@@ -9,7 +9,9 @@ struct OldSite: Equatable {
     var lines: [String]
 
     static func all(of old: OldServer) -> [OldSite] {
-        var (sites, open, depth) = ([OldSite](), OldSite?.none, 0)
+        var sites: [OldSite] = []
+        var open = OldSite?.none
+        var depth = 0
         for line in old.lines("web", "apache").map({ String($0.drop(while: \.isWhitespace)) })
         where !line.isEmpty && !line.hasPrefix("#") {
             if line.lowercased().hasPrefix("</virtualhost"), let site = open.take() { sites.append(site) }
@@ -25,7 +27,10 @@ struct OldSite: Equatable {
             depth += line.hasSuffix("{") ? 1 : line == "}" ? -1 : 0
             if depth == 0, let site = open.take() { sites.append(site) }
             open?.lines.append(line)
-            if line == "server {" { (open, depth) = (OldSite(server: "nginx", lines: []), 1) }
+            if line == "server {" {
+                open = OldSite(server: "nginx", lines: [])
+                depth = 1
+            }
         }
         // Of a site's two blocks the one with the certificate serves.
         let serving = sites.filter { !$0.names.isEmpty && ($0.root != nil || !$0.ports.isEmpty) }

@@ -55,7 +55,8 @@ struct EstateCopy {
     private func copy(_ source: String, to target: String) throws {
         try files.createDirectory(atPath: target, withIntermediateDirectories: true)
         for name in try files.contentsOfDirectory(atPath: source) where !Self.skipped.contains(name) {
-            let (from, to) = ("\(source)/\(name)", "\(target)/\(name)")
+            let from = "\(source)/\(name)"
+            let to = "\(target)/\(name)"
             let type = try files.attributesOfItem(atPath: from)[.type] as? FileAttributeType
             if type == .typeDirectory {
                 try copy(from, to: to)

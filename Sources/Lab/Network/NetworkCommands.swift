@@ -18,7 +18,8 @@ package enum NetworkCommands {
     }
 
     private static func plug(_ host: LabHost, _ side: Side) -> [Command] {
-        let (cable, space) = (host.cable(side), host.machine)
+        let cable = host.cable(side)
+        let space = host.machine
         let lengths = side == .inside ? host.network.mtu.map(String.init) : nil
         let shorter = lengths.map {
             [ip("link", "set", cable, "mtu", $0), ip("-n", space, "link", "set", side.interface, "mtu", $0)]

@@ -4,7 +4,8 @@ import Glibc
 package enum LocalTime {
     /// `2026-12-20 14:03:27`, by this machine's clock.
     package static func text(_ date: Date) -> String {
-        var (seconds, parts) = (time_t(date.timeIntervalSince1970), unsafe tm())
+        var seconds = time_t(date.timeIntervalSince1970)
+        var parts = unsafe tm()
         _ = unsafe localtime_r(&seconds, &parts)
         let day = unsafe [parts.tm_mon + 1, parts.tm_mday].map(padded)
         let time = unsafe [parts.tm_hour, parts.tm_min, parts.tm_sec].map(padded)

@@ -18,7 +18,8 @@ enum PlacementCheck {
         }
         func isMet(_ constraints: [Constraint], isLabelled: Bool = true) -> Bool {
             design.estate.hosts.contains { host in
-                let (node, role) = (nodes[host.name], managers.contains(host.name) ? "manager" : "worker")
+                let node = nodes[host.name]
+                let role = managers.contains(host.name) ? "manager" : "worker"
                 let labels = isLabelled ? NodeLabels.labels(of: node, as: host) : node?.spec?.labels ?? [:]
                 return constraints.allSatisfy {
                     $0.isMet(hostname: hostname(host), role: role, id: node?.id ?? "", labels: labels)

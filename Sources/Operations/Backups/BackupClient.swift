@@ -65,7 +65,8 @@ package struct BackupClient: Workflow {
         _ names: [String],
         _ body: @Sendable (BackupFollower, @escaping Reporter) async throws -> Value
     ) async throws -> Value {
-        let (interrupts, line) = (dialogue.catchInterrupts(isWatching: true), dialogue.makeProgressLine())
+        let interrupts = dialogue.catchInterrupts(isWatching: true)
+        let line = dialogue.makeProgressLine()
         defer { line.finish() }
         let chosen = try hosts().filter { names.contains($0.name) }
         return try await connections.withAll(chosen) { sessions in

@@ -27,7 +27,8 @@ package struct AddedStack {
     init(_ addition: StackAddition, from source: AddSource, into workspace: Workspace, secrets known: [String: Secret])
         throws
     {
-        (spec, self.workspace) = (addition.spec, workspace)
+        spec = addition.spec
+        self.workspace = workspace
         if source.server != nil, let path = source.asked.filter(AddSource.isOutside).min() {
             throw Failure(
                 .invalid,

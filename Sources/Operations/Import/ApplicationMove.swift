@@ -106,7 +106,10 @@ package struct ApplicationMove: Workflow {
             )
         }
         var link = try await OldLink(login, context)
-        (link.app, link.plan, link.isBack, link.timeout) = (app, plan, back, max(1, min(timeout, 86_400)))
+        link.app = app
+        link.plan = plan
+        link.isBack = back
+        link.timeout = max(1, min(timeout, 86_400))
         return link
     }
 

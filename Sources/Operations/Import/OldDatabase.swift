@@ -58,7 +58,9 @@ package struct OldDatabase: Workflow {
         let client = try DatabaseClient(context)
         try client.database(name)
         var link = try await OldLink(login, context)
-        (link.app, link.plan.databases, link.isBack) = ("db_\(name)", [name], back)
+        link.app = "db_\(name)"
+        link.plan.databases = [name]
+        link.isBack = back
         try dialogue.agree(
             "Replace all of \(name) \(back ? "at \(login)" : "here")?",
             otherwise: "nothing was changed",

@@ -49,7 +49,8 @@ package struct OldLink: Workflow {
             login: "ssh://\(login)",
             script: "exec \(settings["user"] == "root" ? "" : "sudo -n ")sh -c \(Quote.shell(script))"
         )
-        (command.input, command.timeout) = (input, 86_400)
+        command.input = input
+        command.timeout = 86_400
         let result = try await programs.run(command)
         guard !result.succeeded else { return result.output }
         throw Failure(
@@ -98,10 +99,8 @@ package struct OldLink: Workflow {
             unless: changes.isEmpty && (warnings.isEmpty || !dialogue.isInteractive)
         )
         let key = try await perform("key", isQuiet: true).last ?? ""
-        let (file, script) = (
-            "/etc/trivet-moving/\(app).sh",
-            plan.oldScript(of: app, names: estate.stack(named: app)?.routes.map(\.hostName) ?? [])
-        )
+        let file = "/etc/trivet-moving/\(app).sh"
+        let script = plan.oldScript(of: app, names: estate.stack(named: app)?.routes.map(\.hostName) ?? [])
         let keys = try await run(
             "mkdir -p -m 700 /etc/trivet-moving && cat > \(file).$$ && mv \(file).$$ \(file) && sh \(file) admit \(Quote.shell(key))",
             input: script

@@ -26,7 +26,8 @@ package struct StackAdder: Workflow {
     package func add(_ source: String, asking ask: @escaping @Sendable (StackAddition.Question) -> String) async throws
         -> AddedStack
     {
-        let (estate, secrets) = (try workspace.estate(), try await workspace.store.load())
+        let estate = try workspace.estate()
+        let secrets = try await workspace.store.load()
         let source = try AddSource(source, allowing: allowedPaths, for: workspace)
         let compose = try await source.composeFile()
         let name = try checked(name ?? Self.name(of: compose), in: estate)

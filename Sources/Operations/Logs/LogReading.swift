@@ -51,7 +51,8 @@ package struct LogReading: Workflow {
         telling report: (String) -> Void,
         _ read: () async throws -> Bool
     ) async throws {
-        var (isTold, begin) = (false, time.now())
+        var isTold = false
+        var begin = time.now()
         while true {
             do {
                 begin = time.now()

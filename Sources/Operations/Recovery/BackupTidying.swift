@@ -28,7 +28,8 @@ package struct BackupTidying: Workflow {
                     next: "on its own machine: restic -r DIRECTORY forget --prune --keep-within 30d"
                 )
             }
-            let (source, line) = (try await RecoverySource(spec, context), try await RecoveryLine())
+            let source = try await RecoverySource(spec, context)
+            let line = try await RecoveryLine()
             try await client.admit(line)
             try await source.tidy(BackupSettings(spec, estate: known.name), removing: chosen, line)
         } else if !chosen.isEmpty {

@@ -142,7 +142,8 @@ package struct ServerAccount: Workflow {
     private func provide(_ order: ServerOrder, keys: [String]) async throws {
         var order = order
         let name = order.host ?? "image"
-        (order.keys, order.nonce) = (keys, String(UInt64.random(in: 0 ... .max), radix: 36))
+        order.keys = keys
+        order.nonce = String(UInt64.random(in: 0 ... .max), radix: 36)
         let first = try authority.hostKeys(nonce: order.nonce).first
         order.userData = ServersSystem.userData(hostname: name, key: first.privateText, publicKey: first.publicLine)
         say("\(name): ordering")

@@ -21,7 +21,8 @@ package struct Inventory: Sendable {
     static func read(_ hosts: [Host], _ session: OpenHost) async throws -> Inventory {
         async let services = session.get(SwarmAPI.services)
         async let found = session.get(SwarmAPI.estateContainers)
-        let (containers, known) = (try await found, try? await services)
+        let containers = try await found
+        let known = try? await services
         var inventory = Inventory(
             hosts: hosts.map(\.name),
             services: known ?? [],

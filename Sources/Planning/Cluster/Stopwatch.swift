@@ -40,11 +40,14 @@ extension Stopwatch {
         late: (String) async throws -> Value
     ) async throws -> Value {
         let timeout = TimeoutFactor.stretch(timeout)
-        var (end, told) = (now() + timeout, "")
+        var end = now() + timeout
+        var told = ""
         repeat {
             switch try await look() {
             case .done(let value): return value
-            case .again: (end, told) = (now() + timeout, "")
+            case .again:
+                end = now() + timeout
+                told = ""
             case .waiting(let what, let isMoving):
                 if let what, what != told {
                     await report(what)

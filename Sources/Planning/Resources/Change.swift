@@ -77,7 +77,8 @@ package enum Diff {
             }
         }
         var lines: [DiffLine] = []
-        var (left, right) = (0, 0)
+        var left = 0
+        var right = 0
         while left < before.count || right < after.count {
             if gone.contains(left) {
                 lines.append(DiffLine(.gone, before[left]))
@@ -87,7 +88,8 @@ package enum Diff {
                 right += 1
             } else {
                 lines.append(DiffLine(.same, after[right]))
-                (left, right) = (left + 1, right + 1)
+                left = left + 1
+                right = right + 1
             }
         }
         return lines

@@ -91,7 +91,8 @@ extension Stack: ResourceValue {
 
     /// The image that updates have left to a service, where that stays whatever its tag leads to.
     private func kept(of service: Service, _ observed: Observed) -> String? {
-        let (wanted, published) = (ImageReference(service.image), observed.published[service.image])
+        let wanted = ImageReference(service.image)
+        let published = observed.published[service.image]
         guard wanted.digest == nil else { return nil }
         let good = observed.services.filter {
             $0.origin.repository == wanted.repository && !observed.refuses($0.origin.digest)
@@ -144,7 +145,8 @@ extension Stack: ResourceValue {
 
     private func differences(_ service: Service, _ there: Observed.Service, _ observed: Observed) -> [String] {
         var details: [String] = []
-        let (old, new) = (there.origin, ImageReference(service.image))
+        let old = there.origin
+        let new = ImageReference(service.image)
         let published = observed.published[service.image]
         let kept = kept(of: service, observed)
         let stays = kept == there.image || kept != nil && service.isJob
@@ -155,7 +157,8 @@ extension Stack: ResourceValue {
             details.append("\(service.name): image \(new.tag ?? service.image): \(change)")
         }
         if there.replicas != service.replicas {
-            let (old, new) = (there.replicas.map { "\($0)" } ?? "global", service.replicas.map { "\($0)" } ?? "global")
+            let old = there.replicas.map { "\($0)" } ?? "global"
+            let new = service.replicas.map { "\($0)" } ?? "global"
             details.append("\(service.name): replicas \(old) → \(new)")
         }
         if let ports = there.ports {

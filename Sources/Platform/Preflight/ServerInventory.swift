@@ -72,7 +72,8 @@ package struct ServerInventory: Sendable, Equatable {
 
     /// Finds a table whose input chain drops what no rule accepts. Tables that block single addresses, as fail2ban's, do no harm.
     private static func closedTable(in ruleset: [String]) -> String? {
-        var (table, isInput) = ("", false)
+        var table = ""
+        var isInput = false
         for line in ruleset {
             if line.hasPrefix("table ") { table = String(line.dropLast(" {".count)) }
             if line.hasPrefix("chain ") { isInput = false }

@@ -26,7 +26,8 @@ package struct LogTime: Sendable, Hashable, Comparable {
             return
         }
         guard scanner.take("T") || scanner.take("t") || scanner.take(" "), let time = scanner.time() else { return nil }
-        let (wall, fraction) = (day * 86_400 + time, scanner.fraction())
+        let wall = day * 86_400 + time
+        let fraction = scanner.fraction()
         guard let fraction, let seconds = scanner.isAtEnd ? local(wall) : scanner.zone().map({ wall - $0 }),
             scanner.isAtEnd
         else { return nil }
@@ -96,7 +97,9 @@ private struct Scanner {
         guard let year = number(4...4), take("-"), let month = number(2...2), take("-"), let day = number(2...2),
             (1970...2261).contains(year), (1...12).contains(month), (1...Self.days(month, year)).contains(day)
         else { return nil }
-        let (years, months) = month > 2 ? (year, month - 3) : (year - 1, month + 9)
+        // Years are counted from March, so that a leap day comes last.
+        let years = month > 2 ? year : year - 1
+        let months = month > 2 ? month - 3 : month + 9
         let leapDays = years / 4 - years / 100 + years / 400
         return years * 365 + leapDays + (153 * months + 2) / 5 + day - 719_469
     }

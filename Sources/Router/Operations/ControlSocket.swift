@@ -15,7 +15,8 @@ struct ControlSocket: Service {
     let logger: Logger
 
     func run() async throws {
-        let (answers, fleet) = (answers, fleet)
+        let answers = answers
+        let fleet = fleet
         let channel = try await ServerBootstrap(group: group)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
@@ -50,7 +51,9 @@ private final class ControlHandler: ChannelInboundHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         switch unwrapInboundIn(data) {
-        case .head(let new): (head, body) = (new, [])
+        case .head(let new):
+            head = new
+            body = []
         case .body(let bytes): if body.count < 1 << 16 { body += Array(bytes.readableBytesView) }
         case .end:
             guard let head else { return }
@@ -65,7 +68,8 @@ private final class ControlHandler: ChannelInboundHandler {
             wrapOutboundOut(.head(HTTPResponseHead(version: .http1_1, status: .ok, headers: headers))),
             promise: nil
         )
-        let (loop, bound) = (context.eventLoop, NIOLoopBound((self, context), eventLoop: context.eventLoop))
+        let loop = context.eventLoop
+        let bound = NIOLoopBound((self, context), eventLoop: context.eventLoop)
         let listener = fleet.listen { view in
             loop.execute { bound.value.0.tell(RouterReport(view), bound.value.1) }
         }
@@ -81,7 +85,8 @@ private final class ControlHandler: ChannelInboundHandler {
 
     private func reply(_ context: ChannelHandlerContext, _ head: HTTPRequestHead) {
         let promise = context.eventLoop.makePromise(of: ControlAnswers.Answer.self)
-        let (answers, body) = (answers, body)
+        let answers = answers
+        let body = body
         promise.completeWithTask { await answers.answer(head.method.rawValue, head.uri, body) }
         promise.futureResult.assumeIsolated().whenSuccess { [self] answer in
             guard context.channel.isActive else { return }

@@ -8,7 +8,8 @@ extension Session {
     func prepareMark(_ job: Job, _ backend: BackendConnection) -> Bool {
         guard let kind = markedKind(job, backend), let mark = nextMark() else { return true }
         var marked = MarkedWrite(kind: kind, mark: mark)
-        (marked.member, marked.memberName) = (backend.member, backend.memberName)
+        marked.member = backend.member
+        marked.memberName = backend.memberName
         job.marked = marked
         if kind == .alone { backend.send(Command.text(.query, WriteMark.open), form: .results, for: .opened) }
         backend.send(Command.text(.query, mark.put), form: .results, for: .marked)

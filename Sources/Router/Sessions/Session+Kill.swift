@@ -45,7 +45,8 @@ extension RouterWorker {
             return loop.makeSucceededFuture(nil)
         }
         let place = RouterSettings.Member(name: member.name, address: member.address, port: member.port)
-        let (loop, tls) = (loop, rules.memberTLS)
+        let loop = loop
+        let tls = rules.memberTLS
         return loop.makeFutureWithTask {
             let connection = try await QueryConnection.open(
                 place,

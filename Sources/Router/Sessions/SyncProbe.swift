@@ -32,7 +32,8 @@ final class SyncProbe: BackendOwner {
 
     private func begin() {
         guard asked.isEmpty, !waiting.isEmpty else { return }
-        (asked, waiting) = (waiting, [])
+        asked = waiting
+        waiting = []
         worker.counts.probes += 1
         if let backend {
             if backend.isReady { send(backend) }

@@ -63,7 +63,11 @@ struct Classifier {
             words += 1
             last = role
         case .symbol(UInt8(ascii: ";")):
-            if lexer.peek(in: text) != nil { (verb, words, last) = (.unknown, 0, .unknown) }
+            if lexer.peek(in: text) != nil {
+                verb = .unknown
+                words = 0
+                last = .unknown
+            }
         case .symbol(UInt8(ascii: "=")) where before == .symbol(UInt8(ascii: ":")):
             statement.leaves.insert(.userVariables)
             mayChange = mayChange || verb != .set

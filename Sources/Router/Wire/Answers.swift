@@ -16,7 +16,9 @@ struct OKAnswer: Sendable, Equatable {
             let affected = fields.length(), let insertID = fields.length(),
             let status: UInt16 = fields.integer(), let warnings: UInt16 = fields.integer()
         else { return nil }
-        (self.affected, self.insertID, self.warnings) = (affected, insertID, warnings)
+        self.affected = affected
+        self.insertID = insertID
+        self.warnings = warnings
         self.status = StatusFlags(rawValue: status)
         guard fields.count > 0 else { return }
         guard let message = fields.text() else { return nil }
@@ -64,7 +66,9 @@ struct ErrorAnswer: Sendable, Equatable, Error {
     var message: String
 
     init(_ code: UInt16, _ state: String, _ message: String) {
-        (self.code, self.state, self.message) = (code, state, message)
+        self.code = code
+        self.state = state
+        self.message = message
     }
 
     init?(payload: ByteBuffer) {

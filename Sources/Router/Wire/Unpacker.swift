@@ -46,7 +46,8 @@ struct Unpacker: ~Copyable {
     private mutating func begin() -> Bool {
         guard let header = CompressedFrame.header(input) else { return false }
         input.moveReaderIndex(forwardBy: CompressedFrame.headerSize)
-        (length, unpacked) = (header.length, header.unpacked)
+        length = header.length
+        unpacked = header.unpacked
         sequence = header.sequence &+ 1
         if unpacked != nil, !inflater.begin() { isBroken = true }
         return true

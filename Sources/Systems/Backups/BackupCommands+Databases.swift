@@ -7,7 +7,8 @@ package import Planning
 extension BackupCommands {
     /// Makes a database of a backup. One with tables is left alone, but for what an earlier try left.
     package static func restoreDatabase(_ restore: BackupRestore) -> Command {
-        let (name, text) = (Quote.sqlName(restore.into), Quote.sqlString(restore.into))
+        let name = Quote.sqlName(restore.into)
+        let text = Quote.sqlString(restore.into)
         let origin = restore.item.name
         // With a table what belongs to that alone.
         let dumping = DatabaseLoad.dumping.filter { restore.table == nil || !["--routines", "--events"].contains($0) }

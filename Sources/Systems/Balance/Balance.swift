@@ -82,7 +82,8 @@ package struct Balance: Sendable {
     ///
     /// - Parameter isAsked: whether the operator asked for it. Otherwise, only moves that nobody notices are allowed.
     package func plan(isAsked: Bool) -> Plan {
-        var (state, plan) = (self, Plan())
+        var state = self
+        var plan = Plan()
         for service in services { plan.stays[service.name] = stays(service, isAsked: isAsked) }
         while plan.moves.count < Self.maximumMoves, let best = state.best(except: plan.stays) {
             plan.moves.append(best.move)

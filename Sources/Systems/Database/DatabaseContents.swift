@@ -71,7 +71,8 @@ extension DatabaseContents {
             return .grant(wanted, reasons: [], resetsRights: false)
         }
         wanted.takesAnyCertificate = !isWhole && !there.wantsCertificate
-        let (login, rights) = (there.differences(inLoginFrom: wanted), there.differences(inRightsFrom: wanted))
+        let login = there.differences(inLoginFrom: wanted)
+        let rights = there.differences(inRightsFrom: wanted)
         guard !login.isEmpty || !rights.isEmpty else { return nil }
         return .grant(wanted, reasons: login + rights, resetsRights: !rights.isEmpty)
     }

@@ -33,7 +33,10 @@ package struct DatabaseSource: Sendable, Equatable {
         }
         let path = url.path(percentEncoded: false).trimmingBytePrefix("/")
         guard !path.isEmpty, !path.containsBytes("/"), !path.hasBytePrefix("-") else { throw Self.malformed(text) }
-        (self.user, self.host, port, database) = (user, host, url.port ?? 3306, String(path))
+        self.user = user
+        self.host = host
+        port = url.port ?? 3306
+        database = String(path)
         guard let query = url.query() else {
             security = .offered
             return

@@ -37,7 +37,10 @@ package struct SettledNames: Sendable, Equatable {
     ///   - want: names that are to have one.
     ///   - now: time since any fixed moment.
     package mutating func next(have: Set<String>, want: Set<String>, now: Duration) -> Set<String> {
-        if have != had { (had, since) = (have, now) }
+        if have != had {
+            had = have
+            since = now
+        }
         if told == nil || have.isSuperset(of: want) || now - since >= Self.patience { told = have }
         return (told ?? []).intersection(have)
     }

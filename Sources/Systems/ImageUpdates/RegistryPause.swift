@@ -12,7 +12,9 @@ package struct RegistryPause: Sendable, Equatable {
     private var hours = 0
 
     package init(_ failure: Registry.Failure, of server: String, after before: RegistryPause?, now: Duration) {
-        (since, last, until) = (before?.since ?? now, now, now)
+        since = before?.since ?? now
+        last = now
+        until = now
         let day = since + .seconds(Periods.day)
         isNews = now >= day && before?.last ?? now < day
         switch failure {

@@ -24,7 +24,8 @@ package struct UpdateMemory: Sendable, Equatable, Codable {
 
         /// Such as `3.2.1 → 3.2.4`.
         package var change: String {
-            let (before, after) = (ImageReference(from), ImageReference(image))
+            let before = ImageReference(from)
+            let after = ImageReference(image)
             if before.version != after.version { return "\(before.version) → \(after.version)" }
             if let old = old?.version, let new = new?.version, old != new { return "\(old) → \(new)" }
             return "\(after.version) → build \((new?.revision ?? String(after.digest?.dropFirst(7) ?? "")).prefix(7))"

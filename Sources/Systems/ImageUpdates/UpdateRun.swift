@@ -50,9 +50,15 @@ package struct UpdateRun: Sendable, Equatable, Codable {
     package var isStranded = false
 
     package init(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer, image: String, before: String, now: Date) {
-        (stack, services, routes) = (unit.settings.stack, unit.services.map(\.spec.name), unit.routes)
-        (self.offer, self.image, self.before) = (offer, image, before)
-        (began, trial, isOwn) = (now, unit.settings.rule.trial, unit.isOwn)
+        stack = unit.settings.stack
+        services = unit.services.map(\.spec.name)
+        routes = unit.routes
+        self.offer = offer
+        self.image = image
+        self.before = before
+        began = now
+        trial = unit.settings.rule.trial
+        isOwn = unit.isOwn
     }
 
     /// What tells the run of a job in this update from others.

@@ -43,10 +43,17 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
     ///   - problem: why its registry tells nothing.
     ///   - progress: of its update.
     package init(_ unit: UpdateUnit, _ choice: UpdateChoice, problem: String?, progress: String?) {
-        (name, stack, services) = (unit.name, unit.settings.stack, unit.services.map(\.spec.name))
-        (policy, image) = (unit.settings.policy, unit.image)
-        if let problem { (state, reason) = (.unknown, problem) }
-        let (run, active) = (choice.memory.runs[name], choice.memory.active[name])
+        name = unit.name
+        stack = unit.settings.stack
+        services = unit.services.map(\.spec.name)
+        policy = unit.settings.policy
+        image = unit.image
+        if let problem {
+            state = .unknown
+            reason = problem
+        }
+        let run = choice.memory.runs[name]
+        let active = choice.memory.active[name]
         if let offer = active?.offer ?? choice.memory.offer(for: unit) {
             new = New(
                 image: offer.image,
@@ -60,7 +67,10 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
             reason = choice.reason(unit, offer) ?? problem ?? "it is next"
             if let failed = offer.problem, failed != reason { reason = "\(failed); \(reason ?? "")" }
         }
-        if active != nil || progress != nil { (state, reason) = (.updating, progress) }
+        if active != nil || progress != nil {
+            state = .updating
+            reason = progress
+        }
         guard let run, [run.offer.from, run.offer.image].contains(image) else { return }
         last = Last(
             began: run.began,

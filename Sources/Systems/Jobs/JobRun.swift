@@ -34,7 +34,9 @@ package struct JobStatus: Sendable, Equatable, Codable {
     package var runs: [JobRun]
 
     package init(_ job: Job, next: Date, runs: [JobRun]) {
-        (name, service, at) = (job.name, "\(job.stack)_\(job.service)", job.schedule.text)
+        name = job.name
+        service = "\(job.stack)_\(job.service)"
+        at = job.schedule.text
         self.next = next
         self.runs = runs.filter { $0.job == job.name }.sorted { ($0.start, $0.id) > ($1.start, $1.id) }
     }

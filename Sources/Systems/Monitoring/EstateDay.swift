@@ -40,9 +40,8 @@ package struct EstateDay: Sendable, Equatable, Codable {
 
     /// What to ask Prometheus for, and where the answer goes.
     package static var questions: [(query: String, place: WritableKeyPath<Service, [Double?]>)] {
-        let (running, wanted) = (
-            "max by (service) (trivet_service_running_tasks)", "max by (service) (trivet_service_desired_tasks)"
-        )
+        let running = "max by (service) (trivet_service_running_tasks)"
+        let wanted = "max by (service) (trivet_service_desired_tasks)"
         return [
             ("min_over_time((\(running) >= bool \(wanted))[30m:1m])", \.ran),
             ("sum by (service) (rate(trivet_service_processor_seconds_total[30m]))", \.processor),

@@ -73,7 +73,9 @@ package struct JobRecord: Sendable, Equatable, Codable {
         switch report {
         case .started: started = now
         case .succeeded: succeeded = now
-        case .failed(let code): (failed, self.code) = (now, code)
+        case .failed(let code):
+            failed = now
+            self.code = code
         }
     }
 
@@ -81,7 +83,10 @@ package struct JobRecord: Sendable, Equatable, Codable {
         since = min(since, other.since)
         started = [started, other.started].compactMap(\.self).max()
         succeeded = [succeeded, other.succeeded].compactMap(\.self).max()
-        if (other.failed ?? 0) > (failed ?? 0) { (failed, code) = (other.failed, other.code) }
+        if (other.failed ?? 0) > (failed ?? 0) {
+            failed = other.failed
+            code = other.code
+        }
     }
 
     /// What is wrong, after the job's name; the same words for as long as it is. Nil while all is well.

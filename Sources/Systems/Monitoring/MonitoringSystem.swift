@@ -213,7 +213,8 @@ extension MonitoringSystem {
     }
 
     private static func prometheus(_ host: Host, _ spec: MonitoringSpec, _ design: Design) -> Program {
-        let (settings, rules) = ("\(directory)/prometheus.yml", "\(directory)/rules.yml")
+        let settings = "\(directory)/prometheus.yml"
+        let rules = "\(directory)/rules.yml"
         return Program(
             name: "prometheus",
             arguments: [
@@ -236,7 +237,8 @@ extension MonitoringSystem {
         _ spec: MonitoringSpec,
         _ secrets: [String: Secret]
     ) -> Program {
-        let (settings, template) = ("\(directory)/alertmanager.yml", "\(directory)/messages.tmpl")
+        let settings = "\(directory)/alertmanager.yml"
+        let template = "\(directory)/messages.tmpl"
         let others = all.filter { $0.name != host.name }
         let cluster =
             others.isEmpty

@@ -64,11 +64,18 @@ enum PrometheusFiles {
     private static func watches(_ spec: MonitoringSpec) -> String {
         let targets = spec.watches.enumerated().compactMap { number, watch -> String? in
             // Whom the prober asks, and what messages say that it is about.
-            let (address, target): (String, String)
+            let address: String
+            let target: String
             switch watch.check {
-            case .page(let page): (address, target) = (page.address, page.address)
-            case .port(let place): (address, target) = (place, place)
-            case .name(let name): (address, target) = (name.server, name.name)
+            case .page(let page):
+                address = page.address
+                target = page.address
+            case .port(let place):
+                address = place
+                target = place
+            case .name(let name):
+                address = name.server
+                target = name.name
             case .freshness, .heartbeat: return nil
             }
             let labels =

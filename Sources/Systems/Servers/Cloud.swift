@@ -210,7 +210,8 @@ package struct CloudCatalogue: Sendable {
 
     /// Why it cannot be ordered, and what else fits; nil where it can.
     package func lack(of type: String, at location: String) -> (what: String, next: String)? {
-        let (wanted, like) = (offer(type, at: location), offers.first { $0.type == type })
+        let wanted = offer(type, at: location)
+        let like = offers.first { $0.type == type }
         guard wanted?.isAvailable != true else { return nil }
         let fitting = offers.filter { $0.isAvailable && $0.cores >= like?.cores ?? 0 && $0.memory >= like?.memory ?? 4 }
             .sorted { $0.price < $1.price }

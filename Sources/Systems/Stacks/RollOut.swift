@@ -73,7 +73,8 @@ package struct RollOut: Sendable {
     package func lack(of name: String, in swarm: SwarmListing) -> String? {
         guard let service = swarm.services.first(where: { short($0.spec.name) == name }) else { return nil }
         let tasks = swarm.tasks(of: service)
-        let (running, wanted) = (tasks.count(where: \.isServing), service.wanted(among: tasks))
+        let running = tasks.count(where: \.isServing)
+        let wanted = service.wanted(among: tasks)
         // Of several tasks some may still be of the version that failed.
         let isWhole = running >= wanted && (wanted < 2 || service.updateStatus?.state != .rollbackStarted)
         return isWhole ? nil : "\(name) \(running) of \(wanted)"
@@ -183,7 +184,8 @@ package struct RollOut: Sendable {
             )
         }
         let running = tasks.filter { ($0.isServing || $0.hasFinished) && isAsked($0, earlier) }
-        let (count, wanted) = (running.count, service.wanted(among: tasks))
+        let count = running.count
+        let wanted = service.wanted(among: tasks)
         if state == .updating {
             let new = isOfStack ? running.count { !earlier.contains($0.id) } : count
             // Swarm takes an update for good only when its tasks have run for a while.

@@ -48,7 +48,9 @@ struct CephWork: Sendable {
 
     /// How every host sees Ceph, and what its monitors say. With a quorum any of them tells of everything.
     func see() async -> CephSeen {
-        let (goal, speaker, hosts) = (goal, speakers.first, hosts)
+        let goal = goal
+        let speaker = speakers.first
+        let hosts = hosts
         let (looks, _) = await hosts.each { name in
             let disks = goal.member(name)?.disks ?? []
             let questions = name == speaker ? CephCluster.questions : []

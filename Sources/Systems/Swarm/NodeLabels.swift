@@ -76,9 +76,8 @@ package struct NodeLabels: ClusterStep {
     package func decide(_ state: State) -> Decision<Action> {
         Decision(
             hosts.compactMap { host in
-                let (present, wanted) = (
-                    state.nodes[host.name]?.spec?.labels ?? [:], Self.labels(of: state.nodes[host.name], as: host)
-                )
+                let present = state.nodes[host.name]?.spec?.labels ?? [:]
+                let wanted = Self.labels(of: state.nodes[host.name], as: host)
                 return present == wanted
                     ? nil
                     : Action(
@@ -99,7 +98,8 @@ package struct NodeLabels: ClusterStep {
                 next: "bring it back, then run `trivet apply` again"
             )
         }
-        let (present, wanted) = (node.spec?.labels ?? [:], Self.labels(of: node, as: action.target))
+        let present = node.spec?.labels ?? [:]
+        let wanted = Self.labels(of: node, as: action.target)
         let options =
             wanted.filter { present[$0] != $1 }.map { "--label-add=\($0)=\($1)" }
             + present.keys.filter { wanted[$0] == nil }.map { "--label-rm=\($0)" }

@@ -127,7 +127,8 @@ private struct SwarmWork {
             on: via,
             what: "asking for a join token failed"
         )
-        let (address, remote) = (try member(host).address, try member(via).address)
+        let address = try member(host).address
+        let remote = try member(via).address
         let place = ["--advertise-addr", address, "--listen-addr", "\(address):2377"]
         try await docker(
             ["swarm", "join"] + place + ["--token", token.lines.first ?? "", "\(remote):2377"],

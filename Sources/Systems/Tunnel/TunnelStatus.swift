@@ -36,7 +36,8 @@ package struct ConnectorGate: Sendable, Equatable {
         }
         count += 1
         guard count >= Self.certainty else { return nil }
-        (last, count) = (wanted, 0)
+        last = wanted
+        count = 0
         return wanted
     }
 

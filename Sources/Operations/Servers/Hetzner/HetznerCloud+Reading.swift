@@ -15,7 +15,8 @@ extension HetznerCloud {
     package func servers(named names: [String]) async throws -> [CloudServer] {
         try await persisting("listing the servers", attempts: 1) {
             async let listed = client.list("volumes", own)
-            let (all, volumes) = try await (client.list("servers"), listed)
+            let all = try await client.list("servers")
+            let volumes = try await listed
             return all.map { server($0, volumes) }.filter { $0.isOwn || names.contains($0.name) }
         }
     }

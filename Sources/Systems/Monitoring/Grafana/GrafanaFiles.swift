@@ -103,7 +103,10 @@ package enum GrafanaFiles {
         if panel.shape != .curves { target["instant"] = true }
         if panel.shape == .table { target["format"] = "table" }
         var defaults: JSONValue = ["unit": .string(panel.unit)]
-        if panel.shape == .bars, panel.unit == "percentunit" { (defaults["min"], defaults["max"]) = (0, 1) }
+        if panel.shape == .bars, panel.unit == "percentunit" {
+            defaults["min"] = 0
+            defaults["max"] = 1
+        }
         func integer(_ value: Int) -> JSONValue { .integer(Int64(value)) }
         return [
             "id": integer(number), "type": .string(panel.shape.rawValue), "title": .string(panel.title),
