@@ -82,12 +82,15 @@ package struct Wire: Sendable {
         }
     }
 
+    package struct StreamedAnswer: Sendable {
+        package var status: Int
+        package var body: Body
+    }
+
     /// The answer's head within the deadline; its body for as long as it lasts.
-    package func open(_ path: String, query: [(String, String)] = []) async throws -> (
-        status: Int, body: Body
-    ) {
+    package func open(_ path: String, query: [(String, String)] = []) async throws -> StreamedAnswer {
         let response = try await execute(request(.get, path + Escape.query(query), [], nil))
-        return (Int(response.status.code), response.body)
+        return StreamedAnswer(status: Int(response.status.code), body: response.body)
     }
 
     private func request(

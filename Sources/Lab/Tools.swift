@@ -4,9 +4,17 @@ import Planning
 
 /// What the lab needs of the machine.
 package enum Tools {
-    private static let needed: [(name: String, package: String)] = [
-        ("mmdebstrap", "mmdebstrap"), ("systemd-nspawn", "systemd-container"), ("nft", "nftables"), ("ip", "iproute2"),
-        ("ssh-keygen", "openssh-client"), ("nsenter", "util-linux"), ("losetup", "mount"), ("ps", "procps"),
+    private struct Program {
+        var name: String
+        var package: String
+    }
+
+    private static let needed: [Program] = [
+        Program(name: "mmdebstrap", package: "mmdebstrap"),
+        Program(name: "systemd-nspawn", package: "systemd-container"), Program(name: "nft", package: "nftables"),
+        Program(name: "ip", package: "iproute2"),
+        Program(name: "ssh-keygen", package: "openssh-client"), Program(name: "nsenter", package: "util-linux"),
+        Program(name: "losetup", package: "mount"), Program(name: "ps", package: "procps"),
     ]
 
     /// - Throws: ``Failure`` without root, or when a program is missing; it names what to type.
@@ -23,19 +31,25 @@ package enum Tools {
 
     /// What only a lab with certificates needs.
     static func checkAuthority() throws {
-        try check([("pebble", "pebble"), ("dnsmasq", "dnsmasq-base"), ("openssl", "openssl")])
+        try check([
+            Program(name: "pebble", package: "pebble"), Program(name: "dnsmasq", package: "dnsmasq-base"),
+            Program(name: "openssl", package: "openssl"),
+        ])
     }
 
     /// Checks what a lab with virtual machines needs in addition.
     static func checkVirtualMachines() throws {
         #if arch(x86_64)
-        try check([(QEMUCommands.program, "qemu-system-x86"), ("mke2fs", "e2fsprogs")])
+        try check([
+            Program(name: QEMUCommands.program, package: "qemu-system-x86"),
+            Program(name: "mke2fs", package: "e2fsprogs"),
+        ])
         #else
         throw Failure(.invalid, "the lab's virtual machines need an x86 processor", next: "leave out --vm")
         #endif
     }
 
-    private static func check(_ programs: [(name: String, package: String)]) throws {
+    private static func check(_ programs: [Program]) throws {
         let missing = programs.filter { find($0.name) == nil }.map(\.package)
         guard missing.isEmpty else {
             throw Failure(

@@ -225,11 +225,16 @@ extension Authority {
         try SSHKey(of: derived("trivet backup login"), comment: "trivet-\(estate)")
     }
 
+    package struct HostKeys: Sendable {
+        package var first: SSHKey
+        package var lasting: SSHKey
+    }
+
     /// The SSH host keys of a server: the one that it is ordered with, and the one that it gets in the first session.
-    package func hostKeys(nonce: String) throws -> (first: SSHKey, lasting: SSHKey) {
-        try (
-            SSHKey(of: derived("trivet first host key \(nonce)"), comment: ""),
-            SSHKey(of: derived("trivet host key \(nonce)"), comment: "")
+    package func hostKeys(nonce: String) throws -> HostKeys {
+        try HostKeys(
+            first: SSHKey(of: derived("trivet first host key \(nonce)"), comment: ""),
+            lasting: SSHKey(of: derived("trivet host key \(nonce)"), comment: "")
         )
     }
 

@@ -251,6 +251,6 @@ struct MountCareTests {
             37 35 0:53 /registry /srv rw - fuse.ceph-fuse ceph-fuse rw
             38 35 8:1 / / rw - ext4 /dev/vda rw
             """
-        #expect(HostProcesses.volumes(mounts).map { "\($0.0) \($0.1)" } == ["site_pages 0:53"])
+        #expect(HostProcesses.volumes(mounts).map { "\($0.volume) \($0.device)" } == ["site_pages 0:53"])
     }
 }

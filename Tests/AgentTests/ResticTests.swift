@@ -29,7 +29,9 @@ struct ResticTests {
 
     @Test func `a login of a REST server stands in the address, where every version reads it`() {
         let access = ResticAccess(directory: "/x", target: .rest("https://backup.example:8000/trivet"))
-        let script = access.script(login: ("tern", "backup", Secret("a/b'c"))).reveal()
+        let script = access.script(
+            login: ResticAccess.Login(user: "tern", secretName: "backup", password: Secret("a/b'c"))
+        ).reveal()
         #expect(script.contains("RESTIC_REPOSITORY=rest:https://tern:a%2Fb%27c@backup.example:8000/trivet\n"))
     }
 

@@ -128,8 +128,8 @@ struct VolumeKeeperTests {
             try await fixture.keeper.reconcile(with: Self.used)
             #expect(await fixture.keeper.holds().isSure == false)
             try await fixture.keeper.reconcile(with: Self.used)
-            let (held, isSure) = await fixture.keeper.holds()
-            #expect(held == ["site_pages"] && isSure)
+            let holds = await fixture.keeper.holds()
+            #expect(holds.held == ["site_pages"] && holds.isSure)
             #expect(fixture.gate.owned == ["site_pages"])
         }
     }

@@ -12,8 +12,10 @@ struct DayTests {
     @Test func `numbers of a day stand in their half hour, whatever is missing`() {
         var day = EstateDay(now: Self.now)
         let values = [
-            (Double(day.begin), 1.0), (Double(day.end), 0.0), (Double(day.end) + 3600, 1.0),
-            (Double(day.begin) + 1800, .nan),
+            Prometheus.Series.Point(time: Double(day.begin), value: 1.0),
+            Prometheus.Series.Point(time: Double(day.end), value: 0.0),
+            Prometheus.Series.Point(time: Double(day.end) + 3600, value: 1.0),
+            Prometheus.Series.Point(time: Double(day.begin) + 1800, value: .nan),
         ]
         day.add([Prometheus.Series(labels: ["service": "site_web"], values: values)], at: \.ran)
         let ran = day.services["site_web"]?.ran
@@ -51,7 +53,9 @@ struct DayTests {
         let status = EstateStatus(estate: "weather-watch", at: now, hosts: [host], services: [], routes: [])
         var snapshot = Snapshot(status: status, containers: [], events: [], alerts: nil, at: now)
         var day = EstateDay(now: now)
-        let values = (0..<steps).map { (Double(day.end - $0 * EstateDay.hostStep), $0 == 1 ? 0.456 : 0.25) }
+        let values = (0..<steps).map {
+            Prometheus.Series.Point(time: Double(day.end - $0 * EstateDay.hostStep), value: $0 == 1 ? 0.456 : 0.25)
+        }
         day.add([Prometheus.Series(labels: ["instance": "kestrel"], values: values)], of: "processor")
         let disk = ["instance": "kestrel", "path": "/<var>"]
         day.add([Prometheus.Series(labels: disk, values: values)], of: "")

@@ -97,7 +97,14 @@ struct PagesTests {
         StatusPage(), ServicesPage(), ServicePage(name: "site_web"), ServicePage(name: "b2"), HostsPage(), RoutesPage(),
         AlertsPage(), EventsPage(), BackupsPage(), DataPage(), HostPage(name: "kestrel"), HostPage(name: "merlin"),
         FindPage(query: "s"), FindPage(query: hostile), FindPage(query: ""), TerminalsPage(),
-        TerminalPage(screen: Screen(name: hostile, hasEnded: false, cursor: (0, 0), lines: [hostile[...]])),
+        TerminalPage(
+            screen: Screen(
+                name: hostile,
+                hasEnded: false,
+                cursor: Screen.Position(column: 0, row: 0),
+                lines: [hostile[...]]
+            )
+        ),
         ActionPage(action: .move, subject: "site_web"),
         ActionPage(action: .restore, subject: "volume/\(hostile)"), ActionPage(action: .scale, subject: hostile),
         RunPage(

@@ -17,7 +17,7 @@ struct FirstAnswerTests {
     }
 
     @Test func `where none answers, what was wrong with each is told`() async {
-        let (answer, problems) = await firstAnswer(of: ["broken", "broken"], Self.ask)
-        #expect(answer == nil && problems.count == 2)
+        let first = await firstAnswer(of: ["broken", "broken"], Self.ask)
+        #expect(first.answer == nil && first.problems.count == 2)
     }
 }

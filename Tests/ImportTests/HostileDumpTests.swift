@@ -25,7 +25,7 @@ import Testing
             [":"],
             of: "forum",
             in: estate,
-            old: ("old", true),
+            old: .init(name: "old", isRoot: true),
             isBack: false,
             timeout: 1
         )
@@ -67,7 +67,14 @@ import Testing
 
     @Test func `put back the tags that an old server's image has taken`() async throws {
         let estate = try #require(EstateReader.read(AdoptionTests.text, file: "").value)
-        let functions = MovePlan().hostScript([":"], of: "a", in: estate, old: ("old", true), isBack: false, timeout: 1)
+        let functions = MovePlan().hostScript(
+            [":"],
+            of: "a",
+            in: estate,
+            old: .init(name: "old", isRoot: true),
+            isBack: false,
+            timeout: 1
+        )
         let call = #"""
             there() { :; }
             docker() {

@@ -77,12 +77,12 @@ import Testing
             ),
             try Self.observation(Unit.Observed(active: .active, enabled: .enabled)),
         ]
-        let (steps, failures, _) = Planner.steps(for: items, observed: observed, host: "a", stage: 0)
-        #expect(failures.isEmpty)
-        #expect(steps.map(\.change.action) == [.change, .restart])
-        #expect(steps.last?.change.details == ["because /etc/d.json changes"])
-        #expect(steps.last?.change.oneAtATime ?? false)
-        #expect(steps.last?.change.caution == "it is felt")
+        let planned = Planner.steps(for: items, observed: observed, host: "a", stage: 0)
+        #expect(planned.failures.isEmpty)
+        #expect(planned.steps.map(\.change.action) == [.change, .restart])
+        #expect(planned.steps.last?.change.details == ["because /etc/d.json changes"])
+        #expect(planned.steps.last?.change.oneAtATime ?? false)
+        #expect(planned.steps.last?.change.caution == "it is felt")
     }
 
     @Test func `a change of mode alone restarts nobody`() throws {
@@ -310,9 +310,9 @@ import Testing
             Observation(json: nil, failure: Failure(.refused, "no")),
             try Self.observation(User.Observed(exists: false)),
         ]
-        let (steps, failures, _) = Planner.steps(for: items, observed: observed, host: "a", stage: 0)
-        #expect(steps.map(\.resource.name) == ["y"])
-        #expect(failures == [Failure(.refused, "no", host: "a")])
+        let planned = Planner.steps(for: items, observed: observed, host: "a", stage: 0)
+        #expect(planned.steps.map(\.resource.name) == ["y"])
+        #expect(planned.failures == [Failure(.refused, "no", host: "a")])
     }
 
     @Test(arguments: [

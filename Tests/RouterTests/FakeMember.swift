@@ -109,7 +109,7 @@ private final class FakeMemberHandler: ChannelInboundHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         var bytes = unwrapInboundIn(data)
         pending.writeBuffer(&bytes)
-        while var (_, payload) = Packet.take(from: &pending) {
+        while var payload = Packet.take(from: &pending)?.payload {
             guard isLoggedIn else {
                 isLoggedIn = true
                 reply(context, .ok(), sequence: 2)

@@ -175,7 +175,7 @@ import Testing
     }
 
     private func refusal(_ action: ClientLogin.Action) -> ErrorAnswer? {
-        guard case .refuse(var bytes) = action, let (_, payload) = Packet.take(from: &bytes) else { return nil }
+        guard case .refuse(var bytes) = action, let payload = Packet.take(from: &bytes)?.payload else { return nil }
         return ErrorAnswer(payload: payload)
     }
 }

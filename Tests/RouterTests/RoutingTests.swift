@@ -175,7 +175,7 @@ import Testing
     // MARK: The writer
 
     private func choose(_ choice: inout WriterChoice, _ members: [(String, Bool?)], _ expected: String?) {
-        let chosen = choice.choose(members.map { (name: $0.0, isUsable: $0.1) })
+        let chosen = choice.choose(members.map { WriterChoice.Candidate(name: $0.0, isUsable: $0.1) })
         #expect(chosen == expected)
     }
 

@@ -14,7 +14,15 @@ struct WatchTests {
             ]
         )
         var day = EstateDay(now: Date(timeIntervalSince1970: 1_000_000))
-        day.add([.init(labels: ["service": "site_web"], values: [(1e300, 1), (-1e300, 1)])], at: \.ran)
+        day.add(
+            [
+                .init(
+                    labels: ["service": "site_web"],
+                    values: [.init(time: 1e300, value: 1), .init(time: -1e300, value: 1)]
+                )
+            ],
+            at: \.ran
+        )
         #expect(day.services.isEmpty)
     }
 

@@ -66,9 +66,9 @@ enum Growth {
 
     private static func changes(_ items: [Item], host: String?, stage: Int) throws -> Int {
         let observed = try items.map { try Simulated.converged($0.resource) }
-        let (steps, failures, _) = Planner.steps(for: items, observed: observed, host: host, stage: stage)
-        if let failure = failures.first { throw failure }
-        return steps.count
+        let planned = Planner.steps(for: items, observed: observed, host: host, stage: stage)
+        if let failure = planned.failures.first { throw failure }
+        return planned.steps.count
     }
 
     /// From what agents send to the finished table and verdict.

@@ -8,6 +8,12 @@ internal import Planning
 internal import ServiceLifecycle
 internal import Systems
 
+/// A peer's backups. The answer is nil if the peer has not responded.
+struct PeerBackups {
+    var name: String
+    var answer: HostBackups?
+}
+
 /// Sees to it that all is saved. The agent beside the Swarm's leader decides by ``BackupSchedule`` what the hosts do next; a new
 /// leader goes on from what the repository has.
 actor BackupKeeper: Service {
@@ -18,7 +24,7 @@ actor BackupKeeper: Service {
         /// How many services run in the Swarm; nil where the host's Docker cannot tell.
         var services: @Sendable () async -> Int?
 
-        var others: @Sendable () async -> [(name: String, answer: HostBackups?)]
+        var others: @Sendable () async -> [PeerBackups]
         var start: @Sendable (BackupJob, String) async -> Void
     }
 
@@ -31,7 +37,7 @@ actor BackupKeeper: Service {
     private var wishes: [BackupItem: Date] = [:]
     private var shelf: HostBackups.Shelf?
     private var place = ""
-    private var offers: (at: ContinuousClock.Instant, items: [BackupItem])?
+    private var offers: Timestamped<[BackupItem]>?
     private var inventories: [BackupItem.Kind: StoreInventory] = [:]
 
     init(runner: BackupRunner, dependencies: Dependencies) {
@@ -84,8 +90,12 @@ actor BackupKeeper: Service {
         async let others = dependencies.others()
         var hosts = [await own()]
         var missing: [String: String] = [:]
-        for (name, answer) in await others {
-            if let answer { hosts.append(answer) } else { missing[name] = "its agent does not answer" }
+        for peer in await others {
+            if let answer = peer.answer {
+                hosts.append(answer)
+            } else {
+                missing[peer.name] = "its agent does not answer"
+            }
         }
         return EstateBackups(hosts: hosts, missing: missing, settings: runner.settings())
     }
@@ -144,7 +154,7 @@ actor BackupKeeper: Service {
     /// What there is to save changes seldom.
     private func offered() async -> [BackupItem] {
         guard let settings = runner.settings() else { return [] }
-        if let offers, .now - offers.at < .seconds(300) { return offers.items }
+        if let offers, offers.age < .seconds(300) { return offers.value }
         for store in AllStores.all {
             // Data that cannot be listed right now still exists, so the last inventory stays.
             if let inventory = await store.inventory(on: runner.storeHost, settings: settings) {
@@ -153,7 +163,7 @@ actor BackupKeeper: Service {
         }
         var items = AllStores.all.flatMap { inventories[$0.kind]?.items ?? [] }
         if hasRegistry() { items.append(BackupItem(.registry)) }
-        offers = (.now, items)
+        offers = Timestamped(value: items)
         return items
     }
 

@@ -42,7 +42,7 @@ struct BackupsPart: AgentPart {
 
                 others: {
                     let answers = await peers.ask(BackupsAPI.host)
-                    return answers.map { ($0.peer.name, $0.value) }
+                    return answers.map { PeerBackups(name: $0.peer.name, answer: $0.value) }
                 },
                 start: { job, host in
                     await context.logger.attempt("\(job) on \(host)") {

@@ -52,9 +52,11 @@ package struct AgentClient: Sendable {
 
     /// Chunks as they come, until the agent or the caller ends it.
     package func stream(_ path: String, onChunk: ([UInt8]) async throws -> Void) async throws {
-        let (status, body) = try await translating { try await wire.open(path) }
-        guard status == 200 else { throw refusal(status, Array(buffer: try await body.collect(upTo: 1 << 20))) }
-        for try await chunk in body { try await onChunk(Array(buffer: chunk)) }
+        let response = try await translating { try await wire.open(path) }
+        guard response.status == 200 else {
+            throw refusal(response.status, Array(buffer: try await response.body.collect(upTo: 1 << 20)))
+        }
+        for try await chunk in response.body { try await onChunk(Array(buffer: chunk)) }
     }
 
     private func send(_ method: Wire.Method, _ path: String, _ body: [UInt8]?) async throws -> [UInt8] {

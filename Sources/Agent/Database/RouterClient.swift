@@ -41,9 +41,9 @@ struct RouterClient: Sendable {
 
     /// Hears what the router says of the writer: at once, and whenever that changes. Returns when the router ends.
     func follow(heard: (RouterReport) async -> Void) async throws {
-        let (status, body) = try await wire.open("/v1/writer?follow")
-        guard status == 200 else { return }
-        try await body.forEachLine { line in
+        let response = try await wire.open("/v1/writer?follow")
+        guard response.status == 200 else { return }
+        try await response.body.forEachLine { line in
             if let report = try? JSONDecoder().decode(RouterReport.self, from: Data(line)) { await heard(report) }
         }
     }

@@ -122,12 +122,17 @@ struct CertificateKeeper: Service {
 
 /// What Caddy is to show, for its feeder and for whoever asks.
 final class CertificateBoard: Sendable {
-    private let state = Mutex<(certificates: EdgeCertificates?, ordering: String?)>((nil, nil))
+    private struct State {
+        var certificates: EdgeCertificates?
+        var ordering: String?
+    }
+
+    private let state = Mutex(State())
 
     /// Nil until others were asked what they have: Caddy keeps what it has until then.
     var certificates: EdgeCertificates? { state.withLock { $0.certificates } }
     var ordering: String? { state.withLock { $0.ordering } }
     func put(_ certificates: EdgeCertificates, ordering: String?) {
-        state.withLock { $0 = (certificates, ordering) }
+        state.withLock { $0 = State(certificates: certificates, ordering: ordering) }
     }
 }

@@ -27,7 +27,7 @@ final class CertificateRefusals: Sendable {
         var isRefusal: Bool { level == "error" && error?.contains("context canceled") == false }
     }
 
-    private let last = Mutex<(at: ContinuousClock.Instant, words: [String: String])?>(nil)
+    private let last = Mutex<Timestamped<[String: String]>?>(nil)
     /// What a name needs that the DNS does not know.
     private let missingRecord: String
 
@@ -35,7 +35,7 @@ final class CertificateRefusals: Sendable {
 
     /// The newest words by name; a name that Caddy has not complained of is absent.
     func words(for names: [String]) async -> [String: String] {
-        if let last = last.withLock({ $0 }), last.at.duration(to: .now) < .seconds(20) { return last.words }
+        if let last = last.withLock({ $0 }), last.age < .seconds(20) { return last.value }
         let command = Command(
             "journalctl",
             ["-u", "caddy", "-o", "cat", "--since", "-6h", "-n", "400", "--no-pager"],
@@ -45,7 +45,7 @@ final class CertificateRefusals: Sendable {
         let nowhere = await Self.nowhere(refusals.filter(\.value.isOfChallenge).keys.sorted())
         var words = refusals.mapValues(\.words)
         for name in nowhere { words[name] = missingRecord }
-        last.withLock { $0 = (.now, words) }
+        last.withLock { $0 = Timestamped(value: words) }
         return words
     }
 

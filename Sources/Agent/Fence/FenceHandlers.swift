@@ -48,12 +48,12 @@ struct FenceHandlers: Sendable {
     }
 
     @concurrent private func tell(_ writer: inout any ResponseBodyWriter) async throws {
-        let (number, signal) = routing.enrol()
-        defer { routing.leave(number) }
+        let subscription = routing.enrol()
+        defer { routing.leave(subscription.number) }
         try await Heartbeats.tell {
             Heartbeat(files: await watch.status, routing: routing.value)
         } wait: {
-            try await Beat.wait(for: signal)
+            try await Beat.wait(for: subscription.signal)
         } write: {
             try await writer.write($0)
         }

@@ -20,7 +20,7 @@ struct IsolationKeeper: Service {
         await cancelWhenGracefulShutdown {
             var isolation = Isolation()
             var isDeaf = false
-            let (_, signal) = suspects.gone.enrol()
+            let signal = suspects.gone.enrol().signal
             while (try? await Beat.wait(for: signal)) != nil {
                 await pass(&isolation)
                 if isolation.cause == nil { isDeaf = await keepSilent(wasDeaf: isDeaf) }

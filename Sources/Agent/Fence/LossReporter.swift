@@ -33,7 +33,7 @@ struct LossReporter: Service {
         guard !settings.peers.isEmpty else { return try await gracefulShutdown() }
         await cancelWhenGracefulShutdown {
             var lost = LostHosts()
-            let (_, signal) = neighbours.suspects.lost.enrol()
+            let signal = neighbours.suspects.lost.enrol().signal
             while (try? await Beat.wait(for: signal)) != nil {
                 if neighbours.silent.isEmpty || isWanted() { await pass(&lost) }
             }

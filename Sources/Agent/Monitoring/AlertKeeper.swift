@@ -42,12 +42,18 @@ struct AlertKeeper: Service {
         before = firing
     }
 
+    struct JournalNote {
+        var what: String
+        var subject: String
+    }
+
     /// - Parameter before: nil when nobody looked yet: what fired before is in somebody else's journal.
-    static func news(before: [String: String]?, now: [String: String]) -> [(what: String, subject: String)] {
+    static func news(before: [String: String]?, now: [String: String]) -> [JournalNote] {
         guard let before else { return [] }
         let begun = now.filter { before[$0.key] == nil }.values.sorted()
         let over = before.filter { now[$0.key] == nil }.values.sorted()
-        return begun.map { (JournalEntry.What.alert, $0) } + over.map { (JournalEntry.What.alertOver, $0) }
+        return begun.map { JournalNote(what: JournalEntry.What.alert, subject: $0) }
+            + over.map { JournalNote(what: JournalEntry.What.alertOver, subject: $0) }
     }
 
     /// Engines, hosts and services are in status already.

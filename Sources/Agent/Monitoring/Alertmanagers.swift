@@ -31,8 +31,8 @@ struct Alertmanagers: Sendable {
     func first<Value: Sendable>(_ question: @escaping @Sendable (Alertmanager.Client) async throws -> Value)
         async throws -> Value
     {
-        let (answer, problems) = await firstAnswer(of: clients, question)
-        guard let answer else { throw problems.first ?? Unwatched() }
+        let first = await firstAnswer(of: clients, question)
+        guard let answer = first.answer else { throw first.problems.first ?? Unwatched() }
         return answer
     }
 

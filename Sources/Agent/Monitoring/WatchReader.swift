@@ -63,7 +63,7 @@ struct WatchReader: Sendable {
     }
 
     /// To the first Prometheus that answers: all hold the same numbers.
-    func pass(_ question: String) async -> (status: Int, body: [UInt8])? {
+    func pass(_ question: String) async -> Wire.Answer? {
         for prometheus in prometheuses {
             if let answer = try? await prometheus.ask(question) { return answer }
         }
@@ -75,16 +75,21 @@ struct WatchReader: Sendable {
         for prometheus in prometheuses {
             var day = EstateDay(now: now)
             do {
-                for (query, place) in EstateDay.questions {
+                for question in EstateDay.questions {
                     day.add(
-                        try await prometheus.query(query, from: day.begin, to: day.end, step: EstateDay.step),
-                        at: place
+                        try await prometheus.query(question.query, from: day.begin, to: day.end, step: EstateDay.step),
+                        at: question.place
                     )
                 }
-                for (query, part) in EstateDay.hostQuestions {
+                for question in EstateDay.hostQuestions {
                     day.add(
-                        try await prometheus.query(query, from: day.hostBegin, to: day.end, step: EstateDay.hostStep),
-                        of: part
+                        try await prometheus.query(
+                            question.query,
+                            from: day.hostBegin,
+                            to: day.end,
+                            step: EstateDay.hostStep
+                        ),
+                        of: question.part
                     )
                 }
                 return day

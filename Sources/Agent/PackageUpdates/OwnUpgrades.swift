@@ -12,6 +12,12 @@ internal import Systems
 /// Upgrades this host at the estate's time, as `trivet host upgrade` does: the same steps, asked for by its own agent. What is
 /// noted in the Swarm outlives a restart of the agent and of the host.
 struct OwnUpgrades: Service {
+    /// A local time. Sunday is weekday 0, and minutes count from midnight.
+    struct TimeOfWeek {
+        var weekday: Int
+        var minute: Int
+    }
+
     let settings: AgentSettings
     let status: @Sendable () async -> EstateStatus?
     let nodes: NodeKeeper
@@ -19,7 +25,7 @@ struct OwnUpgrades: Service {
     let leaveDatabase: @Sendable () async -> Void
     let journal: Journal
     var run: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
-    var time: @Sendable () -> (weekday: Int, minute: Int) = Self.localTime
+    var time: @Sendable () -> TimeOfWeek = Self.localTime
 
     /// What the agent remembers while it runs.
     struct Memory {
@@ -140,10 +146,10 @@ struct OwnUpgrades: Service {
         return nil
     }
 
-    private static func localTime() -> (weekday: Int, minute: Int) {
+    private static func localTime() -> TimeOfWeek {
         var now = Glibc.time(nil)
         var parts = unsafe tm()
         _ = unsafe localtime_r(&now, &parts)
-        return (unsafe Int(parts.tm_wday), unsafe Int(parts.tm_hour * 60 + parts.tm_min))
+        return TimeOfWeek(weekday: unsafe Int(parts.tm_wday), minute: unsafe Int(parts.tm_hour * 60 + parts.tm_min))
     }
 }

@@ -97,13 +97,13 @@ struct Peers: Sendable {
     }
 
     func stream(from peer: Peer, _ path: String) async throws -> HTTPClientResponse.Body {
-        let (status, body) = try await wire(to: peer, .seconds(5)).open(path)
-        guard status == 200 else { throw Failure(description: "its agent answers \(status)") }
-        return body
+        let response = try await wire(to: peer, .seconds(5)).open(path)
+        guard response.status == 200 else { throw Failure(description: "its agent answers \(response.status)") }
+        return response.body
     }
 
     /// The answer's head within the time that a peer which is there needs for it.
-    func open(_ peer: Peer, _ path: String) async throws -> (status: Int, body: Wire.Body) {
+    func open(_ peer: Peer, _ path: String) async throws -> Wire.StreamedAnswer {
         try await wire(to: peer, .milliseconds(700)).open(path)
     }
 

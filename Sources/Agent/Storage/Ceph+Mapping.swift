@@ -63,16 +63,23 @@ extension Ceph.Health {
     /// Averages of up to a quarter of an hour: after a cut that is healed they say for long what no longer is.
     private static let passing: Set<String> = ["OSD_SLOW_PING_TIME_BACK", "OSD_SLOW_PING_TIME_FRONT"]
 
-    private var loud: [(code: String, check: Check)] {
-        (checks ?? [:]).filter { $0.value.muted != true }.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+    private struct CodedCheck {
+        var code: String
+        var check: Check
+    }
+
+    private var loud: [CodedCheck] {
+        (checks ?? [:]).filter { $0.value.muted != true }.sorted { $0.key < $1.key }.map {
+            CodedCheck(code: $0.key, check: $0.value)
+        }
     }
 
     /// - Parameter monitor: the host of one, where flags can be taken away.
     func otherWarnings(monitor: String?) -> [String] {
-        loud.filter { !Self.known.union(Self.passing).contains($0.code) }.map { code, check in
-            let own = code == "OSD_FLAGS" ? (check.detail ?? []).map(\.message) : []
-            let message = own.isEmpty ? check.summary.message : own.joined(separator: ", ")
-            let flags = code == "OSDMAP_FLAGS" ? Self.flags(in: message).map { "unset \($0)" } : []
+        loud.filter { !Self.known.union(Self.passing).contains($0.code) }.map { entry in
+            let own = entry.code == "OSD_FLAGS" ? (entry.check.detail ?? []).map(\.message) : []
+            let message = own.isEmpty ? entry.check.summary.message : own.joined(separator: ", ")
+            let flags = entry.code == "OSDMAP_FLAGS" ? Self.flags(in: message).map { "unset \($0)" } : []
             let commands = (flags + own.compactMap(Self.unsetting)).map {
                 "`trivet host shell \(monitor ?? "HOST") -- ceph osd \($0)`"
             }
@@ -83,9 +90,9 @@ extension Ceph.Health {
 
     /// Nil when there are none.
     var remarks: [String]? {
-        let all = loud.filter { Self.passing.contains($0.code) }.map { code, check in
-            let network = code.hasSuffix("BACK") ? "among the disks" : "of the disks with their clients"
-            return "Ceph's connections \(network) were slow in the last 15 minutes: \(check.summary.message)"
+        let all = loud.filter { Self.passing.contains($0.code) }.map { entry in
+            let network = entry.code.hasSuffix("BACK") ? "among the disks" : "of the disks with their clients"
+            return "Ceph's connections \(network) were slow in the last 15 minutes: \(entry.check.summary.message)"
         }
         return all.isEmpty ? nil : all
     }
@@ -107,9 +114,9 @@ extension Ceph.Health {
 
     /// All of them in Ceph's words, those about each of many parts left out.
     var details: [String] {
-        loud.filter { !$0.code.hasPrefix("MGR_MODULE") }.flatMap { _, check in
-            let lines = (check.detail ?? []).map(\.message)
-            return [check.summary.message] + (lines.count > 5 ? [] : lines.map { "  \($0)" })
+        loud.filter { !$0.code.hasPrefix("MGR_MODULE") }.flatMap { entry in
+            let lines = (entry.check.detail ?? []).map(\.message)
+            return [entry.check.summary.message] + (lines.count > 5 ? [] : lines.map { "  \($0)" })
         }
     }
 }

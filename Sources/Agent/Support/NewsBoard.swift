@@ -2,9 +2,15 @@ internal import Synchronization
 
 /// A value that several wait for to change.
 final class NewsBoard<Value: Sendable & Equatable>: Sendable {
-    private let state: Mutex<(value: Value, readers: [Int: WakeSignal], next: Int)>
+    private struct State {
+        var value: Value
+        var readers: [Int: WakeSignal]
+        var next: Int
+    }
 
-    init(_ value: Value) { state = Mutex((value, [:], 0)) }
+    private let state: Mutex<State>
+
+    init(_ value: Value) { state = Mutex(State(value: value, readers: [:], next: 0)) }
 
     var value: Value { state.withLock { $0.value } }
 
@@ -17,13 +23,18 @@ final class NewsBoard<Value: Sendable & Equatable>: Sendable {
         for reader in readers { reader.raise() }
     }
 
+    struct Subscription {
+        var number: Int
+        var signal: WakeSignal
+    }
+
     /// A signal that is raised with every change, and the number by which it is given back.
-    func enrol() -> (number: Int, signal: WakeSignal) {
+    func enrol() -> Subscription {
         state.withLock { state in
             let signal = WakeSignal()
             state.next += 1
             state.readers[state.next] = signal
-            return (state.next, signal)
+            return Subscription(number: state.next, signal: signal)
         }
     }
 

@@ -4,10 +4,15 @@ internal import Systems
 /// order, and then gives a container's networks two seconds to hear of its end before it sends the signal: three seconds in
 /// which a route without another task would go unanswered for nothing.
 struct Lingering {
+    private struct FormerUpstreams {
+        var upstreams: [RoutingTable.Upstream]
+        var until: ContinuousClock.Instant
+    }
+
     /// So that they leave the table before the signal, however late the order was heard of.
     static let length = Duration.milliseconds(2500)
 
-    private var last: [String: (upstreams: [RoutingTable.Upstream], until: ContinuousClock.Instant)] = [:]
+    private var last: [String: FormerUpstreams] = [:]
 
     mutating func note(_ fresh: RoutingTable, after before: RoutingTable?, now: ContinuousClock.Instant) {
         let empty = fresh.routes.filter(\.upstreams.isEmpty)
@@ -15,7 +20,7 @@ struct Lingering {
         for route in empty where last[route.host] == nil {
             let old = before?.routes.first { $0.host == route.host && $0.service == route.service }
             guard let old, !old.upstreams.isEmpty else { continue }
-            last[route.host] = (old.upstreams, now + Self.length)
+            last[route.host] = FormerUpstreams(upstreams: old.upstreams, until: now + Self.length)
         }
     }
 

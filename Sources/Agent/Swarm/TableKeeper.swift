@@ -33,8 +33,8 @@ actor TableKeeper {
     private var lingering = Lingering()
     private var pace = Pace()
     private var reading: SwarmReader.Reading?
-    private var lastFull: (at: ContinuousClock.Instant, services: [ServiceStatus])?
-    private var listed: (at: ContinuousClock.Instant, containers: [Docker.Container])?
+    private var lastFull: Timestamped<[ServiceStatus]>?
+    private var listed: Timestamped<[Docker.Container]>?
     private var failures: [String: TaskFailures] = [:]
     private var seenFailures: [String: Set<String>] = [:]
     private var published: RoutingTable?
@@ -101,9 +101,9 @@ actor TableKeeper {
 
     /// Returns at once while something moves; else when something happens, or after so long.
     func awaitStir(upTo duration: Duration) async throws {
-        let (number, signal) = stirred.enrol()
-        defer { stirred.leave(number) }
-        if interval() >= .seconds(1) { try await signal.wait(upTo: duration) }
+        let subscription = stirred.enrol()
+        defer { stirred.leave(subscription.number) }
+        if interval() >= .seconds(1) { try await subscription.signal.wait(upTo: duration) }
     }
 
     func interval() -> Duration {
@@ -121,23 +121,23 @@ actor TableKeeper {
     }
 
     /// Nil unless all rests.
-    func restingServices() -> [ServiceStatus]? { isAtRest ? lastFull?.services : nil }
+    func restingServices() -> [ServiceStatus]? { isAtRest ? lastFull?.value : nil }
 
     /// This host's.
     func containers() async throws -> [Docker.Container] {
-        if isAtRest, let listed, .now - listed.at < .seconds(55) { return listed.containers }
-        let fresh = (at: ContinuousClock.now, containers: try await reader.docker.containers())
+        if isAtRest, let listed, listed.age < .seconds(55) { return listed.value }
+        let fresh = Timestamped(at: .now, value: try await reader.docker.containers())
         listed = fresh
-        return fresh.containers
+        return fresh.value
     }
 
     func refresh() async {
         lastPass = .now
         do {
-            let full = lastFull.map { .now - $0.at > .seconds(30) } ?? true
+            let full = lastFull.map { $0.age > .seconds(30) } ?? true
             var fresh = try await reader.read(full: full)
             fresh.view = await ports.complete(fresh.view)
-            if full { lastFull = (.now, fresh.services) }
+            if full { lastFull = Timestamped(value: fresh.services) }
             await adopt(fresh)
             problem = nil
         } catch let failure as Docker.Failure where failure.code == .notManager {

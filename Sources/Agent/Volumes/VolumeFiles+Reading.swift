@@ -18,10 +18,15 @@ extension VolumeFiles {
         }
     }
 
+    struct RegistryUsage {
+        var files: Measure
+        var total: Int
+    }
+
     /// The registry's files, and how much the whole file system holds; nil while there are none.
-    func measureRegistry(within seconds: Double) async throws -> (files: Measure, total: Int)? {
+    func measureRegistry(within seconds: Double) async throws -> RegistryUsage? {
         let seen = try await read(within: seconds) {
-            (files: Self.measure("\($0)/registry"), total: try FileSystem.facts($0).size)
+            RegistryUsage(files: Self.measure("\($0)/registry"), total: try FileSystem.facts($0).size)
         }
         return seen.files.size == nil ? nil : seen
     }

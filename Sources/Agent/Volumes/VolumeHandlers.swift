@@ -23,8 +23,8 @@ struct VolumeHandlers: Sendable {
             try await reader.users(within: reader.patience)
         }
         router.serve(VolumesAPI.holds) { _ in
-            let (held, isSure) = await reader.keeper.holds()
-            return HostHolds(host: reader.host, isSure: isSure, held: held)
+            let holds = await reader.keeper.holds()
+            return HostHolds(host: reader.host, isSure: holds.isSure, held: holds.held)
         }
         router.serve(VolumesAPI.snapshots) { call in
             let name = call.query("volume") ?? ""

@@ -77,7 +77,12 @@ actor VolumeKeeper {
     /// Whether a container of this host, or a mount under way, has the volume.
     func isHeld(_ name: String) -> Bool { held.isHeld(name) }
 
-    func holds() -> (held: [String], isSure: Bool) { (held.held, isSure) }
+    struct Holds {
+        var held: [String]
+        var isSure: Bool
+    }
+
+    func holds() -> Holds { Holds(held: held.held, isSure: isSure) }
 
     /// What the gate said once need not hold any more: it is asked again for all that is held.
     func doubt() { confirmed = [] }

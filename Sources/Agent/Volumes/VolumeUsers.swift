@@ -60,7 +60,9 @@ struct HostProcesses: VolumeProcesses {
             guard let id = pid_t(process), let space = space(of: process) else { continue }
             let isUser =
                 judged[space]
-                ?? Self.volumes(HostFacts.text("/proc/\(process)/mountinfo") ?? "").contains(where: isMeant)
+                ?? Self.volumes(HostFacts.text("/proc/\(process)/mountinfo") ?? "").contains {
+                    isMeant($0.volume, $0.device)
+                }
             judged[space] = isUser
             if isUser, kill(id, SIGKILL) == 0 { count += 1 }
         }
@@ -71,16 +73,21 @@ struct HostProcesses: VolumeProcesses {
         try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/\(process)/ns/mnt")
     }
 
+    struct MountedVolume {
+        var volume: String
+        var device: String
+    }
+
     /// A line such as `36 35 0:53 /volumes/site_pages /var/www rw - fuse.ceph-fuse ceph-fuse rw`.
     ///
     /// A backup binds a snapshot from a mount of its own. It cannot write to the volume, and must not be taken for a stray container.
-    static func volumes(_ mounts: String) -> [(String, String)] {
+    static func volumes(_ mounts: String) -> [MountedVolume] {
         mounts.split(separator: "\n").compactMap { line in
             let words = line.split(separator: " ")
             guard words.count > 4 else { return nil }
             let parts = words[3].splitBytes(at: "/")
             guard parts.count >= 2, parts[0] == "volumes", !parts.contains(".snap") else { return nil }
-            return (String(parts[1]), String(words[2]))
+            return MountedVolume(volume: String(parts[1]), device: String(words[2]))
         }
     }
 }

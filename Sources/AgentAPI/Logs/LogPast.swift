@@ -52,14 +52,19 @@ struct LogPast: Sendable {
         if let tail = range.tail, lines.count / 2 > max(tail, 500) { shorten(to: tail) }
     }
 
+    struct Batch {
+        var lines: [Line]
+        var remarks: [LogEntry]
+    }
+
     /// - Returns: the lines that are wanted, and what Docker had to remark. Neither is kept.
-    mutating func take() -> (lines: [Line], remarks: [LogEntry]) {
+    mutating func take() -> Batch {
         defer {
             lines = []
             remarks = []
         }
         shorten(to: range.tail ?? lines.count)
-        return (lines, remarks)
+        return Batch(lines: lines, remarks: remarks)
     }
 
     /// From here on a log that is read again from a little before its end has old lines and new ones.

@@ -38,7 +38,11 @@ struct RecoverCommand: AsyncParsableCommand {
         }
         let line = try await RecoveryLine(try Terminal.askSecret(RecoverySheet.question))
         let login = try user.map { user in
-            (user: user, name: "login", password: Secret(try Terminal.askSecret("The password of \(user): ")))
+            ResticAccess.Login(
+                user: user,
+                secretName: "login",
+                password: Secret(try Terminal.askSecret("The password of \(user): "))
+            )
         }
         let source = RecoverySource(target: target, login: login, dialogue: TerminalDialogue(assumeYes: yes))
         try await EstateRecovery(source: source, into: into).run(line)

@@ -8,8 +8,8 @@ final class LiveTable: Sendable {
 
     /// - Parameter lines: what does not fit is cut, since a line that wraps would not be found again.
     func show(_ lines: [String]) {
-        let (rows, columns) = StandardOutput.size
-        let lines = lines.prefix(rows - 1).map { String($0.prefix(columns)) }
+        let size = StandardOutput.size
+        let lines = lines.prefix(size.rows - 1).map { String($0.prefix(size.columns)) }
         let text = drawn.withLock { drawn in
             defer { drawn = lines.count }
             return (drawn > 0 ? "\u{1b}[\(drawn)A\u{1b}[J" : "") + lines.map { "\($0)\n" }.joined()

@@ -11,13 +11,18 @@ func print(_ items: Any..., separator: String = " ", terminator: String = "\n") 
 enum StandardOutput {
     static let isTerminal = isatty(STDOUT_FILENO) == 1
 
+    struct Size {
+        var rows: Int
+        var columns: Int
+    }
+
     /// Of the terminal, or of a usual one.
-    static var size: (rows: Int, columns: Int) {
+    static var size: Size {
         var size = winsize()
         guard unsafe ioctl(STDOUT_FILENO, UInt(TIOCGWINSZ), &size) == 0, size.ws_row > 1, size.ws_col > 0 else {
-            return (24, 80)
+            return Size(rows: 24, columns: 80)
         }
-        return (Int(size.ws_row), Int(size.ws_col))
+        return Size(rows: Int(size.ws_row), columns: Int(size.ws_col))
     }
 
     /// Ends the process when not all of the text arrives: what is left of it must not pass for the whole.

@@ -6,17 +6,18 @@ import Planning
 enum CommandWords {
     /// `trivet --estate FILE db status` as `trivet db status --estate FILE`: ArgumentParser takes an option behind its command alone.
     static func ordered(_ words: [String]) -> [String] {
-        let (path, estate, rest) = read(words)
-        return path.isEmpty ? Array(rest) : path.map { $0._commandName } + estate + rest
+        let parsed = read(words)
+        return parsed.path.isEmpty
+            ? Array(parsed.rest) : parsed.path.map { $0._commandName } + parsed.estate + parsed.rest
     }
 
     /// Why ArgumentParser did not understand the words, where one that stands in a command's place is none.
     static func misspelt(in words: [String]) -> Failure? {
-        let (path, _, rest) = read(words.first == "help" ? Array(words.dropFirst()) : words)
-        let command = path.last ?? TrivetCommand.self
+        let parsed = read(words.first == "help" ? Array(words.dropFirst()) : words)
+        let command = parsed.path.last ?? TrivetCommand.self
         let known = command.configuration.subcommands.map { $0._commandName }
-        guard let word = rest.first, !word.hasPrefix("-"), !known.isEmpty else { return nil }
-        let place = (["trivet"] + path.map { $0._commandName }).joined(separator: " ")
+        guard let word = parsed.rest.first, !word.hasPrefix("-"), !known.isEmpty else { return nil }
+        let place = (["trivet"] + parsed.path.map { $0._commandName }).joined(separator: " ")
         // `trivet restart`: the command is right, and the one above it is left out. It is no slip of the fingers for another.
         let whole = paths(to: word, below: command, place)
         let near = Spelling.nearest(to: word, among: known).map { ["\(place) \($0)"] }
@@ -31,8 +32,14 @@ enum CommandWords {
 
     private typealias Command = any ParsableCommand.Type
 
+    private struct ParsedWords {
+        var path: [Command]
+        var estate: [String]
+        var rest: ArraySlice<String>
+    }
+
     /// Follows the names of commands as far as they go.
-    private static func read(_ words: [String]) -> (path: [Command], estate: [String], rest: ArraySlice<String>) {
+    private static func read(_ words: [String]) -> ParsedWords {
         var path: [Command] = []
         var estate: [String] = []
         var rest = words[...]
@@ -49,7 +56,7 @@ enum CommandWords {
                 break
             }
         }
-        return (path, estate, rest)
+        return ParsedWords(path: path, estate: estate, rest: rest)
     }
 
     private static func paths(to word: String, below command: Command, _ place: String) -> [String] {

@@ -50,8 +50,8 @@ struct ServerCommand: AsyncParsableCommand {
             }
             print("\nTogether \(catalogue.text(prices.reduce(0, +))) a month, at today's prices.")
             for lack in Set(
-                servers.compactMap { catalogue.lack(of: $0.type, at: $0.location) }.map {
-                    "\($0); for the next server \($1)"
+                servers.compactMap { catalogue.lack(of: $0.type, at: $0.location) }.map { lack in
+                    "\(lack.what); for the next server \(lack.next)"
                 }
             ).sorted() { print(lack) }
             for note in Set(servers.compactMap { catalogue.retirementNote(of: $0.type, at: $0.location) }).sorted() {

@@ -76,12 +76,17 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         }
     }
 
+    struct Question {
+        var label: String
+        var example: String
+    }
+
     /// What it needs to know besides.
-    var question: (label: String, example: String)? {
+    var question: Question? {
         switch self {
-        case .scale: ("Tasks", "2")
-        case .move: ("Host", "HOST")
-        case .restore: ("As it was at (empty: in its newest backup)", "")
+        case .scale: Question(label: "Tasks", example: "2")
+        case .move: Question(label: "Host", example: "HOST")
+        case .restore: Question(label: "As it was at (empty: in its newest backup)", example: "")
         default: nil
         }
     }

@@ -76,7 +76,7 @@ enum Plot {
         let words = "\(text(newest.value)) \(time(newest.index)), at most \(text(most.value))\(peak)"
         let bound = plot.top ?? most.value
         let scale = bound > 0 ? 56 / bound : 0
-        let points = known.map { (x: $0.index * 10, y: 60 - Int(clamping: max(0, $0.value) * scale)) }
+        let points = known.map { Point(x: $0.index * 10, y: 60 - Int(clamping: max(0, $0.value) * scale)) }
         let (line, area) = paths(points)
         return """
             <figure class="plot"><figcaption><b>\(plot.title)</b> \(words)</figcaption>\
@@ -86,8 +86,13 @@ enum Plot {
             """
     }
 
+    private struct Point {
+        var x: Int
+        var y: Int
+    }
+
     /// The line, and what lies below it. Both break where nobody measured.
-    private static func paths(_ points: [(x: Int, y: Int)]) -> (line: String, area: String) {
+    private static func paths(_ points: [Point]) -> (line: String, area: String) {
         var line = ""
         var area = ""
         for (index, point) in points.enumerated() {

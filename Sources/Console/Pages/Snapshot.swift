@@ -90,7 +90,12 @@ package struct Snapshot: Sendable, Equatable {
 
 /// What containers take of a core, from two looks at the time that they have had.
 struct Usage {
-    private var last: (at: Date, times: [String: Int])?
+    private struct Sample {
+        var at: Date
+        var times: [String: Int]
+    }
+
+    private var last: Sample?
     private var shares: [String: Double] = [:]
 
     /// The shares of a moment: over less than three seconds they would jump.
@@ -105,7 +110,7 @@ struct Usage {
                 }
             }
         }
-        last = (now, times)
+        last = Sample(at: now, times: times)
         return shares
     }
 }

@@ -44,11 +44,11 @@ extension ConsoleServer {
     }
 
     private func open(in terminals: Terminals, _ place: String) async -> Response {
-        guard let snapshot = state.value.snapshot, let (name, words) = TerminalsPage.words(place, snapshot),
-            let command = source.command(words)
+        guard let snapshot = state.value.snapshot, let launch = TerminalsPage.words(place, snapshot),
+            let command = source.command(launch.words)
         else { return Self.refusal }
         do {
-            let id = try await terminals.open(name, command)
+            let id = try await terminals.open(launch.name, command)
             await listTerminals()
             return Response(status: .seeOther, headers: [.location: "\(TerminalsPage.path)/\(id)"])
         } catch {

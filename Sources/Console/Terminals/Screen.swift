@@ -1,8 +1,13 @@
 /// A terminal's screen as tmux tells it: where the cursor is, whether the program has ended, its name, and the lines with their colours.
 struct Screen: Sendable, Equatable {
+    struct Position: Equatable {
+        var column: Int
+        var row: Int
+    }
+
     var name: String
     var hasEnded: Bool
-    var cursor: (column: Int, row: Int)
+    var cursor: Position
     var lines: [Substring]
 
     static func == (one: Screen, other: Screen) -> Bool {
@@ -82,7 +87,12 @@ extension Screen {
         guard facts.count == 4, let column = Int(facts[0]), let row = Int(facts[1]) else { return nil }
         lines.removeFirst()
         if lines.last?.isEmpty == true { lines.removeLast() }
-        self.init(name: String(facts[3]), hasEnded: facts[2] == "1", cursor: (column, row), lines: lines)
+        self.init(
+            name: String(facts[3]),
+            hasEnded: facts[2] == "1",
+            cursor: Position(column: column, row: row),
+            lines: lines
+        )
     }
 }
 

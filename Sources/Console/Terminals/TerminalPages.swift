@@ -29,18 +29,24 @@ struct TerminalsPage: Page {
             """
     }
 
+    /// The name of a terminal and the arguments of the Trivet command that runs in it.
+    struct Launch {
+        var name: String
+        var words: [String]
+    }
+
     /// The command behind a button; nil where there is no such thing.
-    static func words(_ place: String, _ snapshot: Snapshot) -> (name: String, words: [String])? {
+    static func words(_ place: String, _ snapshot: Snapshot) -> Launch? {
         let parts = place.splitBytes(at: "/", maxSplits: 1)
         guard parts.count == 2 else { return nil }
         let name = parts[1]
         if parts[0] == "host", snapshot.status.hosts.contains(where: { $0.name == name }) {
-            return (name, ["host", "shell", name])
+            return Launch(name: name, words: ["host", "shell", name])
         }
         let container = snapshot.containers.first { $0.id == name }
         guard parts[0] == "container", container != nil || snapshot.status.services.contains(where: { $0.name == name })
         else { return nil }
-        return (container?.name ?? name, ["exec", name])
+        return Launch(name: container?.name ?? name, words: ["exec", name])
     }
 }
 

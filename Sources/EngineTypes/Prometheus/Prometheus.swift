@@ -26,12 +26,22 @@ package enum Prometheus {
 
     /// One series and its values over time.
     package struct Series: Decodable, Sendable {
+        package struct Point: Sendable {
+            package var time: Double
+            package var value: Double
+
+            package init(time: Double, value: Double) {
+                self.time = time
+                self.value = value
+            }
+        }
+
         private enum CodingKeys: String, CodingKey { case metric, values }
 
         package var labels: [String: String]
-        package var values: [(time: Double, value: Double)]
+        package var values: [Point]
 
-        package init(labels: [String: String], values: [(time: Double, value: Double)]) {
+        package init(labels: [String: String], values: [Point]) {
             self.labels = labels
             self.values = values
         }
@@ -43,7 +53,9 @@ package enum Prometheus {
             values = []
             while !list.isAtEnd {
                 var pair = try list.nestedUnkeyedContainer()
-                values.append((try pair.decode(Double.self), Double(try pair.decode(String.self)) ?? .nan))
+                values.append(
+                    Point(time: try pair.decode(Double.self), value: Double(try pair.decode(String.self)) ?? .nan)
+                )
             }
         }
     }

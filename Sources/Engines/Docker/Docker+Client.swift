@@ -51,11 +51,11 @@ extension Docker.Client {
     func stream(_ path: String, query: [(String, String)]) async throws -> HTTPClientResponse.Body {
         let operation = "GET \(path)"
         let prefix = try await version.prefix(of: self)
-        let (status, body) = try await translating(operation) { try await wire.open(prefix + path, query: query) }
-        guard status < 300 else {
-            throw refusal(status, operation, Array(buffer: try await body.collect(upTo: 1 << 20)))
+        let response = try await translating(operation) { try await wire.open(prefix + path, query: query) }
+        guard response.status < 300 else {
+            throw refusal(response.status, operation, Array(buffer: try await response.body.collect(upTo: 1 << 20)))
         }
-        return body
+        return response.body
     }
 
     func decode<Value: Decodable>(_ body: [UInt8], operation: String) throws -> Value {

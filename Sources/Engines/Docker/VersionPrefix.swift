@@ -4,10 +4,15 @@ extension Docker {
     /// The version of the API that all calls ask for. What is decoded here was written for 1.41; a daemon that no longer
     /// speaks it is asked for the oldest version it does speak, which is the nearest.
     final class VersionPrefix: Sendable {
+        private struct Prefixes {
+            var call: String
+            var update: String
+        }
+
         private static let wanted = APIVersion(major: 1, minor: 41)
         /// Of an older version a newer Docker drops the `start_interval` of the service that is updated.
         private static let wantedToUpdate = APIVersion(major: 1, minor: 44)
-        private let known = Mutex<(call: String, update: String)?>(nil)
+        private let known = Mutex<Prefixes?>(nil)
 
         func prefix(of client: Client, toUpdate: Bool = false) async throws -> String {
             if let known = known.withLock({ $0 }) { return toUpdate ? known.update : known.call }
@@ -17,7 +22,7 @@ extension Docker {
             return toUpdate ? chosen.update : chosen.call
         }
 
-        private static func choose(newest: String, oldest: String?) throws -> (call: String, update: String) {
+        private static func choose(newest: String, oldest: String?) throws -> Prefixes {
             guard let newest = APIVersion(newest), newest >= wanted else {
                 throw Failure(
                     code: .refused(400),
@@ -26,7 +31,7 @@ extension Docker {
                 )
             }
             let oldest = oldest.flatMap(APIVersion.init) ?? wanted
-            return ("/v\(max(wanted, oldest))", "/v\(max(min(wantedToUpdate, newest), oldest))")
+            return Prefixes(call: "/v\(max(wanted, oldest))", update: "/v\(max(min(wantedToUpdate, newest), oldest))")
         }
     }
 

@@ -18,9 +18,8 @@ extension Prometheus {
         /// Passes on what somebody else asks, such as Grafana.
         ///
         /// - Parameter path: below `/api/v1`, with its query.
-        package func ask(_ path: String) async throws -> (status: Int, body: [UInt8]) {
-            let answer = try await wire.send(.get, path)
-            return (answer.status, answer.body)
+        package func ask(_ path: String) async throws -> Wire.Answer {
+            try await wire.send(.get, path)
         }
 
         /// The series that a query selects, as they are now.

@@ -19,7 +19,8 @@ package enum EstateCheck {
         secretNames: Set<String>?,
         values: [String: Secret] = [:]
     ) -> CheckResult {
-        let (reading, draft) = EstateReader.readDraft(estateText, file: file)
+        let parsed = EstateReader.readDraft(estateText, file: file)
+        let reading = parsed.reading
         var faults = reading.faults
         if let secretNames {
             faults += reading.secretUses.filter { !secretNames.contains($0.name) }.map {
@@ -35,7 +36,7 @@ package enum EstateCheck {
             secretUses: reading.secretUses
         )
         // An estate with faults is still good enough to find those of its stacks.
-        guard let estate = reading.value ?? draft else { return result }
+        guard let estate = reading.value ?? parsed.draft else { return result }
         result.faults += missingRootCertificate(of: estate, files: files, places: reading.places)
         let standIns = Dictionary(reading.secretUses.map { ($0.name, Secret("secret-\($0.name)")) }) { first, _ in first
         }

@@ -3,7 +3,12 @@ internal import Escaping
 
 /// Stands in for secret values while a Compose file is worked on: the text holds marks, the values stay here.
 package final class SecretTable {
-    private var secrets: [(name: String, value: Secret)] = []
+    private struct Entry {
+        var name: String
+        var value: Secret
+    }
+
+    private var secrets: [Entry] = []
     private var indices: [[String]: Int] = [:]
     /// Charged for each value that takes the place of a mark.
     private let faults: FaultList
@@ -17,7 +22,7 @@ package final class SecretTable {
     func mark(_ name: String, _ value: Secret) -> String {
         let index = indices[[name, value.reveal()]] ?? secrets.count
         indices[[name, value.reveal()]] = index
-        if index == secrets.count { secrets.append((name, value)) }
+        if index == secrets.count { secrets.append(Entry(name: name, value: value)) }
         var mark = String.UnicodeScalarView()
         mark.append(Self.open)
         mark.append(contentsOf: String(index).unicodeScalars)

@@ -75,20 +75,30 @@ extension ServiceConversion {
         }
     }
 
+    /// A key of a service that corresponds to `deploy.resources.PART.NAME`.
+    private struct LegacyLimit {
+        var key: String
+        var shape: Shape
+        var part: String
+        var name: String
+    }
+
     /// Compose's older keys for what stands under `deploy.resources` today.
     private func limits(_ mapping: MappingCursor) {
-        let keys: [(String, Shape, part: String, String)] = [
-            ("cpus", .numberText, "limits", "cpus"), ("mem_limit", .size, "limits", "memory"),
-            ("mem_reservation", .size, "reservations", "memory"), ("pids_limit", .count, "limits", "pids"),
+        let keys: [LegacyLimit] = [
+            LegacyLimit(key: "cpus", shape: .numberText, part: "limits", name: "cpus"),
+            LegacyLimit(key: "mem_limit", shape: .size, part: "limits", name: "memory"),
+            LegacyLimit(key: "mem_reservation", shape: .size, part: "reservations", name: "memory"),
+            LegacyLimit(key: "pids_limit", shape: .count, part: "limits", name: "pids"),
         ]
-        for (key, shape, part, name) in keys {
-            guard let cursor = mapping[key], let value = cursor.value(shape) else { continue }
+        for limit in keys {
+            guard let cursor = mapping[limit.key], let value = cursor.value(limit.shape) else { continue }
             var resources = deploy["resources"] ?? .mapping([])
-            var group = resources[part] ?? .mapping([])
-            group.setDefault(name, value)
-            resources[part] = group
+            var group = resources[limit.part] ?? .mapping([])
+            group.setDefault(limit.name, value)
+            resources[limit.part] = group
             deploy["resources"] = resources
-            cursor.note("made `deploy.resources.\(part).\(name)`")
+            cursor.note("made `deploy.resources.\(limit.part).\(limit.name)`")
         }
     }
 

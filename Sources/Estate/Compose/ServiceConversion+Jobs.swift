@@ -2,9 +2,15 @@
 extension ServiceConversion {
     package var isJob: Bool { deploy["mode"]?.text?.hasSuffix("-job") ?? false }
 
-    package var needs: [(service: String, mustEnd: Bool)] {
+    /// An entry of `depends_on`.
+    package struct Dependency: Sendable {
+        package var service: String
+        package var mustEnd: Bool
+    }
+
+    package var needs: [Dependency] {
         (cursor.node["depends_on"].map(ComposeMerge.keyed)?.entries ?? []).map {
-            ($0.key, $0.value["condition"]?.text == "service_completed_successfully")
+            Dependency(service: $0.key, mustEnd: $0.value["condition"]?.text == "service_completed_successfully")
         }
     }
 

@@ -3,27 +3,34 @@ enum CloudReader {
     private static let example = "`cloud: { hetzner: { token: !secret hetzner, location: fsn1, type: cx43 } }`"
 
     static func read(_ cursor: Cursor) -> CloudSpec? {
-        guard let (provider, mapping) = account(cursor, example, ["token", "location", "type", "image"]) else {
+        guard let account = account(cursor, example, ["token", "location", "type", "image"]) else {
             return nil
         }
-        let token = mapping.require("token", "write `token: !secret \(provider)`")?.password(
-            secret: provider.rawValue,
+        let token = account.mapping.require("token", "write `token: !secret \(account.provider)`")?.password(
+            secret: account.provider.rawValue,
             key: "token"
         )
-        let type = name(mapping.require("type", "write `type: cx43`"))
-        let location = name(mapping.require("location", "write `location: fsn1`"))
-        let image = mapping["image"]?.text(
+        let type = name(account.mapping.require("type", "write `type: cx43`"))
+        let location = name(account.mapping.require("location", "write `location: fsn1`"))
+        let image = account.mapping["image"]?.text(
             "`debian-13` or `debian-12`",
             where: ["debian-13", "debian-12"].contains,
             { "Trivet does not run on `\($0)`" }
         )
         guard let token, let type, let location else { return nil }
-        return CloudSpec(provider: provider, token: token, type: type, location: location, image: image ?? "debian-13")
+        return CloudSpec(
+            provider: account.provider,
+            token: token,
+            type: type,
+            location: location,
+            image: image ?? "debian-13"
+        )
     }
 
     static func server(_ cursor: Cursor, disks: Cursor?) -> ServerSpec {
         let own =
-            cursor.isMapping ? account(cursor, "`server: { hetzner: { type: cx53 } }`", ["type", "location"])?.1 : nil
+            cursor.isMapping
+            ? account(cursor, "`server: { hetzner: { type: cx53 } }`", ["type", "location"])?.mapping : nil
         if !cursor.isMapping { _ = cursor.oneOf(CloudSpec.Provider.self) }
         let gigabytes = { (text: String) in
             ByteCount.parse(text).map { $0 >> 30 }.flatMap { (10...10_240).contains($0) ? $0 : nil }
@@ -36,13 +43,16 @@ enum CloudReader {
         return ServerSpec(type: name(own?["type"]), location: name(own?["location"]), volumes: volumes)
     }
 
-    private static func account(_ cursor: Cursor, _ example: String, _ keys: [String]) -> (
-        CloudSpec.Provider, MappingCursor
-    )? {
+    private struct Account {
+        var provider: CloudSpec.Provider
+        var mapping: MappingCursor
+    }
+
+    private static func account(_ cursor: Cursor, _ example: String, _ keys: [String]) -> Account? {
         guard let all = cursor.mapping(example, known: CloudSpec.Provider.allCases.map(\.rawValue)) else { return nil }
         if all.entries.isEmpty { cursor.fault("no provider is named", "write \(example)") }
         guard let entry = all.entries.first, let provider = CloudSpec.Provider(rawValue: entry.key) else { return nil }
-        return entry.value.mapping(example, known: keys).map { (provider, $0) }
+        return entry.value.mapping(example, known: keys).map { Account(provider: provider, mapping: $0) }
     }
 
     private static func name(_ cursor: Cursor?) -> String? {

@@ -4,8 +4,13 @@ import Timeouts
 package enum EstateReader {
     package static func read(_ text: String, file: String) -> Reading<Estate> { readDraft(text, file: file).reading }
 
+    struct DraftReading {
+        var reading: Reading<Estate>
+        var draft: Estate?
+    }
+
     /// The draft is what could be read in spite of faults; nil when a host is missing from it.
-    static func readDraft(_ text: String, file: String) -> (reading: Reading<Estate>, draft: Estate?) {
+    static func readDraft(_ text: String, file: String) -> DraftReading {
         let faults = FaultList(file: file)
         var draft: Estate?
         if let node = YAMLText.read(text, faults: faults) {
@@ -22,7 +27,7 @@ package enum EstateReader {
             places: Places(file: file, positions: faults.positions),
             notes: faults.sortedNotes
         )
-        return (reading, draft)
+        return DraftReading(reading: reading, draft: draft)
     }
 
     /// The estate as far as it can be read, for those who only look at its hosts; nil without a host.

@@ -1,8 +1,13 @@
 import Escaping
 
 extension ImageReference {
+    struct Parts {
+        var server: String?
+        var path: String
+    }
+
     /// Of `[server/]path[:tag][@digest]`; nil for any other text. The public hub is no server.
-    static func parts(of text: String) -> (server: String?, path: String)? {
+    static func parts(of text: String) -> Parts? {
         var server: String?
         let halves = text.split(separator: "@", omittingEmptySubsequences: false).map(String.init)
         guard halves.count <= 2, text.utf8.count <= 400, halves.count == 1 || Self.isDigest(halves[1]) else {
@@ -17,32 +22,38 @@ extension ImageReference {
         guard last.count <= 2, last.count == 1 || Self.isTag(last[1]) else { return nil }
         parts.append(last[0])
         guard parts.allSatisfy(Self.isComponent) else { return nil }
-        return (server, parts.joined(separator: "/"))
+        return Parts(server: server, path: parts.joined(separator: "/"))
     }
 
     /// What is wrong with an image in an estate; nil when nothing is.
-    static func trouble(with text: String, in estate: Estate) -> (problem: String, remedy: String)? {
+    static func trouble(with text: String, in estate: Estate) -> Diagnosis? {
         guard let image = parts(of: text) else {
-            return (
-                "`\(text)` cannot name an image",
-                "write `name:tag` or `registry.example.org/name:tag`, the name in lower case"
+            return Diagnosis(
+                problem: "`\(text)` cannot name an image",
+                remedy: "write `name:tag` or `registry.example.org/name:tag`, the name in lower case"
             )
         }
         guard let server = image.server?.lowercased() else { return nil }
         let host = String(server.prefix { $0 != ":" })
         if host == "localhost" || host.hasPrefix("127.") {
             let own = estate.registry.map { "push it to the estate's registry and write `\($0.server)/\(image.path)`" }
-            return ("on each host `\(server)` is that host itself", own ?? "push it to a registry that all hosts reach")
+            return Diagnosis(
+                problem: "on each host `\(server)` is that host itself",
+                remedy: own ?? "push it to a registry that all hosts reach"
+            )
         }
         guard let own = estate.registry else {
             guard host == OwnRegistry().name else { return nil }
-            return (
-                "the estate has no registry of its own (`registry: off`)",
-                "remove `registry: off` from the estate file, or name another registry"
+            return Diagnosis(
+                problem: "the estate has no registry of its own (`registry: off`)",
+                remedy: "remove `registry: off` from the estate file, or name another registry"
             )
         }
         guard host == own.name.lowercased(), server != own.server.lowercased() else { return nil }
-        return ("the estate's registry is `\(own.server)`, not `\(server)`", "write `\(own.server)/\(image.path)`")
+        return Diagnosis(
+            problem: "the estate's registry is `\(own.server)`, not `\(server)`",
+            remedy: "write `\(own.server)/\(image.path)`"
+        )
     }
 
     private static func isComponent(_ text: String) -> Bool {

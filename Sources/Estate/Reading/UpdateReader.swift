@@ -1,13 +1,18 @@
 /// Reads `update:` of a stack, and `rebalance:`.
 enum UpdateReader {
-    static func read(_ cursor: Cursor) -> (policy: UpdatePolicy, rule: UpdateRule) {
+    struct Settings {
+        var policy: UpdatePolicy
+        var rule: UpdateRule
+    }
+
+    static func read(_ cursor: Cursor) -> Settings {
         var rule = UpdateRule()
         guard cursor.isMapping,
             let mapping = cursor.mapping(
                 "`update: { when: auto, tags: 1.x }`",
                 known: ["when", "tags", "wait", "window", "trial"]
             )
-        else { return (cursor.oneOf(UpdatePolicy.self) ?? .off, rule) }
+        else { return Settings(policy: cursor.oneOf(UpdatePolicy.self) ?? .off, rule: rule) }
         if let tags = mapping["tags"] {
             let entries =
                 tags.isMapping ? tags.mapping("`tags: { web: 1.x }`")?.entries.map { ($0.key, $0.value) } : [("", tags)]
@@ -28,7 +33,7 @@ enum UpdateReader {
             { "`\($0)` is no span of a day" }
         ).map { DaySpan($0) ?? .whole }
         let policy = mapping.require("when", "write `when: auto` or `when: notify`")?.oneOf(UpdatePolicy.self)
-        return (policy ?? .off, rule)
+        return Settings(policy: policy ?? .off, rule: rule)
     }
 
     static func rebalance(_ cursor: Cursor) -> Int? {

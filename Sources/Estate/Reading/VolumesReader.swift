@@ -26,11 +26,13 @@ enum VolumesReader {
     }
 
     /// Nil when nothing is wrong with it.
-    static func trouble(withQuota text: String) -> (problem: String, remedy: String)? {
+    static func trouble(withQuota text: String) -> Diagnosis? {
         guard let bytes = ByteCount.parse(text) else {
-            return ("`\(text)` is not a size", "write a size such as `20G`")
+            return Diagnosis(problem: "`\(text)` is not a size", remedy: "write a size such as `20G`")
         }
-        return bytes < leastQuota ? ("`\(text)` is too little for a volume", "write at least `1M`, such as `20G`") : nil
+        return bytes < leastQuota
+            ? Diagnosis(problem: "`\(text)` is too little for a volume", remedy: "write at least `1M`, such as `20G`")
+            : nil
     }
 
     private static let leastQuota = 1024 * 1024

@@ -39,12 +39,17 @@ package struct Schedule: Sendable, Equatable, Codable {
         }
     }
 
+    package struct Occurrence: Sendable {
+        package var turn: Int
+        package var time: Int
+    }
+
     /// Its last time up to now, and the number of that turn, which stays the same when clocks are set back in autumn.
     ///
     /// - Parameter zone: seconds east of Greenwich.
-    package func last(before now: Int, zone: Int) -> (turn: Int, time: Int) {
+    package func last(before now: Int, zone: Int) -> Occurrence {
         let shift = offset.map { $0 - zone } ?? 0
         let turn = (now - shift) / period
-        return (turn * period + (offset ?? 0), turn * period + shift)
+        return Occurrence(turn: turn * period + (offset ?? 0), time: turn * period + shift)
     }
 }

@@ -1,17 +1,22 @@
+package struct FirstAnswer<Value: Sendable>: Sendable {
+    package var answer: Value?
+    package var problems: [any Error]
+}
+
 /// Asks several at once for what they all know: the first answer counts, and nobody is waited for after it.
 ///
 /// - Returns: nil with what was wrong with each, where none answers.
 package func firstAnswer<Source: Sendable, Value: Sendable>(
     of sources: [Source],
     _ question: @escaping @Sendable (Source) async throws -> Value
-) async -> (answer: Value?, problems: [any Error]) {
+) async -> FirstAnswer<Value> {
     await withTaskGroup(of: Result<Value, any Error>.self) { group in
         for source in sources { group.addTask { await Result.of { try await question(source) } } }
         defer { group.cancelAll() }
         var problems: [any Error] = []
         for await result in group {
-            do { return (try result.get(), []) } catch { problems.append(error) }
+            do { return FirstAnswer(answer: try result.get(), problems: []) } catch { problems.append(error) }
         }
-        return (nil, problems)
+        return FirstAnswer(answer: nil, problems: problems)
     }
 }

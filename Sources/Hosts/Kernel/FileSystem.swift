@@ -6,11 +6,17 @@ import Planning
 package enum FileSystem {
     private static let nameOffset = MemoryLayout<dirent>.offset(of: \.d_name) ?? 19
 
+    /// A file system's magic number from `statfs`, and its size in bytes.
+    package struct Facts: Sendable {
+        package var kind: Int
+        package var size: Int
+    }
+
     /// The kernel's number for the kind of file system, and its bytes.
-    package static func facts(_ path: String) throws -> (kind: Int, size: Int) {
+    package static func facts(_ path: String) throws -> Facts {
         var facts = statfs()
         guard unsafe statfs(path, &facts) == 0 else { throw HostFile.systemFailure("reading \(path)") }
-        return (Int(facts.f_type), Int(truncatingIfNeeded: facts.f_blocks) &* Int(facts.f_frsize))
+        return Facts(kind: Int(facts.f_type), size: Int(truncatingIfNeeded: facts.f_blocks) &* Int(facts.f_frsize))
     }
 
     /// Sorted; none where the directory does not exist. Links are no directories.

@@ -90,14 +90,16 @@ extension Sessions {
         question: @escaping @Sendable (HostSession) async throws -> Value
     ) async throws -> Value {
         let turn = Atomic(0)
-        let (answer, problems) = await firstAnswer(of: hosts) { host in
+        let first = await firstAnswer(of: hosts) { host in
             try await withAny([host], connector: connector, fallback: false) { session in
                 // All at once would have each of them ask all the others.
                 try await Task.sleep(for: patience * turn.add(1, ordering: .relaxed).oldValue)
                 return try await question(session)
             }
         }
-        guard let answer else { throw common(problems.map { Failure.of($0) }, admin: connector.admin) }
+        guard let answer = first.answer else {
+            throw common(first.problems.map { Failure.of($0) }, admin: connector.admin)
+        }
         return answer
     }
 

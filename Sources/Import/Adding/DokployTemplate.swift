@@ -4,19 +4,17 @@ internal import FoundationEssentials
 
 /// Fills in `${variable}` and helpers such as `${password:32}`. Any other stays as it is.
 struct DokployTemplate {
-    typealias Value = (text: String, isSecret: Bool)
-
     var variables: YAMLValue
     var faults: FaultList
     var host: () -> String
-    var known: [String: Value] = [:]
+    var known: [String: VariableValue] = [:]
     var unknown: [String] = []
 
     /// - Parameter hide: gives the text that is written in place of a secret.
-    mutating func fill(_ text: String, depth: Int = 0, hiding hide: (String) -> String = { $0 }) -> Value {
-        guard depth < 10 else { return (text, false) }
+    mutating func fill(_ text: String, depth: Int = 0, hiding hide: (String) -> String = { $0 }) -> VariableValue {
+        guard depth < 10 else { return VariableValue(text: text, isSecret: false) }
         let pieces = text.splitBytes(at: "${", keepingEmpty: true)
-        var filled: Value = (pieces[0], false)
+        var filled = VariableValue(text: pieces[0], isSecret: false)
         for piece in pieces.dropFirst() where faults.spend(1, of: .values, at: nil) {
             guard let rest = piece.bytes(after: "}"), let value = value(of: piece.bytes(before: "}"), depth: depth)
             else {
@@ -30,7 +28,7 @@ struct DokployTemplate {
         return filled
     }
 
-    private mutating func value(of name: String, depth: Int) -> Value? {
+    private mutating func value(of name: String, depth: Int) -> VariableValue? {
         if known[name] == nil, let own = variables[name]?.text {
             // It may have the name of the helper that it calls.
             variables[name] = nil
@@ -40,21 +38,21 @@ struct DokployTemplate {
         return helper(name).flatMap { faults.spend(1, of: .additions, at: nil) ? $0 : nil }
     }
 
-    private mutating func helper(_ call: String) -> Value? {
+    private mutating func helper(_ call: String) -> VariableValue? {
         let words = call.split(separator: ":")
         let length = words.dropFirst().first.flatMap { Int($0) }
         switch words.first {
-        case "domain": return (host(), false)
-        case "email": return ("admin@\(host())", false)
-        case "username": return (Passwords.name(), false)
-        case "randomPort": return ("\(Int.random(in: 21000...29999))", false)
-        case "uuid": return (UUID().uuidString.lowercased(), true)
-        case "password": return (Passwords.make(length ?? 16).lowercased(), true)
-        case "base64": return (Passwords.base64(bytes: length ?? 32), true)
-        case "hash": return (Passwords.hex(length ?? 8), true)
+        case "domain": return VariableValue(text: host(), isSecret: false)
+        case "email": return VariableValue(text: "admin@\(host())", isSecret: false)
+        case "username": return VariableValue(text: Passwords.name(), isSecret: false)
+        case "randomPort": return VariableValue(text: "\(Int.random(in: 21000...29999))", isSecret: false)
+        case "uuid": return VariableValue(text: UUID().uuidString.lowercased(), isSecret: true)
+        case "password": return VariableValue(text: Passwords.make(length ?? 16).lowercased(), isSecret: true)
+        case "base64": return VariableValue(text: Passwords.base64(bytes: length ?? 32), isSecret: true)
+        case "hash": return VariableValue(text: Passwords.hex(length ?? 8), isSecret: true)
         case "jwt":
             if length == nil { unknown.append(call) }
-            return length.map { (Passwords.hex(max(1, min($0, 512)) * 2), true) }
+            return length.map { VariableValue(text: Passwords.hex(max(1, min($0, 512)) * 2), isSecret: true) }
         default: return nil
         }
     }

@@ -29,11 +29,13 @@ extension StackAddition {
         }
         convention = { [self] variable, _ in
             if ["APP_DOMAIN", "DEVICE_DOMAIN_NAME", "DEVICE_HOSTNAME"].contains(variable) {
-                return (hostName(), false)
+                return VariableValue(text: hostName(), isSecret: false)
             }
-            if variable == "APP_SEED" { return (Passwords.hex(64), true) }
+            if variable == "APP_SEED" { return VariableValue(text: Passwords.hex(64), isSecret: true) }
             let places = ["APP_DATA_DIR": ".", "UMBREL_ROOT": "./umbrel", "TOR_DATA_DIR": "./tor", "APP_ID": app]
-            if let value = places[variable] ?? exports[variable] { return (value, Passwords.isSecret(variable)) }
+            if let value = places[variable] ?? exports[variable] {
+                return VariableValue(text: value, isSecret: Passwords.isSecret(variable))
+            }
             if variable.hasPrefix("APP_"), variable.hasSuffix("_DATA_DIR") {
                 fault("it needs the files of another application of Umbrel's", "add `--set \(variable)=PATH`")
             }
@@ -78,42 +80,56 @@ extension StackAddition {
         guard ["SERVICE_URL_", "SERVICE_FQDN_", "SERVICE_PASSWORD_", "# slogan:"].contains(where: text.contains) else {
             return false
         }
-        func site(_ variable: String) -> (key: String, port: Int?)? {
-            guard variable.hasPrefix("SERVICE_URL_") || variable.hasPrefix("SERVICE_FQDN_") else { return nil }
-            let words = variable.split { $0 == "_" || $0 == "-" }.dropFirst(2)
-            let port = words.last.flatMap { Names.port(String($0)) }
-            return (words.dropLast(port == nil ? 0 : 1).joined(), port)
-        }
+
         let usualPort = text.firstRange(of: "# port: ").flatMap {
             Names.port(String(text[$0.upperBound...].prefix(while: \.isNumber)))
         }
         var names: [String: String] = [:]
         for service in root["services"]?.entries ?? [] where service.value["network_mode"] == nil {
             for entry in service.value["environment"].map(ComposeMerge.keyed)?.entries ?? [] {
-                guard let (key, port) = site(entry.key), names[key] == nil, entry.value.text?.hasBytePrefix("$") != true
+                guard let site = Self.coolifySite(namedBy: entry.key), names[site.key] == nil,
+                    entry.value.text?.hasBytePrefix("$") != true
                 else { continue }
-                names[key] = name(ForeignRoute(service: service.key, port: port ?? usualPort))
+                names[site.key] = name(ForeignRoute(service: service.key, port: site.port ?? usualPort))
             }
         }
         convention = { [self] variable, message in
-            if let (key, _) = site(variable) {
-                return ((variable.hasPrefix("SERVICE_URL_") ? "https://" : "") + hostName(names[key]), false)
+            if let site = Self.coolifySite(namedBy: variable) {
+                return VariableValue(
+                    text: (variable.hasPrefix("SERVICE_URL_") ? "https://" : "") + hostName(names[site.key]),
+                    isSecret: false
+                )
             }
             let words = variable.split(separator: "_").map(String.init)
             // There `${NAME:?text}` suggests a value.
             guard words.count > 2, words[0] == "SERVICE" else {
-                return message.flatMap { $0.isEmpty || $0.contains(" ") ? nil : ($0, Passwords.isSecret(variable)) }
+                return message.flatMap {
+                    $0.isEmpty || $0.contains(" ")
+                        ? nil : VariableValue(text: $0, isSecret: Passwords.isSecret(variable))
+                }
             }
             let length = Int(words[2]) ?? 32
             switch words[1] {
-            case "USER", "LOWERCASEUSER": return (Passwords.name(), false)
-            case "PASSWORD", "BASE64": return (Passwords.make(length), true)
-            case "PASSWORDWITHSYMBOLS": return (Passwords.make(length) + "-aA1", true)
-            case "REALBASE64": return (Passwords.base64(bytes: length), true)
-            case "HEX": return (Passwords.hex(length), true)
+            case "USER", "LOWERCASEUSER": return VariableValue(text: Passwords.name(), isSecret: false)
+            case "PASSWORD", "BASE64": return VariableValue(text: Passwords.make(length), isSecret: true)
+            case "PASSWORDWITHSYMBOLS": return VariableValue(text: Passwords.make(length) + "-aA1", isSecret: true)
+            case "REALBASE64": return VariableValue(text: Passwords.base64(bytes: length), isSecret: true)
+            case "HEX": return VariableValue(text: Passwords.hex(length), isSecret: true)
             default: return nil
             }
         }
         return true
+    }
+
+    private struct CoolifySite {
+        var key: String
+        var port: Int?
+    }
+
+    private static func coolifySite(namedBy variable: String) -> CoolifySite? {
+        guard variable.hasPrefix("SERVICE_URL_") || variable.hasPrefix("SERVICE_FQDN_") else { return nil }
+        let words = variable.split { $0 == "_" || $0 == "-" }.dropFirst(2)
+        let port = words.last.flatMap { Names.port(String($0)) }
+        return CoolifySite(key: words.dropLast(port == nil ? 0 : 1).joined(), port: port)
     }
 }

@@ -28,7 +28,9 @@ extension StackAddition {
             let variable = String((site["host"]?.text ?? "").dropFirst(2).dropLast())
             guard let service = site["serviceName"]?.text else { continue }
             let name = name(ForeignRoute(service: service, port: site["port"]?.text.flatMap(Names.port)))
-            if let name, template.known[variable] == nil { template.known[variable] = (name, false) }
+            if let name, template.known[variable] == nil {
+                template.known[variable] = VariableValue(text: name, isSecret: false)
+            }
         }
         setVariables(all("env"), &template)
         for mount in all("mounts") where catalogueFaults.spend(1, of: .additions, at: nil) { write(mount, &template) }

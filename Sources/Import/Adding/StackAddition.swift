@@ -57,7 +57,7 @@ package final class StackAddition {
     /// Merged over the Compose file.
     var changes = YAMLValue.mapping([])
     /// A catalogue's own value for a variable, given what the file says of a required one.
-    var convention: (_ variable: String, _ message: String?) -> (value: String, isSecret: Bool)? = { _, _ in nil }
+    var convention: (_ variable: String, _ message: String?) -> VariableValue? = { _, _ in nil }
 
     package static let usualNames = StackConversion.usualNames
 
@@ -126,10 +126,15 @@ package final class StackAddition {
         spec.environment.append(EnvironmentValue(name: variable, value: .secret(SecretReference(name))))
     }
 
+    private struct Converted {
+        var conversion: StackConversion
+        var services: [ServiceConversion]
+    }
+
     /// With all that is known so far.
-    private func convert() -> (conversion: StackConversion, services: [ServiceConversion]) {
+    private func convert() -> Converted {
         if let last = lastConversion, last.faults.budget.isExhausted || catalogueFaults.budget.isExhausted {
-            return (last, [])
+            return Converted(conversion: last, services: [])
         }
         if !changes.isEmpty {
             let path = beside("\(spec.name).trivet.yaml")
@@ -152,7 +157,7 @@ package final class StackAddition {
         lastConversion = conversion
         parsedFiles = conversion.files.parsed
         publicNames = services.flatMap { [$0.name, $0.image] }
-        return (conversion, services)
+        return Converted(conversion: conversion, services: services)
     }
 
     private func findValues() {
@@ -174,10 +179,11 @@ package final class StackAddition {
         var empty: [String] = []
         for (variable, message) in convert().conversion.missing.sorted(by: { $0.key < $1.key }) {
             let known =
-                convention(variable, message) ?? (Passwords.canBeMade(variable) ? (Passwords.make(), true) : nil)
+                convention(variable, message)
+                ?? (Passwords.canBeMade(variable) ? VariableValue(text: Passwords.make(), isSecret: true) : nil)
             let isSecret = known?.isSecret ?? Passwords.isSecret(variable)
             let hint = message.map { $0.isEmpty ? "required" : $0 } ?? "Enter leaves it empty"
-            let value = known?.value ?? answers.ask(Question(text: "\(variable) (\(hint)):", isSecret: isSecret))
+            let value = known?.text ?? answers.ask(Question(text: "\(variable) (\(hint)):", isSecret: isSecret))
             if value.isEmpty, message != nil {
                 fault("the variable `\(variable)` is required", "add `--set \(variable)=…`")
             }

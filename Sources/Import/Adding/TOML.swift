@@ -6,20 +6,30 @@ struct TOML {
     private var rest: Substring.UnicodeScalarView
     private let faults: FaultList
 
+    struct Table {
+        var name: String
+        var values: YAMLValue
+    }
+
     /// Each table with its name, in the order of the file; nil for what cannot be read.
-    static func tables(in text: String, faults: FaultList) -> [(name: String, values: YAMLValue)]? {
+    static func tables(in text: String, faults: FaultList) -> [Table]? {
         var reader = TOML(
             rest: text.replacingBytes("\r\n", with: "\n").unicodeScalars.drop { $0 == "\u{feff}" },
             faults: faults
         )
-        var tables: [(name: String, values: YAMLValue)] = [("", .mapping([]))]
+        var tables: [Table] = [Table(name: "", values: .mapping([]))]
         while reader.skipBlanks() {
             let keys = tables[tables.count - 1].values.entries.count
             guard faults.spend(1, of: .values, at: nil), faults.check(keys, against: .additions, at: nil) else {
                 return nil
             }
             if reader.take("[") {
-                tables.append((String(reader.take { $0 != "]" }.filter { $0 != "[" && $0 != " " }), .mapping([])))
+                tables.append(
+                    Table(
+                        name: String(reader.take { $0 != "]" }.filter { $0 != "[" && $0 != " " }),
+                        values: .mapping([])
+                    )
+                )
                 _ = reader.take { $0 == "]" }
             } else {
                 guard let entry = reader.entry(depth: 0) else { return nil }

@@ -21,12 +21,23 @@ extension MovePlan {
         )
     }
 
+    /// The old server's host name, and whether Trivet logs in there as root.
+    package struct OldHost: Sendable {
+        package var name: String
+        package var isRoot: Bool
+
+        package init(name: String, isRoot: Bool) {
+            self.name = name
+            self.isRoot = isRoot
+        }
+    }
+
     /// Runs on the estate's first host, by bash.
     package func hostScript(
         _ words: [String],
         of app: String,
         in estate: Estate,
-        old: (name: String, isRoot: Bool),
+        old: OldHost,
         isBack: Bool,
         timeout: Int
     ) -> String {

@@ -5,6 +5,13 @@ internal import Planning
 
 /// The MariaDB or MySQL of an old server.
 package struct OldDatabases: Sendable {
+    private struct Row {
+        var database: String
+        var kind: String
+        var object: String
+        var detail: String
+    }
+
     /// Something that is different in Galera.
     package struct Finding: Sendable, Equatable, Codable {
         package var database: String
@@ -22,12 +29,14 @@ package struct OldDatabases: Sendable {
         var user: String { String(account.prefix { $0 != "@" }) }
     }
 
-    private let rows: [(database: String, kind: String, object: String, detail: String)]
+    private let rows: [Row]
 
     init(_ lines: [String]) {
-        rows = lines.map { $0.split(separator: "\t", omittingEmptySubsequences: false).map(String.init) }.filter {
-            $0.count == 4
-        }.map { ($0[0], $0[1], $0[2], $0[3]) }
+        rows = lines.compactMap { line in
+            let fields = line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init)
+            guard fields.count == 4 else { return nil }
+            return Row(database: fields[0], kind: fields[1], object: fields[2], detail: fields[3])
+        }
     }
 
     /// Nil where none answers root.

@@ -17,12 +17,17 @@ package struct OldServer: Sendable {
 
     var files: [String: String] { found["file"] ?? [:] }
 
+    struct DirectorySize {
+        var bytes: Int
+        var files: Int
+    }
+
     /// Nil for what is no directory.
-    func size(of path: String) -> (bytes: Int, files: Int)? {
+    func size(of path: String) -> DirectorySize? {
         let numbers =
             lines("directory", path).first?.split(separator: " ").compactMap { Int($0) }.filter((0..<1 << 40).contains)
             ?? []
-        return numbers.count == 2 ? (numbers[0] << 10, numbers[1]) : nil
+        return numbers.count == 2 ? DirectorySize(bytes: numbers[0] << 10, files: numbers[1]) : nil
     }
 
     package var databases: OldDatabases { OldDatabases(lines("sql", "all")) }

@@ -21,17 +21,24 @@ package struct EstateSource: Sendable, Equatable {
             )
         }
         directory = Paths.directory(of: file)
-        (estate, hosts) = try Self.read(text)
+        let outline = try Self.read(text)
+        estate = outline.estate
+        hosts = outline.hosts
     }
 
-    static func read(_ text: String) throws -> (estate: String, hosts: [String]) {
+    struct Outline {
+        var estate: String
+        var hosts: [String]
+    }
+
+    static func read(_ text: String) throws -> Outline {
         guard let root = YAMLNode.read(text) else {
             throw Failure(.invalid, "\(fileName) is not valid YAML", next: "`trivet check` says where")
         }
         guard let estate = root["estate"]?.text, let hosts = root["hosts"]?.entries, !hosts.isEmpty else {
             throw Failure(.invalid, "\(fileName) names no estate or no hosts", next: "trivet check")
         }
-        return (estate, hosts.map(\.key))
+        return Outline(estate: estate, hosts: hosts.map(\.key))
     }
 
     /// The estate in a directory or the nearest one above it.

@@ -28,7 +28,7 @@ enum ExternalCheck {
         }
         if kinds.contains(.volume) {
             let listing = Command("docker", ["volume", "ls", "--format", "volume {{.Name}}"], timeout: 20)
-            there += await hosts.each { try await hosts.run(listing, on: $0).lines }.0.values.joined()
+            there += await hosts.each { try await hosts.run(listing, on: $0).lines }.byHost.values.joined()
         }
         return refusals(stacks, there: there, manager: manager ?? first)
     }

@@ -16,7 +16,7 @@ enum NetworkMTUCheck {
         guard design.estate.hosts.count > 1, let mtu = SwarmSystem.mtuOfStackNetworks(in: design) else {
             return []
         }
-        let (answers, _) = await hosts.each { try await hosts.run(listing, on: $0).lines }
+        let answers = await hosts.each { try await hosts.run(listing, on: $0).lines }.byHost
         return warnings(for: design.stacks, lacking: Set(answers.values.joined()), mtu: mtu)
     }
 

@@ -8,7 +8,7 @@ enum PreflightCheck {
     static func obstacles(to plan: Plan, _ blueprint: Blueprint, in design: Design, _ hosts: any HostAccess) async
         -> [Failure]
     {
-        let (found, failures) = await hosts.each { name -> [Failure] in
+        let found = await hosts.each { name -> [Failure] in
             let items = blueprint.stages.flatMap { stage -> [Item] in
                 if case .hosts(let all) = stage { all[name] ?? [] } else { [] }
             }
@@ -21,6 +21,6 @@ enum PreflightCheck {
             let listing = try await hosts.run(ServerInventory.command, on: name)
             return preflight.obstacles(ServerInventory(listing, simulation: await simulation))
         }
-        return design.estate.hosts.flatMap { found[$0.name] ?? [] } + failures
+        return design.estate.hosts.flatMap { found.byHost[$0.name] ?? [] } + found.failures
     }
 }

@@ -8,9 +8,9 @@ import Systems
 enum SpaceCheck {
     /// One failure for each host that is too full; a host whose agent does not run yet says nothing.
     static func refusals(_ hosts: any HostAccess) async -> [Failure] {
-        let (answers, _) = await hosts.each { host in
+        let answers = await hosts.each { host in
             try await hosts.ask(StatusAPI.space, of: [host], within: 5)
-        }
+        }.byHost
         return answers.sorted { $0.key < $1.key }.compactMap { host, status in status.refusal(of: host)
         }
     }

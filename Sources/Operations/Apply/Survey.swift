@@ -32,11 +32,11 @@ package struct Survey: Sendable {
         let selected = blueprint
         async let outlooks = outlooks(selected, hosts)
         async let stacks = DeployedStacks.read(selected, design: design, hosts)
-        let (read, unread) = await hosts.each { host in try await steps(on: host, of: hosts, blueprint: selected) }
-        plan.unseen += unread
+        let read = await hosts.each { host in try await steps(on: host, of: hosts, blueprint: selected) }
+        plan.unseen += read.failures
         for host in intent.estate.hosts {
-            plan.steps += read[host.name]?.steps ?? []
-            plan.unseen += read[host.name]?.failures ?? []
+            plan.steps += read.byHost[host.name]?.steps ?? []
+            plan.unseen += read.byHost[host.name]?.failures ?? []
         }
         await addStacks(try await stacks, in: design, to: &plan, &blueprint, hosts)
         for outlook in await outlooks { plan.add(outlook.decide(plan.steps), of: outlook.system) }
@@ -53,7 +53,7 @@ package struct Survey: Sendable {
     /// Of a single stack's deployment.
     private static func configs(_ intent: Design, _ hosts: any HostAccess) async -> [String: VolumeConfig]? {
         guard intent.selection.stack != nil else { return nil }
-        let (read, _) = await hosts.each { try await hosts.run(Command("cat", [VolumeConfig.path]), on: $0).output }
+        let read = await hosts.each { try await hosts.run(Command("cat", [VolumeConfig.path]), on: $0).output }.byHost
         return read.compactMapValues(VolumeConfig.init(text:))
     }
 
@@ -149,14 +149,14 @@ enum DeployedStacks: Sendable {
     /// Asks the hosts that may be managers once more, for Docker's own words. A busy host may only have missed a timeout.
     private static func whyNoManager(_ hosts: any HostAccess, seen: [String: HostSwarm]) async -> Failure {
         let candidates = hosts.reachable.filter { seen[$0]?.mayManage ?? true }
-        let (answers, failures) = await hosts.each(candidates) { try await hosts.run(SwarmObservation.nodes, on: $0) }
-        let refusals = answers.sorted { $0.key < $1.key }.map { host, result in
+        let answers = await hosts.each(candidates) { try await hosts.run(SwarmObservation.nodes, on: $0) }
+        let refusals = answers.byHost.sorted { $0.key < $1.key }.map { host, result in
             "\(host): \(result.succeeded ? "Docker answered only the second time" : Failure.tail(result.errors, lines: 1))"
         }
         return Failure(
             .unreachable,
             "no Swarm manager with a quorum can be seen, so the stacks were not looked at",
-            words: (failures.map { "\($0.host ?? ""): \($0.what)" } + refusals).joined(separator: "\n"),
+            words: (answers.failures.map { "\($0.host ?? ""): \($0.what)" } + refusals).joined(separator: "\n"),
             next: hosts.failures.isEmpty
                 ? "every host answers: check their load and `journalctl -u docker`, then run the same command again"
                 : "bring the hosts back, then run the same command again"
@@ -179,8 +179,8 @@ extension Survey {
             return
         }
         blueprint.stages[place] = .estate(items)
-        let (steps, failures, _) = Planner.steps(for: items, observed: observed, host: nil, stage: place)
-        let deployed = Set(steps.filter { $0.change.action != .remove }.map(\.resource.name))
+        let outcome = Planner.steps(for: items, observed: observed, host: nil, stage: place)
+        let deployed = Set(outcome.steps.filter { $0.change.action != .remove }.map(\.resource.name))
         let refusals = deployed.isEmpty ? [] : await SpaceCheck.refusals(hosts)
         var lacking: [String: Failure] = [:]
         if !deployed.isEmpty {
@@ -189,9 +189,9 @@ extension Survey {
             ) { first, _ in first }
             .filter { deployed.contains($0.key) }
         }
-        plan.steps += SpaceCheck.permitted(steps, refusals).filter {
+        plan.steps += SpaceCheck.permitted(outcome.steps, refusals).filter {
             $0.change.action == .remove || lacking[$0.resource.name] == nil
         }
-        plan.unseen += failures + refusals + lacking.sorted { $0.key < $1.key }.map(\.value)
+        plan.unseen += outcome.failures + refusals + lacking.sorted { $0.key < $1.key }.map(\.value)
     }
 }

@@ -60,7 +60,9 @@ package struct DatabaseClient: Workflow {
         let contents = try await withDeadline(seconds: 5, { try await self.contents(on: server) }, onExpiry: late)
         let own = Set(spec.databases.map(\.name))
         report.databases = contents.databases.filter(own.contains)
-        (report.keptDatabases, report.keptUsers) = extra(contents)
+        let kept = extra(contents)
+        report.keptDatabases = kept.databases
+        report.keptUsers = kept.accounts
         guard spec.engine == .galera else { return }
         let alone = try await withDeadline(
             seconds: 5,
@@ -88,7 +90,7 @@ package struct DatabaseClient: Workflow {
     }
 
     /// What a server has and the estate does not name.
-    package func extra(_ contents: DatabaseContents) -> (databases: [String], accounts: [String]) {
+    package func extra(_ contents: DatabaseContents) -> DatabaseContents.Extra {
         let own = [DatabaseGoal.Account("trivet_watch", at: "%", login: .socket)]
         let users = spec.allUsers.map { DatabaseGoal.Account($0.name, at: "%", login: .socket) }
         let goal = DatabaseGoal(

@@ -114,12 +114,17 @@ package struct HostRebooter: Sendable {
         report: Reporter
     ) async throws -> Turn {
         var turn = last
-        guard let (seen, node, manager) = await look(hosts, after: last) else {
+        guard let observed = await look(hosts, after: last) else {
             turn.step = .wait(Self.noManager)
             return turn
         }
-        turn.step = HostReboot.next(seen, hasCeph: hasCeph, followsServices: followsServices, upgrades: upgrades)
-        if last.isEnding, seen.note == nil { turn.step = .finish(resuming: true) }
+        turn.step = HostReboot.next(
+            observed.seen,
+            hasCeph: hasCeph,
+            followsServices: followsServices,
+            upgrades: upgrades
+        )
+        if last.isEnding, observed.seen.note == nil { turn.step = .finish(resuming: true) }
         switch turn.step {
         case .wait: break
         case .look:
@@ -128,31 +133,43 @@ package struct HostRebooter: Sendable {
             try await download(hosts, report: report)
             turn.hasDownloaded = true
         case .begin(let note):
-            if seen.note == nil { try await permit(hosts) }
-            await report("draining it")
-            try await change(HostReboot.begin(note, node: node), on: manager, of: hosts, "Swarm does not drain it")
+            if observed.seen.note == nil { try await permit(hosts) }
+            try await drain(hosts, observed, note: note, report: report)
         case .hold:
             await report("telling Ceph that its disks come back")
             try await CephMonitors.order([HostCephState.holding(host, true)], through: hosts)
         case .upgrade:
-            try await upgrade(hosts, seen, report: report)
+            try await upgrade(hosts, observed.seen, report: report)
             turn.updates = nil
         case .reboot:
             try await reboot(hosts, report: report)
             turn.updates = nil
         case .release: try await CephMonitors.order([HostCephState.holding(host, false)], through: hosts)
         case .finish(let resuming):
-            // Without a note it has ended already.
-            guard let note = seen.note else { break }
-            if note.upgrades { _ = try await hosts.run(DatabaseCommands.upgradeTables, on: host) }
-            let finish = HostReboot.finish(node: node, resuming: resuming)
-            guard try await change(finish, on: manager, of: hosts, "Swarm does not make it active") else {
+            guard try await finish(hosts, observed, resuming: resuming) else {
                 turn.step = .wait(Self.noManager)
                 turn.isEnding = true
                 break
             }
         }
         return turn
+    }
+
+    private func drain(_ hosts: any HostAccess, _ observed: Observed, note: HostReboot.Note, report: Reporter)
+        async throws
+    {
+        await report("draining it")
+        let command = HostReboot.begin(note, node: observed.node)
+        try await change(command, on: observed.manager, of: hosts, "Swarm does not drain it")
+    }
+
+    /// Removes the reboot's note from the node. Returns false if this must be tried again.
+    private func finish(_ hosts: any HostAccess, _ observed: Observed, resuming: Bool) async throws -> Bool {
+        // Without a note, the reboot has ended already.
+        guard let note = observed.seen.note else { return true }
+        if note.upgrades { _ = try await hosts.run(DatabaseCommands.upgradeTables, on: host) }
+        let command = HostReboot.finish(node: observed.node, resuming: resuming)
+        return try await change(command, on: observed.manager, of: hosts, "Swarm does not make it active")
     }
 
     /// Where no agent of this version answers the routers see the end of its member, as ever.
@@ -190,11 +207,17 @@ package struct HostRebooter: Sendable {
         )
     }
 
+    private struct Observed {
+        var seen: HostReboot.Seen
+        var node: String
+        var manager: String
+    }
+
     /// Nil while nobody can speak for the Swarm.
     private func look(
         _ hosts: any HostAccess,
         after last: Turn
-    ) async -> (HostReboot.Seen, node: String, manager: String)? {
+    ) async -> Observed? {
         let swarm = await SwarmState.read(hosts)
         guard let manager = SwarmState.manager(among: hosts, seen: swarm),
             let nodes = swarm.values.lazy.compactMap({ $0.member?.nodes }).first
@@ -216,7 +239,7 @@ package struct HostRebooter: Sendable {
         )
         seen.needsDownload = !last.hasDownloaded
         seen.isAlone = listing.nodes.count == 1
-        return (seen, node.id, manager)
+        return Observed(seen: seen, node: node.id, manager: manager)
     }
 
     /// What its agent says of it, or the others of a silent one.

@@ -46,16 +46,16 @@ extension HostRound {
     {
         say("reading Debian's package lists")
         return try await connections.withAll(hosts) { sessions in
-            let (updates, failures) = await sessions.each { host in
+            let updates = await sessions.each { host in
                 let lists = try await sessions.run(PackageUpdates.refresh, on: host)
                 guard lists.succeeded else {
                     throw Failure(.refused, "reading Debian's package lists failed", words: Failure.tail(lists.errors))
                 }
                 return PackageUpdates(try await sessions.run(PackageUpdates.look, on: host))
             }
-            let left = (sessions.failures + failures).filter { !begun.contains($0.host ?? "") }
+            let left = (sessions.failures + updates.failures).filter { !begun.contains($0.host ?? "") }
             guard left.isEmpty else { throw Failures(all: left) }
-            return updates
+            return updates.byHost
         }
     }
 }

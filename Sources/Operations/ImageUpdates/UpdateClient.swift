@@ -34,11 +34,11 @@ package struct UpdateClient: Workflow {
         _ body: Body,
         within seconds: Double = 30
     ) async throws -> Value {
-        let (all, failures) = await hosts.each {
+        let responses = await hosts.each {
             try await hosts.ask(StatusAPI.host, of: [$0], within: 5)
         }
-        guard let leader = all.first(where: { $0.value.swarm?.leader == true })?.key else {
-            throw (failures + hosts.failures).first
+        guard let leader = responses.byHost.first(where: { $0.value.swarm?.leader == true })?.key else {
+            throw (responses.failures + hosts.failures).first
                 ?? Failure(.unreachable, "no host leads the Swarm now", next: "trivet status")
         }
         return try await hosts.ask(route, body, of: [leader], within: seconds)

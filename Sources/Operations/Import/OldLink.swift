@@ -169,7 +169,7 @@ package struct OldLink: Workflow {
     /// A step on the estate's first host, whose lines are shown as they come.
     @discardableResult
     func perform(_ words: String..., isQuiet: Bool = false) async throws -> [String] {
-        let old = (
+        let old = MovePlan.OldHost(
             name: (settings["hostname"] ?? "").filter { $0.isLetter || $0.isNumber || ".-".contains($0) },
             isRoot: settings["user"] == "root"
         )

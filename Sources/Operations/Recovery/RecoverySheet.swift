@@ -1,3 +1,4 @@
+import Systems
 import Workspace
 import Estate
 import FoundationEssentials

@@ -4,7 +4,7 @@ package import Estate
 import FoundationEssentials
 import Hosts
 import Planning
-import Systems
+package import Systems
 import Trust
 
 /// Backups as somebody reaches them who has nothing but the recovery sheet.
@@ -17,14 +17,14 @@ package struct RecoverySource: Sendable {
 
     let target: BackupTarget
     /// Of a REST server or S3.
-    var login: (user: String, name: String, password: Secret)?
+    var login: ResticAccess.Login?
     /// SSH keys of servers that are known already.
     var knownHosts = ""
     let dialogue: any Dialogue
 
     package init(
         target: BackupTarget,
-        login: (user: String, name: String, password: Secret)? = nil,
+        login: ResticAccess.Login? = nil,
         dialogue: any Dialogue
     ) {
         self.target = target
@@ -41,7 +41,11 @@ package struct RecoverySource: Sendable {
         self.init(target: spec.target, dialogue: dialogue)
         knownHosts = HostFile.text("\(workspace.directory)/known_hosts") ?? ""
         if let user = spec.user, let secret = spec.password {
-            login = (user, secret.name, try await workspace.store.load()[secret.name] ?? Secret(""))
+            login = ResticAccess.Login(
+                user: user,
+                secretName: secret.name,
+                password: try await workspace.store.load()[secret.name] ?? Secret("")
+            )
         }
     }
 

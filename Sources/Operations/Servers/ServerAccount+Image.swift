@@ -6,27 +6,27 @@ import Systems
 extension ServerAccount {
     /// Orders a temporary server, installs the engines' packages on it, and keeps a snapshot of it.
     package func makeImage() async throws {
-        let (order, words) = try ServerPlan.imageOrder(
+        let order = try ServerPlan.imageOrder(
             estate,
             spec,
             await cloud.catalogue()
         )
         func find() async throws -> CloudServer? {
-            try await servers().first { $0.isOwn && $0.name == order.name }
+            try await servers().first { $0.isOwn && $0.name == order.server.name }
         }
-        say("  + \(words)\n  - the server \(order.name), afterwards")
+        say("  + \(order.summary)\n  - the server \(order.server.name), afterwards")
         try dialogue.agree("Make the image?", otherwise: "nothing was ordered")
         // An earlier run may have removed its keys already.
         if let old = try await find() { try await delete(old) }
-        try await provide([order])
+        try await provide([order.server])
         guard let server = try await find() else {
-            throw Failure(.failed, "\(order.name) is gone", next: "run the same command again")
+            throw Failure(.failed, "\(order.server.name) is gone", next: "run the same command again")
         }
         let script = ServersSystem.preparingImage(AllSystems.packages(for: spec.release))
         try await runLongScript(
             command(on: server, script),
             "installing the packages",
-            next: "run the same command again, or `trivet server delete \(order.name)`"
+            next: "run the same command again, or `trivet server delete \(order.server.name)`"
         )
         say("making the snapshot")
         try await cloud.snapshot(server)

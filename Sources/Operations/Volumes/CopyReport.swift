@@ -42,9 +42,9 @@ final class CopyReport: Sendable {
     }
 
     func read(_ line: String) {
-        let (progress, rest) = CopyProgress.parts(of: line)
-        if let progress { show(progress) }
-        guard let line = rest else { return }
+        let parts = CopyProgress.parts(of: line)
+        if let progress = parts.progress { show(progress) }
+        guard let line = parts.rest else { return }
         state.withLock { state in
             if let isChange = CopyChange.isChange(line) {
                 state.changes += isChange ? 1 : 0

@@ -50,8 +50,8 @@ package struct VolumeCopy: Workflow {
         switch (from, fromVolume) {
         case (let from?, nil): return try CopySource(from, estate: known)
         case (nil, let volume?):
-            let (host, name) = try CopySource.volume(volume, estate: known)
-            return try await .host(host, DockerVolume.path(of: name, on: host, by: connections))
+            let origin = try CopySource.volume(volume, estate: known)
+            return try await .host(origin.host, DockerVolume.path(of: origin.name, on: origin.host, by: connections))
         default:
             throw Failure(.invalid, "one source is needed", next: "--from ./files, or --from-volume kestrel:old_data")
         }

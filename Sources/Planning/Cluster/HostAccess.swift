@@ -45,6 +45,12 @@ package struct AgentRequest: Codable, Sendable, Equatable {
     }
 }
 
+/// The responses of several hosts, and one failure for each host that gave none.
+package struct HostResults<Value: Sendable>: Sendable {
+    package var byHost: [String: Value]
+    package var failures: [Failure]
+}
+
 extension HostAccess {
     /// Runs a command that must succeed.
     ///
@@ -65,7 +71,7 @@ extension HostAccess {
     package func each<Value: Sendable>(
         _ hosts: [String]? = nil,
         _ ask: @escaping @Sendable (String) async throws -> Value
-    ) async -> ([String: Value], [Failure]) {
+    ) async -> HostResults<Value> {
         await withTaskGroup(of: (String, Result<Value, Failure>).self) { group in
             for host in hosts ?? reachable {
                 group.addTask {
@@ -82,7 +88,7 @@ extension HostAccess {
                 case .failure(let failure): failures.append(failure)
                 }
             }
-            return (values, failures.sorted { ($0.host ?? "") < ($1.host ?? "") })
+            return HostResults(byHost: values, failures: failures.sorted { ($0.host ?? "") < ($1.host ?? "") })
         }
     }
 

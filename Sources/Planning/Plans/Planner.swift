@@ -2,6 +2,12 @@ import FoundationEssentials
 
 /// Compares what should be with what is. Pure: the same input gives the same plan.
 package enum Planner {
+    package struct Outcome: Sendable {
+        package var steps: [Plan.Step]
+        package var failures: [Failure]
+        package var context: PlanContext
+    }
+
     /// The steps for an ordered list of resources, on one host or for the whole estate.
     package static func steps(
         for items: [Item],
@@ -9,7 +15,7 @@ package enum Planner {
         host: String?,
         stage: Int,
         context start: PlanContext = PlanContext()
-    ) -> (steps: [Plan.Step], failures: [Failure], context: PlanContext) {
+    ) -> Outcome {
         var context = start
         var steps: [Plan.Step] = []
         var failures: [Failure] = []
@@ -36,7 +42,7 @@ package enum Planner {
                 failures.append(failure)
             }
         }
-        return (steps, failures, context)
+        return Outcome(steps: steps, failures: failures, context: context)
     }
 
     /// What Trivet made on a host and the estate no longer has, in an order in which it can go: units before their files.

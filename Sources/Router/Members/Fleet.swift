@@ -5,9 +5,14 @@ internal import Synchronization
 /// The members as all event loops see them. The watchers write it; each loop gets its copy.
 final class Fleet: Sendable {
     private struct State {
+        struct TimedReport {
+            var report: MemberReport
+            var asked: ContinuousClock.Instant
+        }
+
         var view: FleetView
         var choice = WriterChoice()
-        var reports: [Int: (report: MemberReport, asked: ContinuousClock.Instant)] = [:]
+        var reports: [Int: TimedReport] = [:]
         var silent: [Int: Silence] = [:]
         /// Those that answer, and say themselves that they are not in the majority's part.
         var outside: [Int: Silence] = [:]
@@ -85,7 +90,7 @@ final class Fleet: Sendable {
     func note(_ index: Int, _ report: MemberReport, asked: ContinuousClock.Instant = .now, version: String?) {
         change { state in
             guard state.view.order.contains(index) else { return }
-            state.reports[index] = (report, asked)
+            state.reports[index] = .init(report: report, asked: asked)
             state.silent[index] = nil
             let isOutside = report.isClustered && report.view == nil
             state.outside[index] = isOutside ? state.outside[index] ?? Silence(since: .now, why: "") : nil
@@ -154,7 +159,10 @@ final class Fleet: Sendable {
             let choice = state.choice.choose(
                 state.view.order.map { index in
                     let member = state.view.members[index]
-                    return (member.name, member.condition == .unknown ? nil : member.condition.takesWrites)
+                    return WriterChoice.Candidate(
+                        name: member.name,
+                        isUsable: member.condition == .unknown ? nil : member.condition.takesWrites
+                    )
                 }
             )
             state.view.writer = choice.flatMap { state.view.index(of: $0) }

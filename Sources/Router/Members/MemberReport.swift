@@ -44,13 +44,18 @@ struct MemberReport: Sendable, Equatable {
     /// Its queue of changes is full, so that nobody may write until it has dealt with some.
     var makesOthersWait: Bool { ["true", "ON", "1"].contains(values["wsrep_flow_control_requested"]) }
 
+    struct ClusterView {
+        var number: Int
+        var size: Int
+    }
+
     /// The view of the cluster it is in; nil when it is in none, or in no majority's.
-    var view: (number: Int, size: Int)? {
+    var view: ClusterView? {
         guard isClustered, values["wsrep_cluster_status"] == "Primary",
             let number = values["wsrep_cluster_conf_id"].flatMap({ Int($0) }),
             let size = values["wsrep_cluster_size"].flatMap({ Int($0) })
         else { return nil }
-        return (number, size)
+        return ClusterView(number: number, size: size)
     }
 
     /// Whether those that answer are the whole cluster, so that a member that is silent is out of it: what it was asked will

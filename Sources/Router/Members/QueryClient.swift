@@ -28,8 +28,12 @@ final class QueryClient: ChannelInboundHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         var bytes = unwrapInboundIn(data)
         pending.writeBuffer(&bytes)
-        while let (sequence, payload) = Packet.take(from: &pending) {
-            if login != nil { logIn(context, payload, sequence) } else { answered(context, payload, sequence) }
+        while let packet = Packet.take(from: &pending) {
+            if login != nil {
+                logIn(context, packet.payload, packet.sequence)
+            } else {
+                answered(context, packet.payload, packet.sequence)
+            }
         }
     }
 

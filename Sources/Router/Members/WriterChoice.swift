@@ -16,8 +16,13 @@ struct WriterChoice: Sendable, Equatable {
         return true
     }
 
+    struct Candidate {
+        var name: String
+        var isUsable: Bool?
+    }
+
     /// - Parameter members: in their order, with whether each can take writes; nil: it was not asked yet.
-    mutating func choose(_ members: [(name: String, isUsable: Bool?)]) -> String? {
+    mutating func choose(_ members: [Candidate]) -> String? {
         // At the start the first is waited for, so that all routers begin with the same.
         if current == nil, let first = members.first(where: { $0.isUsable != false }), first.isUsable == nil {
             return nil

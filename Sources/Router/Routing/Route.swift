@@ -26,6 +26,11 @@ extension Route {
         }
     }
 
+    struct Decision {
+        var route: Route
+        var reason: Reason
+    }
+
     /// Decides for a statement. Pure; whether the reader is there and up to date is seen later.
     ///
     /// A transaction stays where it is; the caller knows where that is.
@@ -33,21 +38,21 @@ extension Route {
         _ statement: Statement,
         state: SessionState.Routing,
         policy: RouterSettings.Policy
-    ) -> (route: Route, reason: Reason) {
+    ) -> Decision {
         switch policy {
-        case .writer, .local: return (statement.place == .previous ? .previous : .main, .policy)
+        case .writer, .local: return Decision(route: statement.place == .previous ? .previous : .main, reason: .policy)
         case .split, .any: break
         }
-        if state.status.contains(.inTransaction) { return (.main, .transaction) }
-        if !state.status.contains(.autocommit) { return (.main, .noAutocommit) }
-        if !state.leavings.isDisjoint(with: .binding) { return (.main, .left) }
-        if state.readsWriterOnly { return (.main, .left) }
-        if state.holdsTables { return (.main, .locked) }
-        if state.hasCharacteristics { return (.main, .characteristics) }
+        if state.status.contains(.inTransaction) { return Decision(route: .main, reason: .transaction) }
+        if !state.status.contains(.autocommit) { return Decision(route: .main, reason: .noAutocommit) }
+        if !state.leavings.isDisjoint(with: .binding) { return Decision(route: .main, reason: .left) }
+        if state.readsWriterOnly { return Decision(route: .main, reason: .left) }
+        if state.holdsTables { return Decision(route: .main, reason: .locked) }
+        if state.hasCharacteristics { return Decision(route: .main, reason: .characteristics) }
         switch statement.place {
-        case .previous: return (.previous, .statement)
-        case .anywhere: return (.reader, .statement)
-        case .writer: return (statement.kind == .beginReadOnly ? .reader : .main, .statement)
+        case .previous: return Decision(route: .previous, reason: .statement)
+        case .anywhere: return Decision(route: .reader, reason: .statement)
+        case .writer: return Decision(route: statement.kind == .beginReadOnly ? .reader : .main, reason: .statement)
         }
     }
 }

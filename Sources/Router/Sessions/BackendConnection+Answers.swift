@@ -91,7 +91,7 @@ extension BackendConnection {
 
     /// A member that ends a connection says why before it does.
     private func unasked() -> Bool {
-        guard let (_, payload) = Packet.take(from: &pending) else { return false }
+        guard let payload = Packet.take(from: &pending)?.payload else { return false }
         if let error = ErrorAnswer(payload: payload) { reason = error.message }
         return true
     }

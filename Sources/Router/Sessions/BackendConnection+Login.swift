@@ -4,8 +4,8 @@ internal import NIOSSL
 extension BackendConnection {
     func processLogin() -> Bool {
         guard case .login(var login) = phase else { return false }
-        guard let (sequence, payload) = Packet.take(from: &pending) else { return false }
-        let action = login.received(payload, sequence: sequence)
+        guard let packet = Packet.take(from: &pending) else { return false }
+        let action = login.received(packet.payload, sequence: packet.sequence)
         phase = .login(login)
         switch action {
         case .send(let bytes): context?.writeAndFlush(wrapOutboundOut(bytes), promise: nil)

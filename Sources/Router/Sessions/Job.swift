@@ -147,7 +147,7 @@ struct Upload: Sendable, Equatable {
                 isDone = remaining == 0 && isLast
                 continue
             }
-            guard let (length, _) = Packet.header(buffer, at: index) else { break }
+            guard let length = Packet.header(buffer, at: index)?.length else { break }
             index += Packet.headerSize
             remaining = length
             isLast = kind == .request ? length < Packet.greatest : length == 0

@@ -253,19 +253,19 @@ final class Session: ChannelDuplexHandler {
     }
 
     private func takeLogin() -> Bool {
-        guard let (length, _) = Packet.header(inbound, at: inbound.readerIndex) else { return false }
+        guard let length = Packet.header(inbound, at: inbound.readerIndex)?.length else { return false }
         // Nobody's name is that long.
         guard length <= 1 << 16 else {
             drop()
             return false
         }
-        guard let (sequence, payload) = Packet.take(from: &inbound) else { return false }
-        obey(login.received(payload, sequence: sequence))
+        guard let packet = Packet.take(from: &inbound) else { return false }
+        obey(login.received(packet.payload, sequence: packet.sequence))
         return true
     }
 
     private func takeRequest() -> Bool {
-        guard let (length, _) = Packet.header(inbound, at: inbound.readerIndex) else { return false }
+        guard let length = Packet.header(inbound, at: inbound.readerIndex)?.length else { return false }
         guard length > 0 else {
             drop()
             return false

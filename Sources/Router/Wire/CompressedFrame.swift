@@ -21,12 +21,12 @@ enum CompressedFrame {
     }
 
     static func header(_ buffer: ByteBuffer) -> Header? {
-        guard let (length, sequence) = Packet.header(buffer, at: buffer.readerIndex),
+        guard let header = Packet.header(buffer, at: buffer.readerIndex),
             let low = buffer.getInteger(at: buffer.readerIndex + 4, endianness: .little, as: UInt16.self),
             let high = buffer.getInteger(at: buffer.readerIndex + 6, as: UInt8.self)
         else { return nil }
         let unpacked = Int(low) | Int(high) << 16
-        return Header(length: length, sequence: sequence, unpacked: unpacked == 0 ? nil : unpacked)
+        return Header(length: header.length, sequence: header.sequence, unpacked: unpacked == 0 ? nil : unpacked)
     }
 
     /// Frames for bytes, numbered on from a sequence.

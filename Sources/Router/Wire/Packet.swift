@@ -6,20 +6,30 @@ enum Packet {
     static let headerSize = 4
     static let greatest = 0xFF_FFFF
 
+    struct Header {
+        var length: Int
+        var sequence: UInt8
+    }
+
     /// The length and sequence of the packet that starts at an index, as far as its header is there.
     @inline(__always)
-    static func header(_ buffer: ByteBuffer, at index: Int) -> (length: Int, sequence: UInt8)? {
+    static func header(_ buffer: ByteBuffer, at index: Int) -> Header? {
         guard let word = buffer.getInteger(at: index, endianness: .little, as: UInt32.self) else { return nil }
-        return (Int(word & 0xFF_FFFF), UInt8(truncatingIfNeeded: word >> 24))
+        return Header(length: Int(word & 0xFF_FFFF), sequence: UInt8(truncatingIfNeeded: word >> 24))
+    }
+
+    struct Received {
+        var sequence: UInt8
+        var payload: ByteBuffer
     }
 
     /// Takes one whole packet off the front; nil until it is there.
-    static func take(from buffer: inout ByteBuffer) -> (sequence: UInt8, payload: ByteBuffer)? {
-        guard let (length, sequence) = header(buffer, at: buffer.readerIndex),
-            buffer.readableBytes >= headerSize + length
+    static func take(from buffer: inout ByteBuffer) -> Received? {
+        guard let header = header(buffer, at: buffer.readerIndex),
+            buffer.readableBytes >= headerSize + header.length
         else { return nil }
         buffer.moveReaderIndex(forwardBy: headerSize)
-        return buffer.readSlice(length: length).map { (sequence, $0) }
+        return buffer.readSlice(length: header.length).map { Received(sequence: header.sequence, payload: $0) }
     }
 }
 

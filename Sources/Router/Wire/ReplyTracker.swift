@@ -135,13 +135,15 @@ struct ReplyTracker: Sendable {
                 continue
             }
             if phase == .upload || phase == .done && !isContinued { break }
-            guard let (length, sequence) = Packet.header(buffer, at: index) else { break }
-            guard isContinued || isPassing(buffer, index, length) else { return meaning(buffer, index, length, start) }
+            guard let header = Packet.header(buffer, at: index) else { break }
+            guard isContinued || isPassing(buffer, index, header.length) else {
+                return meaning(buffer, index, header.length, start)
+            }
             // An empty continuation has no first byte to wait for.
-            self.sequence = sequence
+            self.sequence = header.sequence
             if !isContinued { passed() }
-            isContinued = length == Packet.greatest
-            remaining = length
+            isContinued = header.length == Packet.greatest
+            remaining = header.length
             index += Packet.headerSize
         }
         return index > start ? .pass(index - start) : .wait

@@ -59,20 +59,20 @@ struct Unpacker: ~Copyable {
         guard let source = input.getSlice(at: input.readerIndex, length: there) else { return .wait }
         // A byte more than was announced is room for what must not come.
         let room = min(left + 1, CompressedFrame.greatestPiece)
-        let (piece, taken, state) = inflater.next(source, room: room)
-        input.moveReaderIndex(forwardBy: taken)
-        length -= taken
-        let isTooMuch = piece.readableBytes > left
-        unpacked = left - piece.readableBytes
-        switch state {
+        let output = inflater.next(source, room: room)
+        input.moveReaderIndex(forwardBy: output.taken)
+        length -= output.taken
+        let isTooMuch = output.piece.readableBytes > left
+        unpacked = left - output.piece.readableBytes
+        switch output.state {
         case .ended where length == 0 && unpacked == 0: unpacked = nil
-        case .open where !isTooMuch && (length > 0 || piece.readableBytes == room): break
+        case .open where !isTooMuch && (length > 0 || output.piece.readableBytes == room): break
         default:
             isBroken = true
             return nil
         }
-        if piece.readableBytes > 0 { return .piece(piece) }
-        return state == .open && taken == 0 ? .wait : nil
+        if output.piece.readableBytes > 0 { return .piece(output.piece) }
+        return output.state == .open && output.taken == 0 ? .wait : nil
     }
 }
 
@@ -98,8 +98,14 @@ private struct Inflater: ~Copyable {
         return isMade
     }
 
+    struct Output {
+        var piece: ByteBuffer
+        var taken: Int
+        var state: State
+    }
+
     /// At most so many bytes of what is there, and how many of these it took.
-    func next(_ source: ByteBuffer, room: Int) -> (piece: ByteBuffer, taken: Int, state: State) {
+    func next(_ source: ByteBuffer, room: Int) -> Output {
         var piece = ByteBuffer()
         var taken = 0
         var status = Z_OK
@@ -115,10 +121,10 @@ private struct Inflater: ~Copyable {
             }
         }
         switch status {
-        case Z_STREAM_END: return (piece, taken, .ended)
+        case Z_STREAM_END: return Output(piece: piece, taken: taken, state: .ended)
         // Nothing could be done: it waits for bytes.
-        case Z_OK, Z_BUF_ERROR: return (piece, taken, .open)
-        default: return (piece, taken, .broken)
+        case Z_OK, Z_BUF_ERROR: return Output(piece: piece, taken: taken, state: .open)
+        default: return Output(piece: piece, taken: taken, state: .broken)
         }
     }
 }

@@ -45,9 +45,13 @@ package enum BackupsSystem: System {
             + files.map(Resource.file)
     }
 
-    private static func login(_ spec: BackupSpec, _ design: Design) -> (user: String, name: String, password: Secret)? {
+    private static func login(_ spec: BackupSpec, _ design: Design) -> ResticAccess.Login? {
         guard let user = spec.user, let secret = spec.password else { return nil }
-        return (user, secret.name, design.passwords[secret.name] ?? Secret(""))
+        return ResticAccess.Login(
+            user: user,
+            secretName: secret.name,
+            password: design.passwords[secret.name] ?? Secret("")
+        )
     }
 
     private static func text(_ files: [String: String]) -> String {

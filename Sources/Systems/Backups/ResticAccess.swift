@@ -19,8 +19,21 @@ package struct ResticAccess: Sendable {
     package var key: String { "\(directory)/key" }
     package var knownHosts: String { "\(directory)/known_hosts" }
 
+    /// The credentials for a REST or S3 repository.
+    package struct Login: Sendable {
+        package var user: String
+        package var secretName: String
+        package var password: Secret
+
+        package init(user: String, secretName: String, password: Secret) {
+            self.user = user
+            self.secretName = secretName
+            self.password = password
+        }
+    }
+
     /// - Parameter login: of a REST server, or an S3 key's number and text.
-    package func script(login: (user: String, name: String, password: Secret)? = nil) -> SealedText {
+    package func script(login: Login? = nil) -> SealedText {
         let environment = """
             #!/bin/sh
             # restic with the estate's repository. Try: \(directory)/restic snapshots
@@ -44,7 +57,7 @@ package struct ResticAccess: Sendable {
     /// The host's shell expands a leading tilde, and existing backups lie at the path that results.
     private static func word(for path: String) -> String { path.hasBytePrefix("~") ? path : Quote.shell(path) }
 
-    private func repository(_ login: (user: String, name: String, password: Secret)?) -> [SealedText.Part] {
+    private func repository(_ login: Login?) -> [SealedText.Part] {
         switch (target, login) {
         case (.sftp(.remote(_, let host, _), let path), _):
             [.text("export RESTIC_REPOSITORY=\(appendOnly ? "rclone" : "sftp:\(host)"):\(Self.word(for: path))")]
@@ -54,13 +67,13 @@ package struct ResticAccess: Sendable {
                     "export RESTIC_REPOSITORY=\(Quote.shell("\(target)")) AWS_ACCESS_KEY_ID=\(Quote.shell(login.user))"
                 ),
                 .text(" AWS_SECRET_ACCESS_KEY="),
-                .secret(name: login.name, Secret(Quote.shell(login.password.reveal()))),
+                .secret(name: login.secretName, Secret(Quote.shell(login.password.reveal()))),
             ]
         case (.rest(let place), let login?):
             // Older versions know a login only as a part of the address.
             [
                 .text("export RESTIC_REPOSITORY=rest:\(place.bytes(before: "/"))//\(Escape.url(login.user)):"),
-                .secret(name: login.name, Secret(Escape.url(login.password.reveal()))),
+                .secret(name: login.secretName, Secret(Escape.url(login.password.reveal()))),
                 .text("@\(Quote.shell(place.bytes(after: "//") ?? ""))"),
             ]
         default: [.text("export RESTIC_REPOSITORY=\(Quote.shell("\(target)"))")]

@@ -77,12 +77,17 @@ extension DatabaseContents {
         return .grant(wanted, reasons: login + rights, resetsRights: !rights.isEmpty)
     }
 
+    package struct Extra: Sendable {
+        package var databases: [String]
+        package var accounts: [String]
+    }
+
     /// What is there and the estate does not name.
-    package func extra(beside goal: DatabaseGoal) -> (databases: [String], accounts: [String]) {
+    package func extra(beside goal: DatabaseGoal) -> Extra {
         let known = Set(goal.accounts.map { "\($0.name)@\($0.place)" })
-        return (
-            databases.filter { !goal.databases.contains($0) && !DatabaseNames.ownDatabases.contains($0) },
-            accounts.filter { !known.contains($0.id) && !DatabaseNames.foreign.contains($0.name) }.map(\.id)
+        return Extra(
+            databases: databases.filter { !goal.databases.contains($0) && !DatabaseNames.ownDatabases.contains($0) },
+            accounts: accounts.filter { !known.contains($0.id) && !DatabaseNames.foreign.contains($0.name) }.map(\.id)
         )
     }
 }

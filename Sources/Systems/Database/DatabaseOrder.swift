@@ -49,10 +49,15 @@ package struct DatabaseVote: Sendable, Equatable, Codable {
 
 /// One member's vote, kept for as long as a start may take. Pure: time comes in.
 package struct VoteKeeper: Sendable {
+    private struct Holder {
+        var host: String
+        var until: Int
+    }
+
     /// Seconds for which a vote binds.
     package static let term = 60
 
-    private var holder: (host: String, until: Int)?
+    private var holder: Holder?
 
     package init() {}
 
@@ -77,7 +82,7 @@ package struct VoteKeeper: Sendable {
         if let holder, holder.until > now, holder.host != claim.host {
             return DatabaseVote(refusal: "it already voted for \(holder.host)")
         }
-        holder = (claim.host, now + Self.term)
+        holder = Holder(host: claim.host, until: now + Self.term)
         return DatabaseVote()
     }
 }

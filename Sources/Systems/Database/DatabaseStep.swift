@@ -53,9 +53,9 @@ package struct DatabaseWork: Sendable {
     package func see() async -> DatabaseSeen {
         let hosts = hosts
         let members = hosts.reachable.filter { host in goal.cluster.members.contains { $0.host == host } }
-        let (seen, _) = await hosts.each(members) { host in
+        let seen = await hosts.each(members) { host in
             try await DatabaseObservation.member(on: host, of: hosts)
-        }
+        }.byHost
         var contents: DatabaseContents?
         for host in members where contents == nil && seen[host]?.isSynced == true {
             contents = (try? await hosts.run(DatabaseObservation.contents, on: host))

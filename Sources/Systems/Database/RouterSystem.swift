@@ -82,8 +82,8 @@ extension RouterSystem {
         // Some connections are left for watching and for repairs.
         let share = (DatabaseSettings.connections(memory) - 30) / design.estate.hosts.count
         let passwords =
-            [("of the watch", design.certificates.watch)]
-            + spec.allUsers.map { ($0.password.name, design.password(of: $0)) }
+            [NamedPassword(name: "of the watch", value: design.certificates.watch)]
+            + spec.allUsers.map { NamedPassword(name: $0.password.name, value: design.password(of: $0)) }
         var settings = RouterSettings(
             host: host.name,
             listen: [design.estate.network.service, "127.0.0.1"].map { .network(address: $0, port: port) } + [
@@ -114,18 +114,23 @@ extension RouterSystem {
         return own
     }
 
+    private struct NamedPassword {
+        var name: String
+        var value: Secret
+    }
+
     /// Each password stands in the settings as its number between question marks, which no name has.
-    private static func sealed(_ settings: RouterSettings, _ passwords: [(String, Secret)]) -> SealedText {
+    private static func sealed(_ settings: RouterSettings, _ passwords: [NamedPassword]) -> SealedText {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         // Texts and numbers always encode.
         let text = String(decoding: (try? encoder.encode(settings)) ?? Data(), as: UTF8.self) + "\n"
         return SealedText(
             parts: text.split(separator: "?").map { part in
-                guard let (name, password) = Int(part).map({ passwords[$0] }) else { return .text(String(part)) }
+                guard let password = Int(part).map({ passwords[$0] }) else { return .text(String(part)) }
                 return .secret(
-                    name: name,
-                    Secret(String(quoted(password.reveal()).unicodeScalars.dropFirst().dropLast()))
+                    name: password.name,
+                    Secret(String(quoted(password.value.reveal()).unicodeScalars.dropFirst().dropLast()))
                 )
             }
         )

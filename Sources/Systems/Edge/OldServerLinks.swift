@@ -46,7 +46,7 @@ package struct OldServerLinks: ClusterStep {
 
     /// The old servers with an unsafe link, by host.
     package func observe(_ hosts: any HostAccess) async -> [String: [String]] {
-        await hosts.each(linkedHosts) { try await hosts.run(Self.call("unsafe_links"), on: $0).lines }.0
+        await hosts.each(linkedHosts) { try await hosts.run(Self.call("unsafe_links"), on: $0).lines }.byHost
     }
 
     package func decide(_ links: [String: [String]]) -> Decision<Action> {

@@ -38,23 +38,39 @@ package struct EstateDay: Sendable, Equatable, Codable {
     package var begin: Int { end - (Self.steps - 1) * Self.step }
     package var hostBegin: Int { end - (Self.hostSteps - 1) * Self.hostStep }
 
+    package struct ServiceQuestion {
+        package var query: String
+        package var place: WritableKeyPath<Service, [Double?]>
+    }
+
     /// What to ask Prometheus for, and where the answer goes.
-    package static var questions: [(query: String, place: WritableKeyPath<Service, [Double?]>)] {
+    package static var questions: [ServiceQuestion] {
         let running = "max by (service) (trivet_service_running_tasks)"
         let wanted = "max by (service) (trivet_service_desired_tasks)"
         return [
-            ("min_over_time((\(running) >= bool \(wanted))[30m:1m])", \.ran),
-            ("sum by (service) (rate(trivet_service_processor_seconds_total[30m]))", \.processor),
-            ("sum by (service) (trivet_service_memory_bytes)", \.memory),
+            ServiceQuestion(query: "min_over_time((\(running) >= bool \(wanted))[30m:1m])", place: \.ran),
+            ServiceQuestion(
+                query: "sum by (service) (rate(trivet_service_processor_seconds_total[30m]))",
+                place: \.processor
+            ),
+            ServiceQuestion(query: "sum by (service) (trivet_service_memory_bytes)", place: \.memory),
         ]
     }
 
+    package struct HostQuestion: Sendable {
+        package var query: String
+        package var part: String
+    }
+
     /// The same of hosts. A disk's part is its path.
-    package static let hostQuestions: [(query: String, part: String)] = [
-        (#"1 - avg by (instance) (rate(node_cpu_seconds_total{mode="idle"}[10m]))"#, "processor"),
-        ("1 - node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes", "memory"),
-        ("max by (instance) (rate(node_disk_io_time_seconds_total[10m]))", "disks"),
-        ("max by (instance, path) (trivet_disk_used_bytes / trivet_disk_size_bytes)", ""),
+    package static let hostQuestions: [HostQuestion] = [
+        HostQuestion(
+            query: #"1 - avg by (instance) (rate(node_cpu_seconds_total{mode="idle"}[10m]))"#,
+            part: "processor"
+        ),
+        HostQuestion(query: "1 - node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes", part: "memory"),
+        HostQuestion(query: "max by (instance) (rate(node_disk_io_time_seconds_total[10m]))", part: "disks"),
+        HostQuestion(query: "max by (instance, path) (trivet_disk_used_bytes / trivet_disk_size_bytes)", part: ""),
     ]
 
     package mutating func add(_ series: [Prometheus.Series], at place: WritableKeyPath<Service, [Double?]>) {
@@ -78,13 +94,13 @@ package struct EstateDay: Sendable, Equatable, Codable {
     }
 
     /// Each value at its step; nil when there is none.
-    private static func placed(_ values: [(time: Double, value: Double)], from begin: Int, _ count: Int, each step: Int)
+    private static func placed(_ values: [Prometheus.Series.Point], from begin: Int, _ count: Int, each step: Int)
         -> [Double?]?
     {
         var placed = [Double?](repeating: nil, count: count)
-        for (time, value) in values where value.isFinite {
-            let index = Int(clamping: ((time - Double(begin)) / Double(step)).rounded(.down))
-            if placed.indices.contains(index) { placed[index] = value }
+        for point in values where point.value.isFinite {
+            let index = Int(clamping: ((point.time - Double(begin)) / Double(step)).rounded(.down))
+            if placed.indices.contains(index) { placed[index] = point.value }
         }
         return placed.contains { $0 != nil } ? placed : nil
     }

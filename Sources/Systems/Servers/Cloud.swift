@@ -101,13 +101,19 @@ package struct CloudAddress: Sendable, Equatable {
 }
 
 package struct ServerOrder: Sendable {
+    /// The private network to join, and the server's address in it.
+    package struct PrivateNetwork: Sendable {
+        package var range: AddressRange
+        package var address: String
+    }
+
     package var name: String
     package var host: String?
     package var type: String
     package var location: String
     /// The provider's name or ID.
     package var image: String
-    package var network: (range: AddressRange, address: String)?
+    package var network: PrivateNetwork?
     /// In gigabytes.
     package var volumes: [Int] = []
     /// The operator's public SSH keys.
@@ -119,6 +125,17 @@ package struct ServerOrder: Sendable {
 
 /// What can be ordered. Prices are for a month, with VAT.
 package struct CloudCatalogue: Sendable {
+    /// A snapshot to create servers from, and the disk size in gigabytes that it needs.
+    package struct PreparedImage: Sendable {
+        package var id: String
+        package var disk: Int
+
+        package init(id: String, disk: Int) {
+            self.id = id
+            self.disk = disk
+        }
+    }
+
     package struct Offer: Sendable {
         package var type: String
         package var location: String
@@ -164,7 +181,7 @@ package struct CloudCatalogue: Sendable {
     var zones: [String: String] = [:]
     var addressPrices: [String: Double] = [:]
     /// The estate's newest prepared image, and the disk that it needs.
-    var image: (id: String, disk: Int)?
+    var image: PreparedImage?
 
     package init(
         offers: [Offer],
@@ -173,7 +190,7 @@ package struct CloudCatalogue: Sendable {
         imageGigabytePrice: Double = 0,
         zones: [String: String] = [:],
         addressPrices: [String: Double] = [:],
-        image: (id: String, disk: Int)? = nil
+        image: PreparedImage? = nil
     ) {
         self.offers = offers
         self.currency = currency
@@ -208,8 +225,13 @@ package struct CloudCatalogue: Sendable {
         return "\(type) can be ordered in \(location) only until \(day); after that, a replacement needs another `type`"
     }
 
+    package struct Unavailability: Sendable {
+        package var what: String
+        package var next: String
+    }
+
     /// Why it cannot be ordered, and what else fits; nil where it can.
-    package func lack(of type: String, at location: String) -> (what: String, next: String)? {
+    package func lack(of type: String, at location: String) -> Unavailability? {
         let wanted = offer(type, at: location)
         let like = offers.first { $0.type == type }
         guard wanted?.isAvailable != true else { return nil }
@@ -222,11 +244,11 @@ package struct CloudCatalogue: Sendable {
             + fitting.filter { $0.type == type && isSameZone($0.location, location) }.map {
                 "`location: \($0.location)`"
             }
-        return (
-            wanted == nil
+        return Unavailability(
+            what: wanted == nil
                 ? "\(location) has no server type \(type) for this program's processor"
                 : "\(type) is \(wanted?.isRetired == true ? "no longer sold" : "sold out") in \(location)",
-            others.isEmpty
+            next: others.isEmpty
                 ? "nothing else fits: check both names, or try again later"
                 : "write \(others.joined(separator: " or "))"
         )

@@ -72,7 +72,9 @@ package struct ServerPlan: Sendable {
             image: cloud.image,
             volumes: spec.volumes
         )
-        order.network = estate.network.privateRange.flatMap { $0.contains(host.address) ? ($0, host.address) : nil }
+        order.network = estate.network.privateRange.flatMap {
+            $0.contains(host.address) ? ServerOrder.PrivateNetwork(range: $0, address: host.address) : nil
+        }
         let offer = catalogue.offer(order.type, at: order.location)
         if let image = catalogue.image, image.disk <= offer?.disk ?? 0 { order.image = image.id }
         return order
@@ -186,10 +188,15 @@ package struct ServerPlan: Sendable {
         return catalogue.lack(of: order.type, at: order.location).map { Failure(.refused, $0.what, next: $0.next) }
     }
 
+    package struct ImageOrder: Sendable {
+        package var server: ServerOrder
+        package var summary: String
+    }
+
     /// The server on which an image is made: one fits only servers whose disks are at least as large.
-    package static func imageOrder(_ estate: Estate, _ cloud: CloudSpec, _ catalogue: CloudCatalogue) throws -> (
-        order: ServerOrder, words: String
-    ) {
+    package static func imageOrder(_ estate: Estate, _ cloud: CloudSpec, _ catalogue: CloudCatalogue) throws
+        -> ImageOrder
+    {
         guard
             let offer = catalogue.offers.filter({ $0.isAvailable && $0.location == cloud.location }).min(by: {
                 ($0.disk, $0.price) < ($1.disk, $1.price)
@@ -201,14 +208,15 @@ package struct ServerPlan: Sendable {
                 next: "check `location`, or try again later"
             )
         }
-        return (
-            ServerOrder(
+        return ImageOrder(
+            server: ServerOrder(
                 name: "image.of.\(estate.name)",
                 type: offer.type,
                 location: offer.location,
                 image: cloud.image
             ),
-            "a \(offer.type) for some minutes, and a snapshot of it for about \(catalogue.text(2 * catalogue.imageGigabytePrice)) a month"
+            summary:
+                "a \(offer.type) for some minutes, and a snapshot of it for about \(catalogue.text(2 * catalogue.imageGigabytePrice)) a month"
         )
     }
 }

@@ -44,7 +44,7 @@ package struct VolumeSeeding: ClusterStep {
     package func observe(_ hosts: any HostAccess) async -> [String: [String]] {
         await hosts.each {
             try await hosts.run(Command("ls", ["\(VolumeConfig.root)/volumes"], timeout: 20), on: $0).lines
-        }.0
+        }.byHost
     }
 
     package func decide(_ present: [String: [String]]) -> Decision<Action> {

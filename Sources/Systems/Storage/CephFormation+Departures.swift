@@ -51,11 +51,17 @@ extension CephFormation {
         }.sorted()
     }
 
+    struct DeadOSD {
+        var id: Int
+        var host: String
+        var reason: Reason
+    }
+
     /// The dead OSDs that nothing speaks for any more, by their numbers.
-    func dead(_ seen: CephSeen, _ cluster: CephCluster) -> [(id: Int, host: String, reason: Reason)] {
+    func dead(_ seen: CephSeen, _ cluster: CephCluster) -> [DeadOSD] {
         cluster.osds.sorted { $0.key < $1.key }.compactMap { id, osd in
             guard !osd.isUp, let host = osd.host, let reason = reason(osd, host, seen) else { return nil }
-            return (id, host, reason)
+            return DeadOSD(id: id, host: host, reason: reason)
         }
     }
 

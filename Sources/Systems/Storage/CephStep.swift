@@ -51,11 +51,11 @@ struct CephWork: Sendable {
         let goal = goal
         let speaker = speakers.first
         let hosts = hosts
-        let (looks, _) = await hosts.each { name in
+        let looks = await hosts.each { name in
             let disks = goal.member(name)?.disks ?? []
             let questions = name == speaker ? CephCluster.questions : []
             return try await CephObservation(disks: disks, asking: questions, on: name, of: hosts)
-        }
+        }.byHost
         let read = looks.mapValues(\.host)
         var cluster = speaker.flatMap { looks[$0]?.answers }.flatMap { CephCluster($0) }
         for name in speakers.dropFirst() where cluster == nil && !(read[name]?.monitors.isEmpty ?? true) {

@@ -20,22 +20,34 @@ package struct SwarmFormation: Sendable {
     /// Everything left to do, in order, or why nothing may be done.
     package func actions(seen: [String: HostSwarm]) -> Result<[Action], Failure> {
         if let obstacle = obstacle(seen) { return .failure(obstacle) }
-        let members = goal.members.compactMap { member in seen[member.host]?.member.map { (member, $0) } }
+        let members = joinedHosts(seen)
         let ready = goal.members.filter { seen[$0.host] == .inactive }
-        guard let (lead, view) = members.first(where: { $0.1.nodes != nil }), let nodes = view.nodes else {
+        guard let lead = members.first(where: { $0.state.nodes != nil }), let nodes = lead.state.nodes else {
             guard let first = ready.first(where: \.manager) ?? ready.first else { return .success([]) }
             return .success(bootstrap(on: first, others: ready.filter { $0 != first }))
         }
-        let gone = departed(members.map(\.1.node), nodes: nodes, seen: seen, via: lead.host)
+        let gone = departed(members.map(\.state.node), nodes: nodes, seen: seen, via: lead.host)
         // A dead manager that still counts would let the quorum hang on the one that has just come.
         var actions = gone.filter { !$0.isOfLiving }
         actions += ready.map { .join(host: $0.host, via: lead.host, manager: $0.manager) }
-        actions += roles(members.map { ($0.0, $0.1.node) }, nodes: nodes, via: lead.host)
+        actions += roles(members, nodes: nodes, via: lead.host)
         actions += gone.filter(\.isOfLiving)
-        if view.heartbeat != goal.heartbeat || view.taskHistory != goal.taskHistory {
+        if lead.state.heartbeat != goal.heartbeat || lead.state.taskHistory != goal.taskHistory {
             actions.append(.configure(via: lead.host))
         }
         return .success(actions)
+    }
+
+    /// A host of the estate that is a member of a Swarm.
+    private struct JoinedHost {
+        var wanted: SwarmGoal.Member
+        var state: SwarmMember
+
+        var host: String { wanted.host }
+    }
+
+    private func joinedHosts(_ seen: [String: HostSwarm]) -> [JoinedHost] {
+        goal.members.compactMap { member in seen[member.host]?.member.map { JoinedHost(wanted: member, state: $0) } }
     }
 
     private func bootstrap(on first: SwarmGoal.Member, others: [SwarmGoal.Member]) -> [Action] {
@@ -43,15 +55,17 @@ package struct SwarmFormation: Sendable {
     }
 
     /// Managers are made before others are unmade, so that the quorum never shrinks on the way.
-    private func roles(_ members: [(SwarmGoal.Member, String)], nodes: [SwarmNode], via: String) -> [Action] {
+    private func roles(_ members: [JoinedHost], nodes: [SwarmNode], via: String) -> [Action] {
         func node(_ id: String) -> SwarmNode? { nodes.first { $0.id == id } }
-        let promoted: [Action] = members.compactMap { member, id in
-            guard member.manager, let node = node(id), !node.manager else { return nil }
-            return .promote(node: id, host: member.host, via: via)
+        let promoted: [Action] = members.compactMap { member in
+            guard member.wanted.manager, let node = node(member.state.node), !node.manager else { return nil }
+            return .promote(node: node.id, host: member.host, via: via)
         }
-        let demoted: [Action] = members.compactMap { member, id in
-            guard !member.manager, let node = node(id), node.manager, member.host != via else { return nil }
-            return .demote(node: id, host: member.host, via: via)
+        let demoted: [Action] = members.compactMap { member in
+            guard !member.wanted.manager, let node = node(member.state.node), node.manager, member.host != via else {
+                return nil
+            }
+            return .demote(node: node.id, host: member.host, via: via)
         }
         return promoted + demoted
     }
@@ -80,9 +94,9 @@ package struct SwarmFormation: Sendable {
                 )
             }
         }
-        let members = goal.members.compactMap { member in seen[member.host]?.member.map { (member.host, $0) } }
+        let members = joinedHosts(seen)
         if let failure = strangers(members) ?? unreachable(members) { return failure }
-        if !members.isEmpty, members.allSatisfy({ $0.1.nodes == nil }) { return noQuorum(members, seen) }
+        if !members.isEmpty, members.allSatisfy({ $0.state.nodes == nil }) { return noQuorum(members, seen) }
         let unseen = goal.members.filter { seen[$0.host] == nil || seen[$0.host] == .noEngine(hasState: true) }.map(
             \.host
         )
@@ -97,10 +111,12 @@ package struct SwarmFormation: Sendable {
         return nil
     }
 
-    private func strangers(_ members: [(String, SwarmMember)]) -> Failure? {
-        let clusters = Set(members.compactMap(\.1.cluster))
-        guard clusters.count > 1, let main = members.first(where: { $0.1.nodes != nil })?.1.cluster else { return nil }
-        let other = members.first { $0.1.cluster != nil && $0.1.cluster != main }?.0 ?? ""
+    private func strangers(_ members: [JoinedHost]) -> Failure? {
+        let clusters = Set(members.compactMap(\.state.cluster))
+        guard clusters.count > 1, let main = members.first(where: { $0.state.nodes != nil })?.state.cluster else {
+            return nil
+        }
+        let other = members.first { $0.state.cluster != nil && $0.state.cluster != main }?.host ?? ""
         return Failure(
             .refused,
             "it is in another Swarm than the rest",
@@ -110,8 +126,8 @@ package struct SwarmFormation: Sendable {
     }
 
     /// A single host may do without an address of the private network. Docker cannot give a Swarm's first manager another one.
-    private func unreachable(_ members: [(String, SwarmMember)]) -> Failure? {
-        guard goal.members.count > 1, let (host, _) = members.first(where: { $0.1.address == "127.0.0.1" }) else {
+    private func unreachable(_ members: [JoinedHost]) -> Failure? {
+        guard goal.members.count > 1, let host = members.first(where: { $0.state.address == "127.0.0.1" })?.host else {
             return nil
         }
         return Failure(
@@ -123,8 +139,8 @@ package struct SwarmFormation: Sendable {
         )
     }
 
-    private func noQuorum(_ members: [(String, SwarmMember)], _ seen: [String: HostSwarm]) -> Failure {
-        let managers = members.filter(\.1.manager).map(\.0)
+    private func noQuorum(_ members: [JoinedHost], _ seen: [String: HostSwarm]) -> Failure {
+        let managers = members.filter(\.state.manager).map(\.host)
         let missing = goal.members.filter { seen[$0.host]?.member == nil }.map(\.host)
         return Failure(
             .refused,

@@ -94,14 +94,14 @@ package struct CloudflareAccess: Sendable {
         guard !goal.isLeaving else { return [] }
         guard let tunnel = state.tunnel, state.secretAge == 0 else { return hosts.reachable }
         let resources = TunnelSystem.connector(token: token(goal, tunnel))
-        let (areRight, _) = await hosts.each { host in try await changes(of: resources, on: host, hosts).isEmpty }
+        let areRight = await hosts.each { host in try await changes(of: resources, on: host, hosts).isEmpty }.byHost
         return hosts.reachable.filter { areRight[$0] != true }
     }
 
     /// Connectors that no host of the estate has; nobody knows while a host does not answer.
     private func strangers(_ state: TunnelState, _ goal: TunnelGoal, _ hosts: any HostAccess) async -> [String] {
         guard state.unconnected.isEmpty, !state.connectors.isEmpty, !goal.isLeaving, goal.only == nil else { return [] }
-        let (own, _) = await hosts.each { host in try await status(of: host, hosts)?.connector }
+        let own = await hosts.each { host in try await status(of: host, hosts)?.connector }.byHost
         let known = Set(own.values.compactMap(\.self))
         return known.count == goal.hosts.count ? state.connectors.filter { !known.contains($0) } : []
     }
@@ -114,9 +114,9 @@ package struct CloudflareAccess: Sendable {
     {
         let observed = try await hosts.observe(resources, on: host)
         let items = resources.map { Item(TunnelSystem.name, $0) }
-        let (steps, failures, _) = Planner.steps(for: items, observed: observed, host: host, stage: 0)
-        if let failure = failures.first { throw failure }
-        return steps
+        let planned = Planner.steps(for: items, observed: observed, host: host, stage: 0)
+        if let failure = planned.failures.first { throw failure }
+        return planned.steps
     }
 
     private func token(_ goal: TunnelGoal, _ tunnel: Cloudflare.Tunnel) -> Secret {
@@ -253,9 +253,9 @@ extension CloudflareAccess {
             guard (last?.connections ?? 0) == 0 else { return }
             try await ContinuousClock().sleep(for: pause)
         }
-        let (others, _) = await work.hosts.each(goal.hosts.filter { $0 != host }) { other in
+        let others = await work.hosts.each(goal.hosts.filter { $0 != host }) { other in
             try await status(of: other, work.hosts)?.connections ?? 0
-        }
+        }.byHost
         let connected = others.filter { $0.value > 0 }.keys.sorted().joined(separator: " and ")
         let failure = Failure(
             .timeout,

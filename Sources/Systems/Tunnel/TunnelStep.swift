@@ -63,7 +63,7 @@ package struct TunnelStep: ClusterStep {
         return actions
     }
 
-    private func names(_ state: TunnelState) -> ([TunnelAction], [Failure]) {
+    private func names(_ state: TunnelState) -> (actions: [TunnelAction], refusals: [Failure]) {
         var actions: [TunnelAction] = []
         var refusals: [Failure] = []
         // A stack that is deployed before its estate has a tunnel gets its names with the next `trivet apply`.

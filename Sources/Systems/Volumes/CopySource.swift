@@ -29,8 +29,13 @@ package enum CopySource: Sendable, Equatable {
         self = estate.host(named: login).map { .host($0, path) } ?? .elsewhere(login, path)
     }
 
+    package struct HostVolume: Sendable {
+        package var host: Host
+        package var name: String
+    }
+
     /// `HOST:NAME` of a Docker volume.
-    package static func volume(_ text: String, estate: Estate) throws -> (host: Host, name: String) {
+    package static func volume(_ text: String, estate: Estate) throws -> HostVolume {
         let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
         guard parts.count == 2, VolumeName.isValid(parts[1]) else {
             throw Failure(.invalid, "`\(text)` names no volume of a host", next: "--from-volume kestrel:old_data")
@@ -39,7 +44,7 @@ package enum CopySource: Sendable, Equatable {
             let names = estate.hosts.map(\.name).joined(separator: ", ")
             throw Failure(.invalid, "the estate has no host \(parts[0])", next: "one of: \(names)")
         }
-        return (host, parts[1])
+        return HostVolume(host: host, name: parts[1])
     }
 
     package var text: String {
@@ -73,11 +78,18 @@ package struct CopyProgress: Sendable, Equatable {
         left = counts.count > 1 ? counts[1].first : nil
     }
 
+    package struct LineParts: Sendable {
+        package var progress: CopyProgress?
+        package var rest: String?
+    }
+
     /// A line of progress has no end of its own: a complaint comes right behind it.
-    package static func parts(of line: String) -> (progress: CopyProgress?, rest: String?) {
+    package static func parts(of line: String) -> LineParts {
         let complaint = line.firstRange(of: "rsync: ")?.lowerBound
-        guard let progress = CopyProgress(String(line[..<(complaint ?? line.endIndex)])) else { return (nil, line) }
-        return (progress, complaint.map { String(line[$0...]) })
+        guard let progress = CopyProgress(String(line[..<(complaint ?? line.endIndex)])) else {
+            return LineParts(progress: nil, rest: line)
+        }
+        return LineParts(progress: progress, rest: complaint.map { String(line[$0...]) })
     }
 }
 

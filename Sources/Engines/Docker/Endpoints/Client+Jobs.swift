@@ -76,10 +76,17 @@ extension Docker.Client {
         }
     }
 
+    package struct NumberedConfig: Sendable {
+        package var number: Int
+        package var content: [UInt8]
+    }
+
     /// The same of configs whose names end in `_NUMBER`, the highest last.
-    package func numbered(labelled label: String) async throws -> [(number: Int, content: [UInt8])] {
+    package func numbered(labelled label: String) async throws -> [NumberedConfig] {
         try await configs(labelled: label).compactMap { name, content in
-            name.split(separator: "_").last.flatMap { UInt32($0) }.map { (number: Int($0), content: content) }
+            name.split(separator: "_").last.flatMap { UInt32($0) }.map {
+                NumberedConfig(number: Int($0), content: content)
+            }
         }.sorted { $0.number < $1.number }
     }
 

@@ -42,7 +42,7 @@ extension HetznerCloud {
                 addressPrices: addresses.reduce(into: [:]) {
                     $0[$1["location"].text ?? ""] = $1["price_monthly"].gross
                 },
-                image: image.map { ($0.id, $0["disk_size"].whole) }
+                image: image.map { CloudCatalogue.PreparedImage(id: $0.id, disk: $0["disk_size"].whole) }
             )
         }
     }

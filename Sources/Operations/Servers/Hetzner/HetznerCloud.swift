@@ -23,11 +23,11 @@ package struct HetznerCloud: Cloud {
             try await client.wait(
                 for: client.call(.get, "\(path)/actions", query: [("status", "running")])["actions"].items
             )
-            if let (range, address) = order.network, found["private_net"].items.isEmpty {
+            if let wanted = order.network, found["private_net"].items.isEmpty {
                 try await act(
                     path,
                     "attach_to_network",
-                    ["network": network(range, at: order.location)["id"], "ip": .string(address)]
+                    ["network": network(wanted.range, at: order.location)["id"], "ip": .string(wanted.address)]
                 )
             }
             let present = try await server(found.id).volumes.count

@@ -19,12 +19,21 @@ package enum GrafanaFiles {
         "configs": .object(configs.reduce(into: [:]) { $0[$1.name] = ["file": .string("./\($1.name)")] }),
     ]
 
+    private struct Config {
+        var name: String
+        var target: String
+        var content: JSONValue
+    }
+
     /// What lies where in the container.
-    private static let configs: [(name: String, target: String, content: JSONValue)] =
+    private static let configs: [Config] =
         [
-            ("sources", "/etc/grafana/provisioning/datasources/trivet.yaml", sources),
-            ("folder", "/etc/grafana/provisioning/dashboards/trivet.yaml", folder),
-        ] + Dashboards.all.map { ($0.name, "/etc/grafana/dashboards/\($0.name).json", dashboard($0)) }
+            Config(name: "sources", target: "/etc/grafana/provisioning/datasources/trivet.yaml", content: sources),
+            Config(name: "folder", target: "/etc/grafana/provisioning/dashboards/trivet.yaml", content: folder),
+        ]
+        + Dashboards.all.map {
+            Config(name: $0.name, target: "/etc/grafana/dashboards/\($0.name).json", content: dashboard($0))
+        }
 
     private static let health = "http://127.0.0.1:3000/api/health"
 

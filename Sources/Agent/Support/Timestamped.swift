@@ -1,0 +1,7 @@
+/// A cached value and the time at which it was read.
+struct Timestamped<Value: Sendable>: Sendable {
+    var at = ContinuousClock.now
+    var value: Value
+
+    var age: Duration { .now - at }
+}
