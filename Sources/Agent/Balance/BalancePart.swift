@@ -11,8 +11,15 @@ internal import Platform
 internal import ServiceLifecycle
 internal import Systems
 
-/// Moves tasks back after a host has returned, and warns of memory that a failure would lack; on the Swarm's leader.
+/// Moves tasks back after a host has returned, and warns if a host's failure would leave too little memory.
+/// Only the Swarm's leader does this.
 struct BalancePart: AgentPart, Service {
+    private static let checkInterval = Duration.seconds(5)
+    /// The pause while the estate is unsettled or an apply is running.
+    private static let busyPause = Duration.seconds(20)
+    private static let moveTimeoutMinutes = 5
+    private static let secondsPerDay = 86_400.0
+
     let system = SystemName("balance")
     let context: AgentContext
     let store: UpdateStore
@@ -44,7 +51,7 @@ struct BalancePart: AgentPart, Service {
             let time = Stopwatch()
             var schedule = BalanceSchedule(delay: context.settings.rebalance.map { .seconds($0) })
             await context.leader.run("rebalancing") {
-                try await Beat.wait(.seconds(5))
+                try await Beat.wait(Self.checkInterval)
                 if let hosts = await usableHosts() { schedule.observe(usable: hosts, now: time.now()) }
             } leading: {
                 await endAbandonedMoves()
@@ -74,8 +81,9 @@ struct BalancePart: AgentPart, Service {
         let balance = try await balance(of: status)
         schedule.didCheck(now: time.now())
         guard work == .rebalance else { return }
-        if status.gate != nil || !status.unsettled.isEmpty || ApplyLock.holder != nil {
-            try await time.sleep(.seconds(20))
+        let isBusy = status.gate != nil || !status.unsettled.isEmpty || ApplyLock.holder != nil
+        if isBusy {
+            try await time.sleep(Self.busyPause)
         } else if let move = balance.plan(isAsked: false).moves.first {
             try await perform(move)
         } else {
@@ -88,39 +96,48 @@ struct BalancePart: AgentPart, Service {
     }
 
     private func balance(of status: EstateStatus) async throws -> Balance {
-        let running = try await agent.get(SwarmAPI.estateContainers).containers.filter {
-            $0.state == .running && !$0.service.isEmpty
+        let running = try await agent.get(SwarmAPI.estateContainers).containers.filter { container in
+            container.state == .running && !container.service.isEmpty
         }
-        let containers = Dictionary(grouping: running) { $0.stack.isEmpty ? $0.service : "\($0.stack)_\($0.service)" }
+        let containers = Dictionary(grouping: running) { container in
+            container.stack.isEmpty ? container.service : "\(container.stack)_\(container.service)"
+        }
         let nodes = try await context.docker.nodes().filter { $0.isReady && $0.spec?.availability == .active }
         let all = try await context.docker.services()
         let moved = try await store.read().moved
         let peaks = await peaks()
-        let memory = status.hosts.filter { nodes.map(\.name).contains($0.name) }.reduce(into: [String: Int]()) {
-            memory,
-            host in
-            let tasks = running.filter { $0.host == host.name }.reduce(0.0) { $0 + Double($1.memory ?? 0) }
-            memory[host.name] = host.memory.map { Int(clamping: max(0, Double($0.total) - Double($0.used) + tasks)) }
-        }
-        let services = all.compactMap { one in
-            containers[one.spec.name].map {
-                var service = Balance.Service(
-                    one,
-                    among: all,
-                    nodes: nodes,
-                    containers: $0,
-                    peak: peaks[one.spec.name] ?? 0,
-                    volumes: try? volumes.config()
-                )
-                service.hasMovedToday = moved[service.name].map { abs($0.timeIntervalSinceNow) < 86_400 } ?? false
-                return service
-            }
+        let usable = status.hosts.filter { nodes.map(\.name).contains($0.name) }
+        let memory = Self.memoryForTasks(on: usable, running: running)
+        let services = all.compactMap { deployed -> Balance.Service? in
+            let name = deployed.spec.name
+            guard let own = containers[name] else { return nil }
+            var service = Balance.Service(
+                deployed,
+                among: all,
+                nodes: nodes,
+                containers: own,
+                peak: peaks[name] ?? 0,
+                volumes: try? volumes.config()
+            )
+            service.hasMovedToday = moved[name].map { abs($0.timeIntervalSinceNow) < Self.secondsPerDay } ?? false
+            return service
         }
         let balance = Balance(memory: memory, services: services)
         warnings.put(balance.warnings)
         return balance
     }
 
+    /// Returns each host's free memory plus the memory that its tasks use now, in bytes.
+    private static func memoryForTasks(on hosts: [HostStatus], running: [ContainerStatus]) -> [String: Int] {
+        hosts.reduce(into: [:]) { available, host in
+            let usedByTasks = running.filter { $0.host == host.name }.map { Double($0.memory ?? 0) }.reduce(0, +)
+            available[host.name] = host.memory.map { memory in
+                Int(clamping: max(0, Double(memory.total) - Double(memory.used) + usedByTasks))
+            }
+        }
+    }
+
+    /// The highest memory use of each service within the last day, in bytes.
     private func peaks() async -> [String: Int] {
         let servers = (context.settings.prometheuses ?? []).map {
             Prometheus.Client(http: context.http, address: $0, port: MonitoringSystem.prometheusPort)
@@ -128,7 +145,9 @@ struct BalancePart: AgentPart, Service {
         let samples = await firstAnswer(of: servers) {
             try await $0.query("max_over_time(sum by (service) (trivet_service_memory_bytes)[1d:10m])")
         }.answer
-        return (samples ?? []).reduce(into: [:]) { $0[$1.labels["service"] ?? ""] = Int(clamping: $1.value) }
+        return (samples ?? []).reduce(into: [:]) { peaks, sample in
+            peaks[sample.labels["service"] ?? ""] = Int(clamping: sample.value)
+        }
     }
 
     private func perform(_ move: Balance.Move) async throws {
@@ -152,6 +171,11 @@ struct BalancePart: AgentPart, Service {
         )
     }
 
+    /// Waits until the moved tasks are serving.
+    ///
+    /// - Parameters:
+    ///   - from: the node IDs of the host that the tasks leave.
+    ///   - known: the service's tasks before the move.
     private func follow(_ move: Balance.Move, from: [String], known: [Docker.Task]) async throws {
         func failure(_ words: String) -> Planning.Failure {
             Planning.Failure(
@@ -162,7 +186,8 @@ struct BalancePart: AgentPart, Service {
             )
         }
         let wanted = known.count(where: \.isServing) + (move.way == .oneMore ? 1 : 0)
-        try await Stopwatch().poll(within: .seconds(300), every: .milliseconds(500)) { () -> PollResult<Void> in
+        try await Stopwatch().poll(within: .seconds(Self.moveTimeoutMinutes * 60), every: .milliseconds(500)) {
+            () -> PollResult<Void> in
             guard context.suspects.current.isEmpty else { throw failure("a host does not answer") }
             let tasks = try await context.docker.tasks(filters: ["service": [move.service]])
             let new = tasks.filter { task in !known.contains { $0.id == task.id } }
@@ -170,19 +195,19 @@ struct BalancePart: AgentPart, Service {
                 throw failure(task.problem ?? "its new task failed")
             }
             let serving = tasks.filter(\.isServing)
-            return serving.count >= wanted
-                && (move.way == .oneMore || !serving.contains { from.contains($0.node ?? "") })
-                ? .done(()) : .waiting(nil)
+            let hasLeft = !serving.contains { from.contains($0.node ?? "") }
+            let isDone = serving.count >= wanted && (move.way == .oneMore || hasLeft)
+            return isDone ? .done(()) : .waiting(nil)
         } late: { _ in
-            throw failure("its new task did not start within 5 min")
+            throw failure("its new task did not start within \(Self.moveTimeoutMinutes) min")
         }
     }
 
-    /// Swarm's rollback or a deployment may have done it already.
+    /// Removes a move's temporary changes from a service, unless a rollback or a deployment has done so already.
     private func end(_ service: String) async throws {
         guard try await context.docker.service(service).spec.labels?[Labels.balancing] != nil else { return }
         try await context.docker.change(service: service, Balance.Move.end)
-        // Once more, so that no rollback leads to the move's constraint.
+        // An empty update replaces the previous spec, so that a rollback cannot restore the move's constraint.
         try await context.docker.change(service: service) { _ in }
     }
 }

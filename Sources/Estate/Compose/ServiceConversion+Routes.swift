@@ -1,12 +1,12 @@
 import Escaping
 
-/// A site that another proxy would serve: the service would run and nobody reach it.
+/// A site that a Compose file configures for another proxy. Without a route, nobody could reach the service.
 package struct ForeignRoute: Sendable, Hashable {
     package var service: String
-    /// Nil where the other proxy would take the one that the image exposes.
+    /// Nil if the other proxy would use the port that the image exposes.
     package var port: Int?
     package var hostName: String?
-    /// What the other proxy does and a route does not, such as a login.
+    /// A warning about a feature of the other proxy that a route lacks, such as a login.
     package var caution: String?
 
     package init(service: String, port: Int? = nil, hostName: String? = nil, caution: String? = nil) {
@@ -19,6 +19,8 @@ package struct ForeignRoute: Sendable, Hashable {
 
 /// Reads the labels of Traefik and Caddy, and the variables of nginx-proxy.
 extension ServiceConversion {
+    private static let sshPort = 22
+
     package var foreignRoutes: [ForeignRoute] {
         let usualPort = likelyPort
         return (traefik + caddy + nginx).map { site in
@@ -28,12 +30,12 @@ extension ServiceConversion {
         }.unique
     }
 
-    /// The first port that the file says it listens on.
+    /// The first port, other than SSH's, that the service exposes or publishes.
     package var likelyPort: Int? {
         let exposed = (cursor.node["expose"]?.items ?? []).compactMap {
             Names.port(String($0.text?.bytes(before: "/") ?? ""))
         }
-        return (exposed + ports.filter { $0.transport == "tcp" }.map(\.target)).first { $0 != 22 }
+        return (exposed + ports.filter { $0.transport == "tcp" }.map(\.target)).first { $0 != Self.sshPort }
     }
 
     func noteForeignRoutes(_ mapping: MappingCursor) {
@@ -41,7 +43,9 @@ extension ServiceConversion {
             route.hostName == nil ? routes.isEmpty : !stack.spec.routes.contains { $0.hostName == route.hostName }
         }
         guard !missing.isEmpty else { return }
-        let lines = missing.map { "\($0.hostName ?? "NAME"): \(name):\($0.port.map(String.init) ?? "PORT")" }.unique
+        let lines = missing.map { route in
+            "\(route.hostName ?? "NAME"): \(name):\(route.port.map(String.init) ?? "PORT")"
+        }.unique
         let place =
             nginx.isEmpty ? mapping["deploy"]?.mappingValue("labels") ?? mapping["labels"] : mapping["environment"]
         let text =
@@ -49,25 +53,27 @@ extension ServiceConversion {
         (place ?? cursor).note(([text] + missing.compactMap(\.caution).unique).joined(separator: "; "))
     }
 
-    /// The names of the external networks that it is on for the sake of a proxy.
+    /// The names of the external networks that the service joins only so that a proxy can reach it.
     var proxyNetworks: [String] {
         let external = usedNetworks.filter { parts.networks[$0]?["external"] != nil }
         let nameOf = { (key: String) in self.parts.networks[key]?["name"]?.text ?? key }
         guard !external.isEmpty, !routes.isEmpty || !foreignRoutes.isEmpty else { return [] }
         if let named = labels["traefik.docker.network"] ?? labels["traefik.swarm.network"] {
-            return external.filter { named == $0 || named == nameOf($0) }.map(nameOf)
+            return external.filter { key in named == key || named == nameOf(key) }.map(nameOf)
         }
-        let words = [
+        let proxyWords = [
             "proxy", "traefik", "caddy", "nginx", "web", "public", "front", "edge", "ingress", "dokploy", "coolify",
         ]
         let isOnly = external.count == 1 && !foreignRoutes.isEmpty
-        return external.map(nameOf).filter { name in isOnly || words.contains(where: name.lowercased().containsBytes) }
+        return external.map(nameOf).filter { name in
+            isOnly || proxyWords.contains(where: name.lowercased().containsBytes)
+        }
     }
 
+    /// The labels of the container and of the service, with their keys in lower case.
     private var labels: [String: String] {
-        ((output["labels"]?.entries ?? []) + (deploy["labels"]?.entries ?? [])).reduce(into: [:]) {
-            $0[$1.key.lowercased()] = $1.value.text
-        }
+        let entries = (output["labels"]?.entries ?? []) + (deploy["labels"]?.entries ?? [])
+        return entries.reduce(into: [:]) { labels, entry in labels[entry.key.lowercased()] = entry.value.text }
     }
 
     private func sites(_ names: some StringProtocol, port: String?, hasLogin: Bool, hasPath: Bool) -> [ForeignRoute] {
@@ -75,30 +81,33 @@ extension ServiceConversion {
             (word.splitBytes(at: "://").last ?? "").bytes(before: "/").bytes(before: ":")
         }.filter(Names.isHostName)
         let caution =
-            hasLogin
-            ? "the other proxy restricts who gets in, and a route lets everybody in"
-            : hasPath ? "the other proxy sends some paths there, and a route sends all" : nil
-        return (hosts.isEmpty ? [nil] : hosts.map(Optional.some)).map {
-            ForeignRoute(service: name, port: port.flatMap(Names.port), hostName: $0, caution: caution)
+            Self.caution(hasLogin: hasLogin, hasPath: hasPath)
+        let hostNames: [String?] = hosts.isEmpty ? [nil] : hosts
+        return hostNames.map { hostName in
+            ForeignRoute(service: name, port: port.flatMap(Names.port), hostName: hostName, caution: caution)
         }
     }
 
-    private static func restricts(_ text: String) -> Bool {
+    private static func caution(hasLogin: Bool, hasPath: Bool) -> String? {
+        if hasLogin { return "the other proxy restricts who gets in, and a route lets everybody in" }
+        return hasPath ? "the other proxy sends some paths there, and a route sends all" : nil
+    }
+
+    private static func suggestsAccessControl(_ text: String) -> Bool {
         ["auth", "whitelist", "allowlist", "sso", "oidc", "remote_ip"].contains { text.lowercased().contains($0) }
     }
 
-    /// ``Host(`a`) || Host(`b`, `c`)``, and `Host:a,b` of its first version.
     private var traefik: [ForeignRoute] {
-        let all = labels.filter {
-            $0.key.hasPrefix("traefik.") && !$0.key.hasPrefix("traefik.tcp.") && !$0.key.hasPrefix("traefik.udp.")
+        let all = labels.filter { key, _ in
+            key.hasPrefix("traefik.") && !key.hasPrefix("traefik.tcp.") && !key.hasPrefix("traefik.udp.")
         }
         guard all["traefik.enable"]?.lowercased() != "false" else { return [] }
         let sorted = all.sorted { $0.key < $1.key }
         let anyPort = sorted.first { $0.key.hasSuffix(".port") }?.value
         let hasLogin = all.contains { key, value in
             key.hasSuffix(".middlewares")
-                ? Self.restricts(value)
-                : (key.contains(".middlewares.") || key.contains(".frontend.")) && Self.restricts(key)
+                ? Self.suggestsAccessControl(value)
+                : (key.contains(".middlewares.") || key.contains(".frontend.")) && Self.suggestsAccessControl(key)
         }
         let rules = sorted.filter { $0.key.hasSuffix(".rule") }
         guard !rules.isEmpty || all["traefik.enable"] == nil else {
@@ -106,33 +115,43 @@ extension ServiceConversion {
         }
         return rules.flatMap { key, rule -> [ForeignRoute] in
             let service = all["\(key.dropLast("rule".count))service"]?.lowercased() ?? ""
-            // Traefik's own pages.
+            // Internal services are Traefik's own pages, such as its dashboard.
             guard !service.hasSuffix("@internal") else { return [] }
-            let names = " \(rule)".replacingBytes("Host:", with: "Host(").split(separator: "Host(").dropFirst().map {
-                $0.prefix { $0 != ")" && $0 != ";" }
+            let withoutProvider = service.prefix { $0 != "@" }
+            let servicePort = all["traefik.http.services.\(withoutProvider).loadbalancer.server.port"]
+            let frontendPort = all[key.replacingBytes("frontend.rule", with: "port")].flatMap { text in
+                Int(text) == nil ? nil : text
             }
-            let port =
-                all["traefik.http.services.\(service.prefix { $0 != "@" }).loadbalancer.server.port"]
-                ?? all[key.replacingBytes("frontend.rule", with: "port")].flatMap { Int($0) == nil ? nil : $0 }
             return sites(
-                names.joined(separator: ","),
-                port: port ?? anyPort,
+                Self.hostArguments(ofTraefikRule: rule),
+                port: servicePort ?? frontendPort ?? anyPort,
                 hasLogin: hasLogin,
                 hasPath: rule.contains("Path")
             )
         }
     }
 
-    /// `caddy: a.example` and `caddy.reverse_proxy: "{{upstreams 80}}"`, or `caddy_1` and so on.
+    /// Joins the host names of a rule such as ``Host(`a`) || Host(`b`, `c`)``, or `Host:a,b` in Traefik 1.
+    private static func hostArguments(ofTraefikRule rule: String) -> String {
+        // The leading space ensures that the first piece is always the text before the first matcher.
+        let matchers = " \(rule)".replacingBytes("Host:", with: "Host(").split(separator: "Host(").dropFirst()
+        return matchers.map { matcher in matcher.prefix { $0 != ")" && $0 != ";" } }.joined(separator: ",")
+    }
+
+    /// Reads `caddy: a.example` and `caddy.reverse_proxy: "{{upstreams 80}}"`, or `caddy_1` and so on.
     private var caddy: [ForeignRoute] {
         let all = labels.sorted { $0.key < $1.key }
         let bySite = Dictionary(grouping: all) { $0.key.bytes(before: ".") }
-        return all.filter { $0.key == "caddy" || $0.key.hasPrefix("caddy_") && Int($0.key.dropFirst(6)) != nil }.flatMap
-        { key, names -> [ForeignRoute] in
+        let siteLabels = all.filter { key, _ in
+            key == "caddy" || (key.hasPrefix("caddy_") && Int(key.dropFirst("caddy_".count)) != nil)
+        }
+        return siteLabels.flatMap { key, names -> [ForeignRoute] in
             let own = bySite[key, default: []].filter { $0.key != key }
             guard let proxy = own.first(where: { $0.key.contains("reverse_proxy") }) else { return [] }
             let port = proxy.value.split { " :}".contains($0) }.last { Int($0) != nil } ?? "80"
-            let hasLogin = own.contains { Self.restricts($0.key.hasSuffix("import") ? $0.value : $0.key) }
+            let hasLogin = own.contains { directive, value in
+                Self.suggestsAccessControl(directive.hasSuffix("import") ? value : directive)
+            }
             return sites(
                 names,
                 port: String(port),

@@ -1,96 +1,23 @@
 import Estate
 
-/// Routes, and what a file for one machine needs to run in an estate.
+/// Adapts a Compose file that was written for one machine, so that it runs in an estate.
 extension StackAddition {
-    func takeGivenRoutes() {
-        for route in answers.routes where route.contains("=") {
-            let words = route.split { $0 == "=" || $0 == ":" }.map(String.init)
-            guard words.count == 3, let port = Names.port(words[2]) else {
-                fault("`\(route)` is no route", "write `--route blog.example.org=web:80`")
-                continue
-            }
-            spec.routes.append(Route(hostName: words[0].lowercased(), service: words[1], port: port))
-        }
-        answers.routes.removeAll { $0.contains("=") }
-    }
-
-    /// Gives a site a route, if the operator names one.
-    @discardableResult
-    func name(_ site: ForeignRoute) -> String? {
-        guard catalogueFaults.spend(1, of: .additions, at: nil) else { return nil }
-        if let known = spec.routes.first(where: { $0.service == site.service && $0.port == site.port ?? $0.port }),
-            site.hostName == nil
-        {
-            return known.hostName
-        }
-        let target = "\(site.service):\(site.port ?? 80)"
-        // Nobody opens by a slip what another proxy protects.
-        let usual = site.caution == nil ? site.hostName : nil
-        let question =
-            "\(site.caution.map { "Careful: \($0). " } ?? "")Host name for \(target) (Enter for \(usual ?? "none")):"
-        let answer =
-            answers.routes.isEmpty
-            ? answers.ask(Question(text: question)).filter { !$0.isWhitespace } : answers.routes.removeFirst()
-        let name = answer.isEmpty ? usual : answer.lowercased()
-        if let caution = site.caution { remarks.append("\(target): \(caution)") }
-        guard let name, !spec.routes.contains(where: { $0.hostName == name }) else {
-            remarks.append("\(target) has no route: `routes: { \(site.hostName ?? "NAME"): \(target) }` gives it one")
-            return nil
-        }
-        spec.routes.append(Route(hostName: name, service: site.service, port: site.port ?? 80))
-        return name
-    }
-
-    /// For a variable that holds the name of a site; where that has no route, the stack's first one.
-    func hostName(_ own: String? = nil) -> String {
-        if let name = own ?? spec.routes.first?.hostName ?? answers.routes.first { return name }
-        fault(
-            "the application must know its host name",
-            "add `--route NAME`, such as `--route \(spec.name).example.org`"
-        )
-        return "example.org"
-    }
-
-    func findRoutes(_ services: [ServiceConversion]) {
-        let others: Set = [21, 25, 53, 110, 143, 465, 587, 993, 1883, 3306, 5432, 5672, 6379, 11211, 27017]
-        let served = services.filter { !$0.usedNetworks.contains("host") }
-        var sites = served.flatMap(\.foreignRoutes).filter { site in
-            !spec.routes.contains { $0.service == site.service }
-        }
-        if sites.isEmpty, spec.routes.isEmpty {
-            sites = served.compactMap { service in
-                service.likelyPort.flatMap { others.contains($0) ? nil : ForeignRoute(service: service.name, port: $0) }
-            }
-            // An application before its helpers.
-            let needed = Set(services.flatMap(\.needs).map(\.service))
-            sites = sites.filter { !needed.contains($0.service) } + sites.filter { needed.contains($0.service) }
-        }
-        for site in sites { name(site) }
-        for name in answers.routes {
-            guard let first = spec.routes.first else {
-                remarks.append("no port is known for \(name): write `routes: { \(name): SERVICE:PORT }`")
-                continue
-            }
-            spec.routes.append(Route(hostName: name.lowercased(), service: first.service, port: first.port))
-        }
-    }
-
     func declareVolumes(_ services: [ServiceConversion]) {
         for name in services.flatMap(\.undeclaredVolumes) { changes.set(["volumes", name], to: .mapping([])) }
-        // A new stack has no files on one host yet.
-        for (name, volume) in (services.first?.parts.volumes.rendered ?? [:]).sorted(by: { $0.key < $1.key })
+        // A new stack has no data on any host yet, so its local volumes can use Trivet's driver.
+        let declared = services.first?.parts.volumes.rendered ?? [:]
+        for (name, volume) in declared.sorted(by: { $0.key < $1.key })
         where volume["driver"]?.text == "local" && volume["driver_opts"] == nil {
             changes.set(["volumes", name, "driver"], to: .text(StackConversion.driver))
         }
     }
 
     func adjust(_ services: [ServiceConversion]) {
-        let allowsEmpty = services.flatMap { $0.output["environment"]?.entries ?? [] }.contains {
-            $0.key.contains("ALLOW_EMPTY") || $0.key.hasSuffix("AUTH_METHOD")
-        }
+        let variables = services.flatMap { $0.output["environment"]?.entries ?? [] }.map(\.key)
+        let allowsEmpty = variables.contains { name in name.contains("ALLOW_EMPTY") || name.hasSuffix("AUTH_METHOD") }
         for service in services {
             dropPorts(of: service)
-            // Debian 13 has no such file.
+            // Debian 13 has no /etc/timezone to mount.
             if let target = service.mounts.first(where: { $0["source"]?.text == "/etc/timezone" })?["target"]?.text {
                 addMount("/dev/null:\(target):ro", to: service)
             }
@@ -105,21 +32,21 @@ extension StackAddition {
         changes.set(["services", service.name, "volumes"], to: .list(earlier + [.text(mount)]))
     }
 
-    /// A route takes the place of a fixed port, and the engines keep theirs.
+    /// Stops publishing ports that a route replaces or that one of the estate's engines uses.
     func dropPorts(of service: ServiceConversion) {
         guard !service.usedNetworks.contains("host") || service.ports.isEmpty else {
             return changes.set(["services", service.name, "ports"], to: .tagged(.reset, .list([])))
         }
         let dropped = service.published.filter { port in
-            estate.owner(of: port.onHost) != nil
-                || port.transport == "tcp" && service.routes.contains { $0.port == port.target }
+            let hasRoute = port.transport == "tcp" && service.routes.contains { $0.port == port.target }
+            return hasRoute || estate.owner(of: port.onHost) != nil
         }
         guard !dropped.isEmpty else { return }
         let gone = Set(dropped.map(\.onHost.description))
         let kept = service.published.filter { !gone.contains($0.onHost.description) }
         changes.set(
             ["services", service.name, "ports"],
-            to: .tagged(.override, .texts(kept.map { "\($0.published):\($0.target)/\($0.transport)" }))
+            to: .tagged(.override, .texts(kept.map { port in "\(port.published):\(port.target)/\(port.transport)" }))
         )
         for port in dropped where !service.routes.contains(where: { $0.port == port.target }) {
             remarks.append(
@@ -142,7 +69,7 @@ extension StackAddition {
         }
     }
 
-    /// On one machine services share a volume without a word.
+    /// Marks volumes that several tasks use as not exclusive. On one machine, sharing needs no declaration.
     func shareVolumes(_ services: [ServiceConversion]) {
         var holders: [String: [ServiceConversion]] = [:]
         for service in services where !service.isJob {
@@ -150,9 +77,10 @@ extension StackAddition {
         }
         for (name, users) in holders.sorted(by: { $0.key < $1.key }) {
             let isCeph = estate.storage.engine == .ceph
-            guard users.count > 1 && isCeph || users.contains(where: { $0.replicas.map { $0 > 1 } ?? isCeph }) else {
-                continue
-            }
+            let isSharedByServices = users.count > 1 && isCeph
+            // A global service has no replica count. Its tasks share a volume only on Ceph.
+            let isSharedByReplicas = users.contains { user in user.replicas.map { $0 > 1 } ?? isCeph }
+            guard isSharedByServices || isSharedByReplicas else { continue }
             var volume = VolumeSpec(name: name)
             volume.exclusive = false
             spec.volumes.append(volume)

@@ -2,29 +2,10 @@ internal import Escaping
 package import Estate
 internal import FoundationEssentials
 
-/// What an old server adds to an estate's directory. Pure; an application that cannot move is only told of.
+/// Computes the files and secrets that an old server's applications add to an estate, without writing them.
+/// An application that cannot move is only reported.
 package struct Adoption: Sendable {
-    package struct Entry: Sendable, Codable {
-        package var name: String
-        package var origin: String
-        package var routes: [String]
-        package var bytes: Int
-        /// Seconds, about.
-        package var outage: Int
-        package var moves: [String]
-        package var decisions: [String]
-        /// Why it was not added.
-        package var obstacles: [String]
-
-        func redacted(by known: KnownSecrets) -> Entry {
-            var entry = self
-            entry.origin = known.redacted(origin)
-            entry.moves = moves.map(known.redacted)
-            entry.decisions = decisions.map(known.redacted)
-            entry.obstacles = obstacles.map(known.redacted)
-            return entry
-        }
-    }
+    private static let maximumNameLength = 20
 
     package private(set) var estateText: String
     package private(set) var files: [String: String] = [:]
@@ -46,60 +27,68 @@ package struct Adoption: Sendable {
         let all = Self.applications(of: old, in: estate, login: login)
         let search = KnownSecrets(all, of: old, besides: known)
         for var application in all {
-            let databases = application.logins.map(\.database).unique
             application.spec.from = login
-            application.plan.databases = databases
-            application.plan.accounts = application.logins.map(\.account).unique.filter {
-                old.databases.databases(of: $0).isSubset(of: databases)
-            }
-            application.obstacles += all.filter { $0.name != application.name && $0.obstacles.isEmpty }.compactMap {
-                Self.tie(application, $0)
-            }
-            application.obstacles += application.plan.faults
-            if databases.count > 1 {
-                application.obstacles.append(
-                    "it has several databases, and one is followed at a time; move them by `trivet db load --from`"
-                )
-            }
-            if application.plan.web.isEmpty, !application.spec.routes.isEmpty {
-                application.plan.decisions.append(
-                    "no Apache or nginx forwards its visitors: change its names in the DNS right after the move"
-                )
-            }
+            Self.planDatabases(of: &application, on: old)
+            Self.noteProblems(of: &application, among: all)
             if application.obstacles.isEmpty, estate.stack(named: application.name) == nil {
                 application.obstacles = add(application, to: estate, source, known, search)
             }
-            entries.append(entry(application, old).redacted(by: search))
+            entries.append(Entry(application, on: old, login: login).redacted(by: search))
         }
         rest = remains(of: old, besides: all).map(search.redacted)
     }
 
+    private static func planDatabases(of application: inout Application, on old: OldServer) {
+        let databases = application.logins.map(\.database).unique
+        application.plan.databases = databases
+        // An account that can also use other databases may belong to an application that stays.
+        application.plan.accounts = application.logins.map(\.account).unique.filter { account in
+            old.databases.databases(of: account).isSubset(of: databases)
+        }
+    }
+
+    private static func noteProblems(of application: inout Application, among all: [Application]) {
+        let others = all.filter { other in other.name != application.name && other.obstacles.isEmpty }
+        application.obstacles += others.compactMap { sharedData(application, $0) }
+        application.obstacles += application.plan.faults
+        if application.plan.databases.count > 1 {
+            application.obstacles.append(
+                "it has several databases, and one is followed at a time; move them by `trivet db load --from`"
+            )
+        }
+        if application.plan.web.isEmpty, !application.spec.routes.isEmpty {
+            application.plan.decisions.append(
+                "no Apache or nginx forwards its visitors: change its names in the DNS right after the move"
+            )
+        }
+    }
+
     private static func applications(of old: OldServer, in estate: Estate, login: String) -> [Application] {
         var taken = Set(estate.stacks.filter { $0.from != login }.map(\.name))
-        func name(_ wanted: some StringProtocol) -> String {
-            var name = Paths.slug(String(wanted.lowercased().prefix(20)))
+        func claimName(_ wanted: some StringProtocol) -> String {
+            var name = Paths.slug(String(wanted.lowercased().prefix(maximumNameLength)))
             while !taken.insert(name).inserted { name += "-old" }
             return name
         }
         let groups = Dictionary(grouping: OldService.all(of: old), by: \.group).sorted { $0.key < $1.key }
-        return groups.map { Application(name($0), services: $1, of: old, in: estate) }
-            + OldSite.all(of: old).filter(\.ports.isEmpty).compactMap { site in
-                site.root.map {
-                    Application(
-                        name(site.names[0].trimmingPrefix("www.").prefix { $0 != "." }),
-                        site: site,
-                        root: $0,
-                        of: old,
-                        in: estate
-                    )
-                }
-            }
+        let containers = groups.map { group, services in
+            Application(claimName(group), services: services, of: old, in: estate)
+        }
+        let sites = OldSite.all(of: old).filter(\.ports.isEmpty).compactMap { site -> Application? in
+            guard let root = site.root else { return nil }
+            let firstLabel = site.names[0].trimmingPrefix("www.").prefix { $0 != "." }
+            return Application(claimName(firstLabel), site: site, root: root, of: old, in: estate)
+        }
+        return containers + sites
     }
 
-    /// One would go on writing to what the other has taken along.
-    private static func tie(_ one: Application, _ other: Application) -> String? {
+    /// Returns an obstacle if two applications share files or a database. After one of them has moved, the other
+    /// would keep writing to the old copy.
+    private static func sharedData(_ one: Application, _ other: Application) -> String? {
         let path = one.plan.folders.map(\.path).first { path in
-            other.plan.folders.contains { Paths.isWithin($0.path, path) || Paths.isWithin(path, $0.path) }
+            other.plan.folders.contains { folder in
+                Paths.isWithin(folder.path, path) || Paths.isWithin(path, folder.path)
+            }
         }
         let shared = path ?? one.logins.map(\.database).first(where: other.logins.map(\.database).contains)
         return shared.map {
@@ -107,7 +96,7 @@ package struct Adoption: Sendable {
         }
     }
 
-    /// - Returns: its faults; then nothing is added.
+    /// - Returns: the application's faults. If there are any, nothing is added.
     private mutating func add(
         _ application: Application,
         to estate: Estate,
@@ -131,12 +120,14 @@ package struct Adoption: Sendable {
         guard leaking.isEmpty else {
             return leaking.map { "\($0) would hold a password in plain text; write its stack by hand" }
         }
-        let taken =
-            application.placed.filter { (try? source.read($0)) ?? $1 != $1 }.map(\.key)
-            + application.secrets.filter { known[$0] ?? $1 != $1 }.map { "the secret \($0.key)" }
-        let files = files.merging(application.placed) { $1 }
-        let secrets = secrets.merging(application.secrets) { $1 }
-        let values = known.merging(secrets) { $1 }
+        let conflictingFiles = application.placed.filter { path, content in
+            ((try? source.read(path)) ?? content) != content
+        }
+        let conflictingSecrets = application.secrets.filter { name, value in (known[name] ?? value) != value }
+        let taken = conflictingFiles.map(\.key) + conflictingSecrets.map { "the secret \($0.key)" }
+        let files = files.merging(application.placed) { _, new in new }
+        let secrets = secrets.merging(application.secrets) { _, new in new }
+        let values = known.merging(secrets) { _, new in new }
         let faults = EstateCheck.check(
             estateText: text,
             file: "trivet.yaml",
@@ -150,7 +141,7 @@ package struct Adoption: Sendable {
             self.secrets = secrets
         }
         return taken.sorted().map { "\($0) is there already, with other contents" }
-            + faults.map { "\($0.path): \($0.problem); \($0.remedy)" }
+            + faults.map { fault in "\(fault.path): \(fault.problem); \(fault.remedy)" }
     }
 
     /// - Parameter password: the name of the secret for its database.
@@ -173,36 +164,5 @@ package struct Adoption: Sendable {
             }
         }
         return text
-    }
-
-    private func entry(_ application: Application, _ old: OldServer) -> Entry {
-        let plan = application.plan
-        let sizes = application.plan.folders.compactMap { old.size(of: $0.path) }
-        let rows = plan.databases.compactMap { old.databases.sizes[$0] }.reduce(0, +)
-        let compared = plan.folders.filter(\.isDatabase).compactMap { old.size(of: $0.path)?.bytes }.reduce(rows, +)
-        var moves = zip(plan.folders, sizes).map {
-            "\($0.path) → volume \($0.volume): \(ByteCount.text($1.bytes)) in \($1.files) files"
-        }
-        moves +=
-            plan.databases.map { "the database \($0): \(ByteCount.text(rows))" }
-            + application.spec.routes.map { "the route \($0.hostName)" }
-        moves +=
-            plan.images.keys.sorted().map { "the image \($0)" }
-            + application.jobs.map { "a job, \($0.schedule)" }
-        let findings = old.databases.findings(of: plan.databases).map {
-            "\($0.object): \($0.problem)"
-                + ($0.statement == nil ? "" : "; `trivet db check \(login):\($0.database) --fix`")
-        }
-        return Entry(
-            name: application.name,
-            origin: application.origin,
-            routes: application.spec.routes.map(\.hostName),
-            bytes: sizes.map(\.bytes).reduce(rows, +),
-            outage: (plan.containers.isEmpty && plan.services.isEmpty ? 6 : 15) + sizes.map(\.files).reduce(0, +) / 1000
-                + compared / (80 << 20),
-            moves: moves,
-            decisions: plan.decisions + findings,
-            obstacles: application.obstacles
-        )
     }
 }

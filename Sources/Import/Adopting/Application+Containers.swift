@@ -3,7 +3,8 @@ internal import Escaping
 internal import Estate
 internal import FoundationEssentials
 
-/// Containers become a stack: by their own Compose files where those still say what runs, else by one that is made of what runs.
+/// Turns containers into a stack. Their own Compose files are used if they still match the running containers.
+/// Otherwise, a Compose file is generated.
 extension Application {
     init(_ name: String, services: [OldService], of old: OldServer, in estate: Estate) {
         self.init(name)
@@ -13,19 +14,11 @@ extension Application {
         document["services"] = .mapping([])
         for service in services {
             if let obstacle = service.obstacle { obstacles.append("\(service.name) \(obstacle)") }
-            var keys = YAMLValue.texts(["image": service.image])
-            if let id = service.localImage {
-                let image = "\(estate.registry?.server ?? "")/\(name)/\(Paths.slug(service.name.lowercased())):1"
-                keys["image"] = .text(image)
-                plan.images[image] = id
-            }
-            keys["environment"] = environment(of: service, old, estate)
-            for entry in service.keys.entries { keys[entry.key] = hiding(entry.value) }
-            keys["volumes"] = .texts(mounts(of: service, old))
-            keys["ports"] = .texts(ports(of: service, old))
+            let keys = composeKeys(of: service, old, estate)
             document["services"]?[service.name] = .mapping(keys.entries.filter { !$0.value.isEmpty })
-            attachments(of: service, old, &document)
-            control(service, old)
+            addConfigsAndSecrets(of: service, old, &document)
+            planStop(of: service)
+            addCronJobs(of: service, old)
         }
         for folder in plan.folders {
             document.set(["volumes", String(folder.volume.dropFirst(name.count + 1))], to: .mapping([]))
@@ -49,35 +42,53 @@ extension Application {
         }
     }
 
+    private mutating func composeKeys(of service: OldService, _ old: OldServer, _ estate: Estate) -> YAMLValue {
+        var keys = YAMLValue.texts(["image": service.image])
+        if let id = service.localImage {
+            let image = "\(estate.registry?.server ?? "")/\(name)/\(Paths.slug(service.name.lowercased())):1"
+            keys["image"] = .text(image)
+            plan.images[image] = id
+        }
+        keys["environment"] = environment(of: service, old, estate)
+        for entry in service.keys.entries { keys[entry.key] = hiding(entry.value) }
+        keys["volumes"] = .texts(mounts(of: service, old))
+        keys["ports"] = .texts(ports(of: service, old))
+        routeDiscourse(service)
+        return keys
+    }
+
     private mutating func environment(of service: OldService, _ old: OldServer, _ estate: Estate) -> YAMLValue {
-        let machine = old.lines("host", "addresses").filter { !$0.hasPrefix("127.") } + ["host.docker.internal"]
+        let oldAddresses = old.lines("host", "addresses").filter { !$0.hasPrefix("127.") } + ["host.docker.internal"]
         var values = service.environment
         if service.mounts.contains(where: { $0.target == "/etc/localtime" }), values["TZ"] == nil {
             values["TZ"] = old.lines("host", "zone").first
         }
         for (key, var value) in values.sorted(by: <) {
             let words = value.split { ":/@=;, ".contains($0) }.map(String.init)
-            if let address = words.first(where: machine.contains) {
-                if !logins.isEmpty,
-                    ["DB", "DATABASE", "MYSQL", "MARIA", "DSN"].contains(where: { key.uppercased().contains($0) })
-                {
+            if let address = words.first(where: oldAddresses.contains) {
+                let isDatabaseSetting = ["DB", "DATABASE", "MYSQL", "MARIA", "DSN"].contains {
+                    key.uppercased().contains($0)
+                }
+                if !logins.isEmpty, isDatabaseSetting {
                     value = value.replacingBytes(address, with: estate.network.service)
                 } else {
                     plan.decisions.append("\(service.name): \(key) names the old server; for mail, use a relay")
                 }
             }
-            let isSecret =
-                Self.isSecret(key, value) || logins.contains { $0.password != $0.user && words.contains($0.password) }
+            let hasPassword = logins.contains { login in login.password != login.user && words.contains(login.password)
+            }
+            let isSecret = Self.isSecret(key, value) || hasPassword
             values[key] = isSecret ? "${\(variable(key, holding: value))}" : Escape.dollars(value)
         }
         return .texts(values)
     }
 
-    /// Commands and health checks may have passwords too.
+    /// Replaces the passwords in values such as commands and health checks with references to variables.
     private mutating func hiding(_ value: YAMLValue) -> YAMLValue {
         switch value {
         case .text(let text): return .text(hiding(text))
-        case .mapping(let entries): return entries.reduce(into: value) { $0[$1.key] = hiding($1.value) }
+        case .mapping(let entries):
+            return entries.reduce(into: value) { mapping, entry in mapping[entry.key] = hiding(entry.value) }
         case .list(let items):
             for (option, word) in zip(items, items.dropFirst())
             where ["--requirepass", "--password"].contains(option.text) {
@@ -88,64 +99,42 @@ extension Application {
         }
     }
 
-    /// A short password may be a usual word, and is replaced only beside its variable.
+    private struct SecretVariable {
+        /// A password of up to this length may also be an ordinary word.
+        private static let ambiguousLength = 8
+
+        var name: String
+        var value: String
+
+        /// Replaces the value with a reference. A short value is replaced only alone or beside the variable's name.
+        func hidden(in line: String) -> String {
+            guard value.count > Self.ambiguousLength || line.contains(name) || line == value else { return line }
+            var line = line
+            for spelling in [Escape.dollars(value), value].unique {
+                // Inside a YAML flow collection, a reference with braces would need quotes.
+                for delimiter in [",", "}", " }", "]", " ]"] {
+                    line = line.replacingBytes(spelling + delimiter, with: "$\(name)\(delimiter)")
+                }
+                line = line.replacingBytes(spelling, with: "${\(name)}")
+            }
+            return line
+        }
+    }
+
+    /// Replaces the stack's secrets in a line with references to their variables.
     func hiding(_ line: String) -> String {
-        let known = spec.environment.compactMap { one -> (name: String, value: String)? in
-            if case .secret(let secret) = one.value, let value = secrets[secret.name]?.reveal() {
-                (one.name, value)
-            } else {
-                nil
-            }
+        let variables = spec.environment.compactMap { entry -> SecretVariable? in
+            guard case .secret(let secret) = entry.value, let value = secrets[secret.name]?.reveal() else { return nil }
+            return SecretVariable(name: entry.name, value: value)
         }
-        return known.sorted { $0.value.count > $1.value.count }.reduce(line) { line, secret in
-            guard secret.value.count > 8 || line.contains(secret.name) || line == secret.value else { return line }
-            return [Escape.dollars(secret.value), secret.value].unique.reduce(line) { line, value in
-                // Within YAML's own brackets, braces would need quotes.
-                [",", "}", " }", "]", " ]"].reduce(line) { $0.replacingBytes(value + $1, with: "$\(secret.name)\($1)") }
-                    .replacingBytes(value, with: "${\(secret.name)}")
-            }
-        }
+        let longestFirst = variables.sorted { $0.value.count > $1.value.count }
+        return longestFirst.reduce(line) { line, variable in variable.hidden(in: line) }
     }
 
-    private mutating func mounts(of service: OldService, _ old: OldServer) -> [String] {
-        service.mounts.filter { !["/etc/localtime", "/etc/timezone"].contains($0.target) && service.obstacle == nil }
-            .compactMap { mount in
-                let last = Paths.name(of: mount.target)
-                if old.size(of: mount.path) != nil {
-                    let wanted =
-                        mount.volume.flatMap { $0.count == 64 ? nil : String($0.trimmingPrefix(service.group + "_")) }
-                        ?? last
-                    return
-                        "\(volume(for: mount.path, called: wanted, isDatabase: service.isDatabase)):\(mount.target)\(mount.isReadOnly ? ":ro" : "")"
-                }
-                guard let content = old.files[mount.path], mount.isReadOnly || !FileText.isBinary(content) else {
-                    obstacles.append(
-                        "\(service.name) mounts \(mount.path), which is neither a directory nor a small file of settings"
-                    )
-                    return nil
-                }
-                let file = "\(Paths.slug(service.name))-\(files.count)-\(last)"
-                files[file] = content
-                plan.decisions.append(
-                    "\(mount.path) is the file \(file) here, and read-only; see whether it holds passwords before you commit it"
-                )
-                return "./\(file):\(mount.target):ro"
-            }
-    }
-
-    /// A port behind the web server becomes a route.
+    /// Returns the ports to publish. A port behind the old web server becomes a route instead.
     private mutating func ports(of service: OldService, _ old: OldServer) -> [String] {
         let sites = OldSite.all(of: old)
-        defer {
-            if let name = service.environment["DISCOURSE_HOSTNAME"] {
-                if spec.routes.isEmpty, plan.web.isEmpty {
-                    spec.routes.append(Route(hostName: name, service: service.name, port: 80))
-                }
-                plan.decisions.append(
-                    "its image must be built without the `web.ssl` templates, and holds its passwords; updates stay with the launcher"
-                )
-            }
-        }
+
         return service.ports.compactMap { port in
             let own = sites.filter { $0.ports.first == port.published }
             for site in own {
@@ -166,60 +155,35 @@ extension Application {
         }.unique
     }
 
-    /// The configs and secrets of a Swarm's service.
-    private mutating func attachments(of service: OldService, _ old: OldServer, _ document: inout YAMLValue) {
-        let configs = old.docker("configs")
-        for (kind, key) in [("Config", "configs"), ("Secret", "secrets")] {
-            for use in service.swarm["TaskTemplate"]["ContainerSpec"]["\(kind)s"].items {
-                let name = Paths.slug(use["\(kind)Name"].text ?? "")
-                let target = use["File"]["Name"].text ?? ""
-                if let data = configs.first(where: { $0["ID"] == use["ConfigID"] })?["Spec"]["Data"].text.flatMap({
-                    Data(base64Encoded: $0)
-                }) {
-                    files["config-\(name)"] = FileText.text(of: Array(data))
-                    document.set([key, name, "file"], to: .text("./config-\(name)"))
-                } else if let value = old.found["secret"]?[
-                    "\(service.swarm["Name"].text ?? "")/\(target.trimmingBytePrefix("/run/secrets/"))"
-                ], !FileText.isBinary(value) {
-                    document.set(
-                        [key, name, "environment"],
-                        to: .text(variable(name.uppercased().replacingBytes("-", with: "_"), holding: value))
-                    )
-                } else {
-                    obstacles.append(
-                        "the secret \(name) can be read only as text in /run/secrets of a task on this node"
-                    )
-                }
-                var entry = YAMLValue.texts([
-                    "source": name, "target": target, "uid": use["File"]["UID"].text ?? "0",
-                    "gid": use["File"]["GID"].text ?? "0",
-                ])
-                entry["mode"] = use["File"]["Mode"].integer.map { .number("\($0)") }
-                document.set(
-                    ["services", service.name, key],
-                    to: .list((document["services"]?[service.name]?[key]?.items ?? []) + [entry])
-                )
-            }
+    private mutating func routeDiscourse(_ service: OldService) {
+        guard let hostName = service.environment["DISCOURSE_HOSTNAME"] else { return }
+        if spec.routes.isEmpty, plan.web.isEmpty {
+            spec.routes.append(Route(hostName: hostName, service: service.name, port: 80))
         }
+        plan.decisions.append(
+            "its image must be built without the `web.ssl` templates, and holds its passwords; updates stay with the launcher"
+        )
     }
 
-    /// What stops with it.
-    private mutating func control(_ service: OldService, _ old: OldServer) {
+    /// Records the containers or the Swarm service that the move must stop on the old server.
+    private mutating func planStop(of service: OldService) {
         plan.containers.merge(service.containers) { first, _ in first }
         if service.isDatabase { plan.slow += service.containers.keys.sorted() }
         if let name = service.swarm["Name"].text {
             plan.services[name] = Int(service.swarm["Mode"]["Replicated"]["Replicas"].integer ?? 1)
         }
+    }
+
+    /// Turns the cron lines that run `docker exec` in one of the service's containers into jobs.
+    private mutating func addCronJobs(of service: OldService, _ old: OldServer) {
         for line in CronLine.all(of: old) where line.command.contains("docker exec ") {
-            guard
-                let end = service.containers.keys.lazy.compactMap({ line.command.firstRange(of: " \($0) ")?.upperBound }
-                ).first
-            else { continue }
+            let mentions = service.containers.keys.compactMap { name in line.command.firstRange(of: " \(name) ") }
+            guard let end = mentions.first?.upperBound else { continue }
             let command = String(line.command[end...])
             add(line, to: service.name, script: command)
-            if service.isDatabase || line.command[..<end].contains("-u")
-                || command.contains(where: ">|".contains) && !command.contains("/dev/null")
-            {
+            let choosesUser = line.command[..<end].contains("-u")
+            let redirectsOutput = command.contains(where: ">|".contains) && !command.contains("/dev/null")
+            if service.isDatabase || choosesUser || redirectsOutput {
                 plan.decisions.append(
                     "the job `\(command)` runs in a container of its own, as its service's user, and without the old server's files"
                 )
@@ -227,7 +191,7 @@ extension Application {
         }
     }
 
-    /// As `trivet add` does: routes from labels, the engines' ports, volumes that services share.
+    /// Adapts the stack's routes, published ports and shared volumes in the same way as `trivet add`.
     mutating func fit(to estate: Estate) {
         let addition = StackAddition(fitting: spec, secrets: secrets, to: estate, from: FileSource(placed))
         spec = addition.spec

@@ -5,19 +5,22 @@ internal import Planning
 
 /// The MariaDB or MySQL of an old server.
 package struct OldDatabases: Sendable {
+    /// One fact about the server. The meaning of `object` and `detail` depends on its kind.
     private struct Row {
+        enum Kind: String { case server, size, user, engine, key, sequence, collation, definer, event, setting }
+
         var database: String
-        var kind: String
+        var kind: Kind
         var object: String
         var detail: String
     }
 
-    /// Something that is different in Galera.
+    /// An object or setting that would behave differently in Galera.
     package struct Finding: Sendable, Equatable, Codable {
         package var database: String
         package var object: String
         package var problem: String
-        /// What must run on the old server before a move; nil where nothing must.
+        /// The SQL that must run on the old server before a move, if any.
         package var statement: String?
     }
 
@@ -29,86 +32,108 @@ package struct OldDatabases: Sendable {
         var user: String { String(account.prefix { $0 != "@" }) }
     }
 
+    /// Reported sizes are capped so that sums of them cannot overflow.
+    private static let maximumBytes = 1 << 50
+    private static let maximumPasswordBytes = 128
+
     private let rows: [Row]
 
     init(_ lines: [String]) {
         rows = lines.compactMap { line in
             let fields = line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init)
-            guard fields.count == 4 else { return nil }
-            return Row(database: fields[0], kind: fields[1], object: fields[2], detail: fields[3])
+            guard fields.count == 4, let kind = Row.Kind(rawValue: fields[1]) else { return nil }
+            return Row(database: fields[0], kind: kind, object: fields[2], detail: fields[3])
         }
     }
 
-    /// Nil where none answers root.
-    package var version: String? { rows.first { $0.kind == "server" }?.object }
+    /// Nil if root cannot connect to a database server.
+    package var version: String? { rows.first { $0.kind == .server }?.object }
 
-    /// Whether it can be followed without a restart.
-    package var logsChanges: Bool { rows.contains { $0.kind == "server" && $0.detail == "1" } }
+    /// Whether the binary log and server ID allow replication to start without a restart.
+    package var logsChanges: Bool { rows.contains { $0.kind == .server && $0.detail == "1" } }
 
-    /// In bytes.
+    /// The size of each database, in bytes.
     package var sizes: [String: Int] {
-        rows.filter { $0.kind == "size" }.reduce(into: [:]) {
-            $0[$1.database] = min(1 << 50, max(0, Int($1.detail) ?? 0))
+        rows.filter { $0.kind == .size }.reduce(into: [:]) { sizes, row in
+            sizes[row.database] = min(Self.maximumBytes, max(0, Int(row.detail) ?? 0))
         }
     }
 
-    /// The server keeps hashes. A word of an application's settings that has such a hash is its password, and tells its databases.
+    /// Finds the database logins in an application's settings.
+    ///
+    /// The server stores only hashes, so a password is recognised as a word of the settings that has such a hash.
     func logins(in texts: [String]) -> [Login] {
-        let words = Set(
-            texts
-                + ["'", "\"", " \t=", ":@/;&="].flatMap { marks in
-                    texts.flatMap { $0.split { marks.contains($0) || $0.isNewline }.map(String.init) }
-                }
-        )
-        let hashes = words.filter { $0.utf8.count <= 128 }.reduce(into: [String: String]()) {
-            $0[
-                "*"
-                    + Planning.Digest.hex(
-                        Array(Insecure.SHA1.hash(data: Array(Insecure.SHA1.hash(data: Array($1.utf8)))))
-                    ).uppercased()
-            ] = $1
+        let words = Self.words(in: texts)
+        var wordsByHash: [String: String] = [:]
+        for word in words where word.utf8.count <= Self.maximumPasswordBytes {
+            wordsByHash[Self.nativePasswordHash(of: word)] = word
         }
         let sizes = sizes
-        return rows.filter { $0.kind == "user" && sizes[$0.database] != nil }.compactMap { row in
-            hashes[row.detail].map { Login(database: row.database, account: row.object, password: $0) }
-        }.filter { words.contains($0.user) && words.contains($0.database) }
+        return rows.compactMap { row in
+            guard row.kind == .user, sizes[row.database] != nil, let password = wordsByHash[row.detail] else {
+                return nil
+            }
+            let login = Login(database: row.database, account: row.object, password: password)
+            return words.contains(login.user) && words.contains(login.database) ? login : nil
+        }
+    }
+
+    /// Splits the texts in several ways, because a password may be quoted, assigned or part of a URL.
+    private static func words(in texts: [String]) -> Set<String> {
+        var words = Set(texts)
+        for separators in ["'", "\"", " \t=", ":@/;&="] {
+            for text in texts {
+                words.formUnion(text.split { separators.contains($0) || $0.isNewline }.map(String.init))
+            }
+        }
+        return words
+    }
+
+    /// The hash that `mysql_native_password` stores.
+    private static func nativePasswordHash(of password: String) -> String {
+        let once = Array(Insecure.SHA1.hash(data: Array(password.utf8)))
+        let twice = Array(Insecure.SHA1.hash(data: once))
+        return "*" + Planning.Digest.hex(twice).uppercased()
     }
 
     func databases(of account: String) -> Set<String> {
-        Set(rows.filter { $0.kind == "user" && $0.object == account }.map(\.database))
+        Set(rows.filter { $0.kind == .user && $0.object == account }.map(\.database))
     }
 
     package func findings(of databases: [String]) -> [Finding] {
-        rows.filter { databases.contains($0.database) || $0.database.isEmpty && !databases.isEmpty }.compactMap { row in
+        guard !databases.isEmpty else { return [] }
+        // A row without a database is about the whole server.
+        let relevant = rows.filter { row in row.database.isEmpty || databases.contains(row.database) }
+        return relevant.compactMap { row in
             let name = [row.database, row.object].map(Quote.sqlName).joined(separator: ".")
             func finding(_ problem: String, _ statement: String? = nil) -> Finding {
                 Finding(database: row.database, object: row.object, problem: problem, statement: statement)
             }
             switch row.kind {
-            case "engine":
+            case .engine:
                 return finding(
                     "\(row.detail) has no transactions, so it cannot be dumped while it is written to",
                     "ALTER TABLE \(name) ENGINE=InnoDB;"
                 )
-            case "key":
+            case .key:
                 let key =
                     row.detail == "NULL"
                     ? "trivet_id BIGINT AUTO_INCREMENT PRIMARY KEY INVISIBLE"
                     : "PRIMARY KEY (\(Quote.sqlName(row.detail)))"
                 return finding("Galera needs a primary key", "ALTER TABLE \(name) ADD \(key);")
-            case "sequence": return finding("Galera refuses a sequence with a cache", "ALTER SEQUENCE \(name) NOCACHE;")
-            case "collation":
+            case .sequence: return finding("Galera refuses a sequence with a cache", "ALTER SEQUENCE \(name) NOCACHE;")
+            case .collation:
                 return finding(
                     "MariaDB before 11.4 lacks \(row.detail)",
                     "ALTER TABLE \(name) CONVERT TO CHARACTER SET utf8mb4 COLLATE utf8mb4_unicode_ci;"
                 )
-            case "definer":
+            case .definer:
                 return finding(
                     "its definer \(row.detail) is not here; `move` and `db follow` make it the database's user"
                 )
-            case "event": return finding("no events run here: write it below `jobs:`")
-            case "setting": return finding("it is `\(row.detail)` there, and MariaDB's default here")
-            default: return nil
+            case .event: return finding("no events run here: write it below `jobs:`")
+            case .setting: return finding("it is `\(row.detail)` there, and MariaDB's default here")
+            case .server, .size, .user: return nil
             }
         }
     }

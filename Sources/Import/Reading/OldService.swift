@@ -2,10 +2,10 @@ internal import EngineTypes
 internal import Escaping
 internal import Estate
 
-/// A container of an old server, or a service of its Swarm, in Compose's words: what runs, minus what its image says.
+/// A container or Swarm service of an old server, described by the Compose keys in which it differs from its image.
 struct OldService {
     struct Mount {
-        /// Empty where it lies on another node.
+        /// The path on the old server. It is empty if the mount is on another node.
         var path: String
         var volume: String?
         var target: String
@@ -24,67 +24,84 @@ struct OldService {
     var group: String
     var name: String
     var image: String
-    /// Where no registry has it.
+    /// The image's ID, if the estate cannot pull the image from a registry.
     var localImage: String?
     var environment: [String: String]
+    /// The Compose keys that no other property covers.
     var keys = YAMLValue.mapping([])
     var mounts: [Mount]
     var ports: [Port]
-    /// With their restart policies.
+    /// The restart policy of each container, by the container's name.
     var containers: [String: String] = [:]
     var composeFiles: [String] = []
     /// Privileges that it has although the generated file does not name them.
     var unnamedPrivileges: [Privilege] = []
     /// The keys that it takes from its image. A Compose file may repeat them.
     var defaults = YAMLValue.mapping([])
+    /// The spec of a Swarm service. It is null for a standalone container.
     var swarm = JSONValue.null
-    /// Why no Swarm can run it.
+    /// The reason why the service cannot be moved.
     var obstacle: String?
     var isDatabase = false
 
     static func all(of old: OldServer) -> [OldService] {
         let images = old.docker("images")
-        let running = old.docker("containers").filter {
-            $0["State"]["Running"] == true && $0["Config"]["Labels"]["com.docker.compose.oneoff"] != "True"
+        let running = old.docker("containers").filter { container in
+            container["State"]["Running"] == true
+                && container["Config"]["Labels"]["com.docker.compose.oneoff"] != "True"
         }
         let image = { (container: JSONValue) in images.first { $0["Id"] == container["Image"] } ?? .null }
         let owner = { (container: JSONValue) in container["Config"]["Labels"]["com.docker.swarm.service.name"] }
-        let plain = running.filter { owner($0) == .null }.map { OldService(container: $0, image: image($0)) }.reduce(
-            into: [OldService]()
-        ) { all, next in
-            guard let twin = all.firstIndex(where: { ($0.group, $0.name) == (next.group, next.name) }) else {
-                return all.append(next)
-            }
-            all[twin].containers.merge(next.containers) { first, _ in first }
-            all[twin].keys.set(["deploy", "replicas"], to: .number("\(all[twin].containers.count)"))
+        let standalone = running.filter { owner($0) == .null }.map { container in
+            OldService(container: container, image: image(container))
         }
-        return
-            (plain
-            + old.docker("services").map { service in
-                let tasks = running.filter { owner($0) == service["Spec"]["Name"] }
-                return OldService(service: service["Spec"], tasks: tasks, image: image(tasks.first ?? .null))
-            }).sorted { ($0.group, $0.name) < ($1.group, $1.name) }
+        let inSwarm = old.docker("services").map { service in
+            let tasks = running.filter { owner($0) == service["Spec"]["Name"] }
+            return OldService(service: service["Spec"], tasks: tasks, image: image(tasks.first ?? .null))
+        }
+        return (mergingReplicas(standalone) + inSwarm).sorted { ($0.group, $0.name) < ($1.group, $1.name) }
+    }
+
+    /// Combines the containers of a scaled Compose service into one service with several replicas.
+    private static func mergingReplicas(_ containers: [OldService]) -> [OldService] {
+        var services: [OldService] = []
+        for container in containers {
+            let index = services.firstIndex { service in
+                service.group == container.group && service.name == container.name
+            }
+            guard let index else {
+                services.append(container)
+                continue
+            }
+            services[index].containers.merge(container.containers) { first, _ in first }
+            services[index].keys.set(["deploy", "replicas"], to: .number("\(services[index].containers.count)"))
+        }
+        return services
     }
 
     /// - Parameter tasks: its containers on this node, which know more than its spec.
-    private init(service spec: JSONValue, tasks: [JSONValue], image found: JSONValue) {
+    private init(service spec: JSONValue, tasks: [JSONValue], image inspectedImage: JSONValue) {
         let task = spec["TaskTemplate"]["ContainerSpec"]
         var container =
             tasks.first ?? [
                 "Config": task,
-                "Mounts": .array(task["Mounts"].items.map { ["Type": $0["Type"], "Destination": $0["Target"]] }),
+                "Mounts": .array(
+                    task["Mounts"].items.map { mount in ["Type": mount["Type"], "Destination": mount["Target"]] }
+                ),
             ]
         for (key, name) in [("Entrypoint", "Command"), ("Cmd", "Args"), ("WorkingDir", "Dir")] where tasks.isEmpty {
             container["Config"][key] = task[name]
         }
         container["Config"]["Env"] = task["Env"]
-        container["Config"]["Labels"] = .object(spec["Labels"].members.merging(task["Labels"].members) { $1 })
-        self.init(container: container, image: found)
-        let whole = spec["Name"].text ?? ""
+        container["Config"]["Labels"] = .object(
+            spec["Labels"].members.merging(task["Labels"].members) { _, ofTask in ofTask }
+        )
+        self.init(container: container, image: inspectedImage)
+        let fullName = spec["Name"].text ?? ""
         swarm = spec
         containers = [:]
-        group = spec["Labels"][Labels.stack].text ?? whole
-        name = String(whole.trimmingPrefix(group + "_"))
+        group = spec["Labels"][Labels.stack].text ?? fullName
+        name = String(fullName.trimmingPrefix(group + "_"))
         ports = spec["EndpointSpec"]["Ports"].items.compactMap { port in
             guard let published = port["PublishedPort"].integer else { return nil }
             let suffix = port["Protocol"] == "udp" ? "/udp" : ""

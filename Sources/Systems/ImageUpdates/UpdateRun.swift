@@ -2,7 +2,7 @@ package import EngineTypes
 internal import Estate
 package import FoundationEssentials
 
-/// One update of one unit. Pure: what Swarm shows goes in, the next step comes out, so any leader can continue it.
+/// One update of one unit. The next step depends only on this value and Swarm's state, so any leader can continue it.
 package struct UpdateRun: Sendable, Equatable, Codable {
     /// The parts of the time that tasks get to start, in seconds.
     private enum Timeouts {
@@ -10,6 +10,13 @@ package struct UpdateRun: Sendable, Equatable, Codable {
         static let perJob = 1800.0
         static let perTask = 15.0
     }
+
+    /// After this many tasks have failed or ended, a service counts as broken.
+    private static let endedTasksLimit = 3
+    /// Fewer server errors than this never count against an update.
+    private static let minimumErrors = 3
+    /// In each such span of the trial, the routes may have ``errorsBefore`` server errors.
+    private static let errorAllowanceSeconds = 120.0
 
     package enum Phase: String, Sendable, Codable { case updating, goingBack, over }
 
@@ -28,25 +35,26 @@ package struct UpdateRun: Sendable, Equatable, Codable {
     package var services: [String]
     package var routes: [String]
     package var offer: UpdateMemory.Offer
-    /// As Swarm gets them: either may be a copy.
+    /// The new image as it is given to Swarm. It may be a copy of the offered image.
     package var image: String
+    /// The previous image as it is given to Swarm for a rollback. It may also be a copy.
     package var before: String
     package var began: Date
-    /// Seconds.
+    /// The length of the trial period, in seconds.
     package var trial: Int
     package var isOwn: Bool
     package var mark: RestorePoint?
-    /// The tasks that were there when this phase began.
+    /// The IDs of the tasks that existed when this phase began.
     package var known: [String] = []
-    /// Server errors of its routes in the ten minutes before.
+    /// The number of server errors on the routes in the ten minutes before the update.
     package var errorsBefore = 0
-    /// The routes whose front page was no server error before.
+    /// The routes whose front page responded without a server error before the update.
     package var probed: [String] = []
     package var phase = Phase.updating
-    /// Why it went back.
+    /// The reason for the rollback.
     package var failure: String?
     package var outcome: String?
-    /// Not even the image before runs.
+    /// Whether the previous image failed too after the rollback.
     package var isStranded = false
 
     package init(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer, image: String, before: String, now: Date) {
@@ -61,7 +69,7 @@ package struct UpdateRun: Sendable, Equatable, Codable {
         isOwn = unit.isOwn
     }
 
-    /// What tells the run of a job in this update from others.
+    /// The label that distinguishes a job's run in this update from its other runs.
     package var label: String { "update-\(Int(began.timeIntervalSince1970))" }
 
     package func next(services all: [Docker.Service], tasks: [Docker.Task]) -> Step {
@@ -76,19 +84,13 @@ package struct UpdateRun: Sendable, Equatable, Codable {
     private func forward(_ services: [Docker.Service], _ tasks: [Docker.Task]) -> Step {
         for service in services {
             let name = service.spec.name
-            let new = tasks.filter { $0.service == service.id && $0.image == image && !known.contains($0.id) }
-            if let task = (service.isJob ? new.newest : new).first(where: {
-                [.failed, .rejected].contains($0.status?.state)
-            }) {
-                let words = task.cause == .unhealthy ? "its health check failed" : task.defeat
-                return .failed("\(name): \(words ?? "it failed")", isSure: task.status?.state == .failed)
+            let new = tasks.filter { task in
+                task.service == service.id && task.image == image && !known.contains(task.id)
             }
-            if !service.mayEnd, new.count(where: \.isComplete) >= 3 {
-                return .failed("\(name) ends again and again", isSure: true)
-            }
-            guard service.origin == ImageReference(offer.image),
-                !service.isJob || !new.isEmpty || service.spec.labels?[Labels.run] == label
-            else {
+            if let failed = Self.failedStep(of: service, newTasks: new) { return failed }
+            let hasNewImage = service.origin == ImageReference(offer.image)
+            let isUnstartedJob = service.isJob && new.isEmpty && service.spec.labels?[Labels.run] != label
+            guard hasNewImage, !isUnstartedJob else {
                 guard !new.isEmpty else { return .write(service: name) }
                 return service.isRolledBack ? .failed("\(name) was rolled back", isSure: true) : .overtaken
             }
@@ -97,39 +99,59 @@ package struct UpdateRun: Sendable, Equatable, Codable {
         return .serving
     }
 
-    /// All at once. Jobs do not run again: nothing touches data by itself.
+    private static func failedStep(of service: Docker.Service, newTasks: [Docker.Task]) -> Step? {
+        let name = service.spec.name
+        // A job may be retried, so only its latest attempts count.
+        let decisive = service.isJob ? newTasks.newest : newTasks
+        if let task = decisive.first(where: { [.failed, .rejected].contains($0.status?.state) }) {
+            let reason = task.cause == .unhealthy ? "its health check failed" : task.defeat
+            return .failed("\(name): \(reason ?? "it failed")", isSure: task.status?.state == .failed)
+        }
+        guard !service.mayEnd, newTasks.count(where: \.isComplete) >= endedTasksLimit else { return nil }
+        return .failed("\(name) ends again and again", isSure: true)
+    }
+
+    /// Rolls back all services without waiting in between. Jobs do not run again, because they could change data.
     private func backward(_ services: [Docker.Service], _ tasks: [Docker.Task]) -> Step {
         if let service = services.last(where: { $0.origin == ImageReference(offer.image) || $0.isRolledBack }) {
             return .write(service: service.spec.name)
         }
-        let failed = tasks.filter { $0.status?.state == .failed && $0.image != image && !known.contains($0.id) }
-        if failed.count >= 3 { return .failed(failed[0].defeat ?? "it fails", isSure: true) }
+        let failed = tasks.filter { task in
+            task.status?.state == .failed && task.image != image && !known.contains(task.id)
+        }
+        if failed.count >= Self.endedTasksLimit { return .failed(failed[0].defeat ?? "it fails", isSure: true) }
         return services.first { !Self.isDone($0, tasks) }.map { .wait("\($0.spec.name) goes back") } ?? .serving
     }
 
     private static func isDone(_ service: Docker.Service, _ tasks: [Docker.Task]) -> Bool {
         let own = tasks.filter { $0.service == service.id }
-        let done = own.count {
-            $0.image == service.image && ($0.isComplete && service.mayEnd || $0.isServing && !service.isJob)
+        let done = own.count { task in
+            let hasFinished = task.isComplete && service.mayEnd
+            let isServing = task.isServing && !service.isJob
+            return task.image == service.image && (hasFinished || isServing)
         }
-        return done >= service.tasks?.desired ?? 1 && !own.contains { $0.isServing && $0.image != service.image }
+        let servesOtherImage = own.contains { task in task.isServing && task.image != service.image }
+        return done >= (service.tasks?.desired ?? 1) && !servesOtherImage
     }
 
     /// Seconds after which tasks that still do not run count as failed.
     package func deadline(_ all: [Docker.Service]) -> Double {
-        all.filter { services.contains($0.spec.name) }.reduce(Timeouts.base) { sum, service in
-            let pauses =
-                Double(service.spec.taskTemplate?.containerSpec?.health?.startPeriod ?? 0)
-                + Double(service.spec.update?.delay ?? 0)
-            return sum
-                + (service.isJob
-                    ? Timeouts.perJob : Double(service.tasks?.desired ?? 1) * (pauses / 1e9 + Timeouts.perTask))
-        }
+        all.filter { services.contains($0.spec.name) }.map(Self.secondsToStart).reduce(Timeouts.base, +)
+    }
+
+    private static func secondsToStart(_ service: Docker.Service) -> Double {
+        guard !service.isJob else { return Timeouts.perJob }
+        let startPeriod = Double(service.spec.taskTemplate?.containerSpec?.health?.startPeriod ?? 0)
+        let updateDelay = Double(service.spec.update?.delay ?? 0)
+        let nanosecondsPerSecond = 1e9
+        let perTask = (startPeriod + updateDelay) / nanosecondsPerSecond + Timeouts.perTask
+        return Double(service.tasks?.desired ?? 1) * perTask
     }
 
     /// Whether so many server errors since the update are more than its routes had before.
     package func isWorse(errors: Int) -> Bool {
-        errors >= 3 && Double(errors) > Double(errorsBefore) * max(1, Double(trial) / 120)
+        let allowed = Double(errorsBefore) * max(1, Double(trial) / Self.errorAllowanceSeconds)
+        return errors >= Self.minimumErrors && Double(errors) > allowed
     }
 }
 

@@ -1,13 +1,16 @@
 package import Estate
 package import Planning
 
-/// What is missing of the estate's servers. Pure; it never deletes, and changes no server that is in use but for new volumes.
+/// Plans the servers and volumes that an estate still lacks.
+/// It never deletes anything, and changes a server that is in use only by adding volumes.
 package struct ServerPlan: Sendable {
+    private static let estimatedImageGigabytes = 2.0
+
     package private(set) var plan: Plan
     package private(set) var orders: [ServerOrder] = []
-    /// Differences that stay.
+    /// The differences from the estate file that the plan does not remove.
     package private(set) var notes: [String] = []
-    /// For a month, of all that is new.
+    /// The monthly price of everything that the plan orders.
     package private(set) var price = ""
 
     package static func name(of host: String, in estate: Estate) -> String { "\(host).\(estate.name)" }
@@ -24,7 +27,7 @@ package struct ServerPlan: Sendable {
         allowsLowMemory: Bool = true
     ) {
         plan = Plan(estate: estate.name, steps: [])
-        var sum = 0.0
+        var monthlyPrice = 0.0
         for host in hosts {
             guard let spec = host.server else { continue }
             var order = Self.order(for: host, spec, in: estate, cloud, catalogue)
@@ -46,14 +49,20 @@ package struct ServerPlan: Sendable {
                 continue
             }
             noteDifferences(of: order, from: server, catalogue)
-            guard server?.entered ?? -1 < spec.volumes.count else { continue }
+            let isComplete = server?.entered.map { $0 >= spec.volumes.count } ?? false
+            guard !isComplete else { continue }
             order.name = server?.name ?? order.name
-            sum += add(order, completing: server, cloud, catalogue)
+            monthlyPrice += add(order, completing: server, cloud, catalogue)
         }
-        price = catalogue.text(sum)
+        price = catalogue.text(monthlyPrice)
         notes += spareAddresses.map(\.note)
-        notes += servers.filter { $0.isOwn && $0.host.flatMap(estate.host(named:)) == nil }.map {
-            "the server \($0.name) is no host of the estate, and costs until `trivet server delete \($0.name)`"
+        notes += Self.unusedServerNotes(servers, in: estate)
+    }
+
+    private static func unusedServerNotes(_ servers: [CloudServer], in estate: Estate) -> [String] {
+        let unused = servers.filter { server in server.isOwn && server.host.flatMap(estate.host(named:)) == nil }
+        return unused.map(\.name).map { name in
+            "the server \(name) is no host of the estate, and costs until `trivet server delete \(name)`"
         }
     }
 
@@ -72,11 +81,11 @@ package struct ServerPlan: Sendable {
             image: cloud.image,
             volumes: spec.volumes
         )
-        order.network = estate.network.privateRange.flatMap {
-            $0.contains(host.address) ? ServerOrder.PrivateNetwork(range: $0, address: host.address) : nil
+        if let range = estate.network.privateRange, range.contains(host.address) {
+            order.network = ServerOrder.PrivateNetwork(range: range, address: host.address)
         }
         let offer = catalogue.offer(order.type, at: order.location)
-        if let image = catalogue.image, image.disk <= offer?.disk ?? 0 { order.image = image.id }
+        if let image = catalogue.image, image.disk <= (offer?.disk ?? 0) { order.image = image.id }
         return order
     }
 
@@ -110,7 +119,9 @@ package struct ServerPlan: Sendable {
         if let offer {
             let source = order.image == cloud.image ? "" : " from the prepared image"
             details.insert("\(offer.cores) cores, \(offer.memory) GB, \(cloud.image)\(source)", at: 0)
-            details += order.network.map { ["\($0.address) in the private network \($0.range)"] } ?? []
+            if let network = order.network {
+                details.append("\(network.address) in the private network \(network.range)")
+            }
         }
         let summary = server == nil ? "order a \(order.type) in \(order.location)" : "complete it"
         let price = cost > 0 ? ", \(catalogue.text(cost)) a month" : ""
@@ -123,85 +134,18 @@ package struct ServerPlan: Sendable {
         return cost
     }
 
-    /// The host would be refused only after it has been paid for.
-    private static func lowMemory(of offer: CloudCatalogue.Offer?, for host: Host, of estate: Estate) -> Failure? {
-        let needed = StorageSystem.memoryNeeded(by: host, of: estate)
-        guard let offer, offer.memory < needed else { return nil }
-        return Failure(
-            .refused,
-            "a \(offer.type) has \(offer.memory) GB of memory, and the host needs \(needed) GB",
-            next: "write a larger `type`, or add --allow-low-memory"
-        )
-    }
-
-    /// A server in another zone would be paid for, and could not join the private network.
-    private static func otherZone(
-        of order: ServerOrder,
-        than servers: [CloudServer],
-        _ earlier: [ServerOrder],
-        _ catalogue: CloudCatalogue
-    ) -> Failure? {
-        let members =
-            servers.filter { $0.isOwn && $0.privateAddress != nil }.map(\.location)
-            + earlier.filter { $0.network != nil }.map(\.location)
-        guard order.network != nil, let home = members.first, !catalogue.isSameZone(order.location, home) else {
-            return nil
-        }
-        let near = catalogue.zones.keys.filter { catalogue.isSameZone($0, home) }.sorted()
-        return Failure(
-            .refused,
-            "a server in \(order.location) cannot join the private network of the servers in \(home)",
-            next: "write a `location` of the same network zone: \(near.joined(separator: ", "))"
-        )
-    }
-
-    private static func obstacle(
-        to order: ServerOrder,
-        _ server: CloudServer?,
-        among servers: [CloudServer],
-        _ catalogue: CloudCatalogue,
-        isKnown: Bool
-    ) -> Failure? {
-        if let server {
-            guard let there = server.privateAddress, there != order.network?.address else { return nil }
-            return Failure(
-                .refused,
-                "its server has the private address \(there)",
-                next: "write that one as its `address`"
-            )
-        }
-        if servers.contains(where: { $0.name == order.name }) {
-            return Failure(
-                .refused,
-                "the account has a server \(order.name) that Trivet did not make",
-                next: "rename that one, or use it: write `ssh:` in the place of `server:`"
-            )
-        }
-        if isKnown {
-            return Failure(
-                .refused,
-                "it had a server, and the account has none for it",
-                next:
-                    "check that the token is of the right project; `trivet host replace \(order.host ?? "") --new` orders another. If all servers are gone, remove their lines from known_hosts"
-            )
-        }
-        return catalogue.lack(of: order.type, at: order.location).map { Failure(.refused, $0.what, next: $0.next) }
-    }
-
     package struct ImageOrder: Sendable {
         package var server: ServerOrder
         package var summary: String
     }
 
-    /// The server on which an image is made: one fits only servers whose disks are at least as large.
+    /// Chooses the server on which an image is prepared. It has the smallest disk on offer, because an image fits
+    /// only servers whose disks are at least as large.
     package static func imageOrder(_ estate: Estate, _ cloud: CloudSpec, _ catalogue: CloudCatalogue) throws
         -> ImageOrder
     {
-        guard
-            let offer = catalogue.offers.filter({ $0.isAvailable && $0.location == cloud.location }).min(by: {
-                ($0.disk, $0.price) < ($1.disk, $1.price)
-            })
-        else {
+        let available = catalogue.offers.filter { offer in offer.isAvailable && offer.location == cloud.location }
+        guard let offer = available.min(by: { ($0.disk, $0.price) < ($1.disk, $1.price) }) else {
             throw Failure(
                 .refused,
                 "\(cloud.location) has no server to order",
@@ -216,7 +160,7 @@ package struct ServerPlan: Sendable {
                 image: cloud.image
             ),
             summary:
-                "a \(offer.type) for some minutes, and a snapshot of it for about \(catalogue.text(2 * catalogue.imageGigabytePrice)) a month"
+                "a \(offer.type) for some minutes, and a snapshot of it for about \(catalogue.text(estimatedImageGigabytes * catalogue.imageGigabytePrice)) a month"
         )
     }
 }

@@ -10,6 +10,7 @@ extension HetznerCloud {
     private static let architecture: JSONValue = "x86"
     #endif
 
+    /// The query that selects the resources of this estate.
     var own: [(String, String)] { [("label_selector", "trivet=\(estate)")] }
 
     package func servers(named names: [String]) async throws -> [CloudServer] {
@@ -23,6 +24,7 @@ extension HetznerCloud {
 
     package func catalogue() async throws -> CloudCatalogue {
         try await persisting("reading the prices", attempts: 1) {
+            // One child task sends these three requests in turn.
             async let (types, images, locations) = (client.list("server_types"), images(), client.list("locations"))
             let pricing = try await client.call(.get, "/pricing")["pricing"]
             let offers = try await types.filter { $0["architecture"] == Self.architecture }.flatMap(Self.offers)
@@ -30,36 +32,40 @@ extension HetznerCloud {
                 zones[location["name"].text ?? ""] = location["network_zone"].text
             }
             let addresses = pricing["primary_ips"].items.first { $0["type"] == "ipv4" }?["prices"].items ?? []
-            let image = try await images.filter { Hetzner.Status(of: $0) == .available }.max {
-                $0["created"].text ?? "" < $1["created"].text ?? ""
+            let newestImage = try await images.filter { Hetzner.Status(of: $0) == .available }.max { left, right in
+                (left["created"].text ?? "") < (right["created"].text ?? "")
             }
             return CloudCatalogue(
                 offers: offers,
                 currency: pricing["currency"].text ?? "",
-                gigabytePrice: pricing["volume"]["price_per_gb_month"].gross,
-                imageGigabytePrice: pricing["image"]["price_per_gb_month"].gross,
+                gigabytePrice: pricing["volume"]["price_per_gb_month"].grossPrice,
+                imageGigabytePrice: pricing["image"]["price_per_gb_month"].grossPrice,
                 zones: zones,
-                addressPrices: addresses.reduce(into: [:]) {
-                    $0[$1["location"].text ?? ""] = $1["price_monthly"].gross
+                addressPrices: addresses.reduce(into: [:]) { prices, address in
+                    prices[address["location"].text ?? ""] = address["price_monthly"].grossPrice
                 },
-                image: image.map { CloudCatalogue.PreparedImage(id: $0.id, disk: $0["disk_size"].whole) }
+                image: newestImage.map { image in
+                    CloudCatalogue.PreparedImage(id: image.id, disk: image["disk_size"].clampedInt)
+                }
             )
         }
     }
 
     /// A retired type may still be called available, so its date decides too.
     private static func offers(of type: JSONValue) -> [CloudCatalogue.Offer] {
-        type["prices"].items.map { price in
+        let dateLength = "YYYY-MM-DD".count
+        let today = Date().ISO8601Format().prefix(dateLength)
+        return type["prices"].items.map { price in
             let place = type["locations"].items.first { $0["name"] == price["location"] }
-            let retirement = place?["deprecation"]["unavailable_after"].text.map { String($0.prefix(10)) }
-            let isRetired = retirement.map { $0 <= Date().ISO8601Format().prefix(10) } ?? false
+            let retirement = place?["deprecation"]["unavailable_after"].text.map { String($0.prefix(dateLength)) }
+            let isRetired = retirement.map { $0 <= today } ?? false
             return CloudCatalogue.Offer(
                 type: type["name"].text ?? "",
                 location: price["location"].text ?? "",
-                cores: type["cores"].whole,
-                memory: type["memory"].whole,
-                disk: type["disk"].whole,
-                price: price["price_monthly"].gross,
+                cores: type["cores"].clampedInt,
+                memory: type["memory"].clampedInt,
+                disk: type["disk"].clampedInt,
+                price: price["price_monthly"].grossPrice,
                 isAvailable: place != nil && place?["available"] != false && !isRetired,
                 retirement: retirement,
                 isRetired: isRetired
@@ -75,9 +81,10 @@ extension HetznerCloud {
         }
     }
 
+    /// The estate's snapshots that were prepared from its base image for this architecture.
     func images() async throws -> [JSONValue] {
-        try await client.list("images", own + [("type", "snapshot")]).filter {
-            $0["labels"]["base"].text == spec.image && $0["architecture"] == Self.architecture
+        try await client.list("images", own + [("type", "snapshot")]).filter { image in
+            image["labels"]["base"].text == spec.image && image["architecture"] == Self.architecture
         }
     }
 
@@ -95,23 +102,34 @@ extension HetznerCloud {
             type: found["server_type"]["name"].text ?? "",
             location: found["location"]["name"].text ?? "",
             state: found["status"].text ?? "",
-            address: found["public_net"]["ipv4"]["ip"].text.flatMap { AddressRange.address($0) == nil ? nil : $0 },
-            privateAddress: found["private_net"].items.first?["ip"].text,
-            volumes: volumes.filter { $0["server"] == found["id"] }.sorted {
-                $0["id"].integer ?? 0 < $1["id"].integer ?? 0
-            }.map {
-                CloudServer.Volume(id: $0.id, gigabytes: $0["size"].whole, device: $0["linux_device"].text ?? "")
+            address: found["public_net"]["ipv4"]["ip"].text.flatMap { text in
+                AddressRange.address(text) == nil ? nil : text
             },
+            privateAddress: found["private_net"].items.first?["ip"].text,
+            volumes: Self.volumes(volumes, attachedTo: found),
             nonce: labels["nonce"].text ?? "",
             entered: labels["entered"].text.flatMap { Int($0) }
         )
+    }
+
+    private static func volumes(_ all: [JSONValue], attachedTo server: JSONValue) -> [CloudServer.Volume] {
+        let attached = all.filter { $0["server"] == server["id"] }
+        let byID = attached.sorted { left, right in (left["id"].integer ?? 0) < (right["id"].integer ?? 0) }
+        return byID.map { volume in
+            CloudServer.Volume(
+                id: volume.id,
+                gigabytes: volume["size"].clampedInt,
+                device: volume["linux_device"].text ?? ""
+            )
+        }
     }
 }
 
 extension JSONValue {
     var id: String { "\(self["id"].integer ?? 0)" }
 
-    fileprivate var whole: Int { Int(Int32(clamping: integer ?? 0)) }
+    fileprivate var clampedInt: Int { Int(Int32(clamping: integer ?? 0)) }
 
-    fileprivate var gross: Double { self["gross"].text.flatMap { Double($0) } ?? 0 }
+    /// A price including VAT. The API sends it as a string.
+    fileprivate var grossPrice: Double { self["gross"].text.flatMap { Double($0) } ?? 0 }
 }

@@ -1,0 +1,86 @@
+internal import Estate
+
+/// Finds the sites of a new stack and asks for their host names.
+extension StackAddition {
+    private static let defaultPort = 80
+    /// The well-known ports of FTP, mail, DNS, message brokers, databases and caches.
+    private static let nonHTTPPorts: Set = [
+        21, 25, 53, 110, 143, 465, 587, 993, 1883, 3306, 5432, 5672, 6379, 11211, 27017,
+    ]
+
+    func takeGivenRoutes() {
+        for route in answers.routes where route.contains("=") {
+            let words = route.split { $0 == "=" || $0 == ":" }.map(String.init)
+            guard words.count == 3, let port = Names.port(words[2]) else {
+                fault("`\(route)` is no route", "write `--route blog.example.org=web:80`")
+                continue
+            }
+            spec.routes.append(Route(hostName: words[0].lowercased(), service: words[1], port: port))
+        }
+        answers.routes.removeAll { $0.contains("=") }
+    }
+
+    /// Gives a site a route, if the operator names one.
+    @discardableResult
+    func name(_ site: ForeignRoute) -> String? {
+        guard catalogueFaults.spend(1, of: .additions, at: nil) else { return nil }
+        let existing = spec.routes.first { route in
+            route.service == site.service && route.port == (site.port ?? route.port)
+        }
+        if let existing, site.hostName == nil { return existing.hostName }
+        let port = site.port ?? Self.defaultPort
+        let target = "\(site.service):\(port)"
+        // A site that another proxy protects has no default, so that pressing Enter cannot make it public.
+        let usual = site.caution == nil ? site.hostName : nil
+        let warning = site.caution.map { "Careful: \($0). " } ?? ""
+        let question = "\(warning)Host name for \(target) (Enter for \(usual ?? "none")):"
+        let answer =
+            answers.routes.isEmpty
+            ? answers.ask(Question(text: question)).filter { !$0.isWhitespace } : answers.routes.removeFirst()
+        let name = answer.isEmpty ? usual : answer.lowercased()
+        if let caution = site.caution { remarks.append("\(target): \(caution)") }
+        guard let name, !spec.routes.contains(where: { $0.hostName == name }) else {
+            remarks.append("\(target) has no route: `routes: { \(site.hostName ?? "NAME"): \(target) }` gives it one")
+            return nil
+        }
+        spec.routes.append(Route(hostName: name, service: site.service, port: port))
+        return name
+    }
+
+    /// Returns the value for a variable that holds a site's host name. The default is the stack's first route.
+    func hostName(_ own: String? = nil) -> String {
+        if let name = own ?? spec.routes.first?.hostName ?? answers.routes.first { return name }
+        fault(
+            "the application must know its host name",
+            "add `--route NAME`, such as `--route \(spec.name).example.org`"
+        )
+        return "example.org"
+    }
+
+    func findRoutes(_ services: [ServiceConversion]) {
+        let served = services.filter { !$0.usedNetworks.contains("host") }
+        var sites = served.flatMap(\.foreignRoutes).filter { site in
+            !spec.routes.contains { $0.service == site.service }
+        }
+        if sites.isEmpty, spec.routes.isEmpty { sites = Self.guessSites(of: served, among: services) }
+        for site in sites { name(site) }
+        for name in answers.routes {
+            guard let first = spec.routes.first else {
+                remarks.append("no port is known for \(name): write `routes: { \(name): SERVICE:PORT }`")
+                continue
+            }
+            spec.routes.append(Route(hostName: name.lowercased(), service: first.service, port: first.port))
+        }
+    }
+
+    private static func guessSites(of candidates: [ServiceConversion], among all: [ServiceConversion]) -> [ForeignRoute]
+    {
+        let sites = candidates.compactMap { service -> ForeignRoute? in
+            guard let port = service.likelyPort, !nonHTTPPorts.contains(port) else { return nil }
+            return ForeignRoute(service: service.name, port: port)
+        }
+        // Services that others depend on are rarely the application itself, so they come last.
+        let needed = Set(all.flatMap(\.needs).map(\.service))
+        return sites.filter { !needed.contains($0.service) } + sites.filter { needed.contains($0.service) }
+    }
+}

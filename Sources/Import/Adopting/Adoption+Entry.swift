@@ -1,0 +1,75 @@
+internal import Estate
+
+extension Adoption {
+    /// The report on one application of the old server.
+    package struct Entry: Sendable, Codable {
+        package var name: String
+        package var origin: String
+        package var routes: [String]
+        package var bytes: Int
+        /// The estimated outage of the move, in seconds.
+        package var outage: Int
+        package var moves: [String]
+        package var decisions: [String]
+        /// The reasons why the application was not added.
+        package var obstacles: [String]
+
+        func redacted(by known: KnownSecrets) -> Entry {
+            var entry = self
+            entry.origin = known.redacted(origin)
+            entry.moves = moves.map(known.redacted)
+            entry.decisions = decisions.map(known.redacted)
+            entry.obstacles = obstacles.map(known.redacted)
+            return entry
+        }
+    }
+}
+
+extension Adoption.Entry {
+    /// The figures from which the outage of a move is estimated.
+    private enum Estimate {
+        static let siteSeconds = 6
+        static let containerSeconds = 15
+        static let filesPerSecond = 1000
+        static let comparedBytesPerSecond = 80 << 20
+    }
+
+    init(_ application: Application, on old: OldServer, login: String) {
+        let plan = application.plan
+        let sizes = plan.folders.compactMap { old.size(of: $0.path) }
+        let databaseBytes = plan.databases.compactMap { old.databases.sizes[$0] }.reduce(0, +)
+        name = application.name
+        origin = application.origin
+        routes = application.spec.routes.map(\.hostName)
+        bytes = sizes.map(\.bytes).reduce(databaseBytes, +)
+        outage = Self.outage(of: plan, on: old, files: sizes.map(\.files).reduce(0, +), databaseBytes: databaseBytes)
+        moves = Self.moves(of: application, sizes: sizes, databaseBytes: databaseBytes)
+        let findings = old.databases.findings(of: plan.databases).map { finding in
+            let remedy = finding.statement == nil ? "" : "; `trivet db check \(login):\(finding.database) --fix`"
+            return "\(finding.object): \(finding.problem)\(remedy)"
+        }
+        decisions = plan.decisions + findings
+        obstacles = application.obstacles
+    }
+
+    private static func outage(of plan: MovePlan, on old: OldServer, files: Int, databaseBytes: Int) -> Int {
+        let isSite = plan.containers.isEmpty && plan.services.isEmpty
+        let restart = isSite ? Estimate.siteSeconds : Estimate.containerSeconds
+        let databaseFolders = plan.folders.filter(\.isDatabase).compactMap { old.size(of: $0.path) }
+        let comparedBytes = databaseFolders.map(\.bytes).reduce(databaseBytes, +)
+        return restart + files / Estimate.filesPerSecond + comparedBytes / Estimate.comparedBytesPerSecond
+    }
+
+    private static func moves(of application: Application, sizes: [OldServer.DirectorySize], databaseBytes: Int)
+        -> [String]
+    {
+        var moves = zip(application.plan.folders, sizes).map { folder, size in
+            "\(folder.path) → volume \(folder.volume): \(ByteCount.text(size.bytes)) in \(size.files) files"
+        }
+        moves += application.plan.databases.map { "the database \($0): \(ByteCount.text(databaseBytes))" }
+        moves += application.spec.routes.map { "the route \($0.hostName)" }
+        moves += application.plan.images.keys.sorted().map { "the image \($0)" }
+        moves += application.jobs.map { "a job, \($0.schedule)" }
+        return moves
+    }
+}

@@ -1,0 +1,70 @@
+import Estate
+import Planning
+
+/// Finds the reasons why a server must not be ordered.
+extension ServerPlan {
+    static func obstacle(
+        to order: ServerOrder,
+        _ server: CloudServer?,
+        among servers: [CloudServer],
+        _ catalogue: CloudCatalogue,
+        isKnown: Bool
+    ) -> Failure? {
+        if let server {
+            guard let there = server.privateAddress, there != order.network?.address else { return nil }
+            return Failure(
+                .refused,
+                "its server has the private address \(there)",
+                next: "write that one as its `address`"
+            )
+        }
+        if servers.contains(where: { $0.name == order.name }) {
+            return Failure(
+                .refused,
+                "the account has a server \(order.name) that Trivet did not make",
+                next: "rename that one, or use it: write `ssh:` in the place of `server:`"
+            )
+        }
+        if isKnown {
+            return Failure(
+                .refused,
+                "it had a server, and the account has none for it",
+                next:
+                    "check that the token is of the right project; `trivet host replace \(order.host ?? "") --new` orders another. If all servers are gone, remove their lines from known_hosts"
+            )
+        }
+        return catalogue.lack(of: order.type, at: order.location).map { Failure(.refused, $0.what, next: $0.next) }
+    }
+
+    /// Checks the memory in advance. Otherwise, the host would be refused only after it has been paid for.
+    static func lowMemory(of offer: CloudCatalogue.Offer?, for host: Host, of estate: Estate) -> Failure? {
+        let needed = StorageSystem.memoryNeeded(by: host, of: estate)
+        guard let offer, offer.memory < needed else { return nil }
+        return Failure(
+            .refused,
+            "a \(offer.type) has \(offer.memory) GB of memory, and the host needs \(needed) GB",
+            next: "write a larger `type`, or add --allow-low-memory"
+        )
+    }
+
+    /// A server in another zone would be paid for, and could not join the private network.
+    static func otherZone(
+        of order: ServerOrder,
+        than servers: [CloudServer],
+        _ earlier: [ServerOrder],
+        _ catalogue: CloudCatalogue
+    ) -> Failure? {
+        let members =
+            servers.filter { $0.isOwn && $0.privateAddress != nil }.map(\.location)
+            + earlier.filter { $0.network != nil }.map(\.location)
+        guard order.network != nil, let home = members.first, !catalogue.isSameZone(order.location, home) else {
+            return nil
+        }
+        let near = catalogue.zones.keys.filter { catalogue.isSameZone($0, home) }.sorted()
+        return Failure(
+            .refused,
+            "a server in \(order.location) cannot join the private network of the servers in \(home)",
+            next: "write a `location` of the same network zone: \(near.joined(separator: ", "))"
+        )
+    }
+}
