@@ -1,5 +1,5 @@
-package import Systems
 package import Platform
+package import Systems
 
 /// Any agent responds to the routes below `/v1/estate` for the whole estate, by asking its peers.
 package enum StatusAPI {

@@ -1,6 +1,6 @@
 import Crypto
-import FoundationEssentials
 package import Estate
+import FoundationEssentials
 
 /// An Ed25519 key for SSH that is made of a secret: the same secret gives the same key.
 package struct SSHKey: Sendable {

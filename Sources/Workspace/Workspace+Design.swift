@@ -1,12 +1,12 @@
+import EngineTypes
 import Engines
 import Escaping
-import EngineTypes
-package import Systems
-package import Planning
-import Synchronization
+import Estate
 import FoundationEssentials
 import Hosts
-import Estate
+package import Planning
+import Synchronization
+package import Systems
 import Trust
 
 extension Workspace {

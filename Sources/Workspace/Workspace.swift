@@ -1,4 +1,3 @@
-import Engines
 import Escaping
 package import Estate
 import FoundationEssentials

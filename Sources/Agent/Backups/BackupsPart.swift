@@ -1,9 +1,9 @@
-internal import Logging
 internal import AgentAPI
 internal import Estate
 internal import FoundationEssentials
 internal import Hosts
 internal import Hummingbird
+internal import Logging
 internal import NIOCore
 internal import Planning
 internal import ServiceLifecycle

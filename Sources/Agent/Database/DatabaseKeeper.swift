@@ -1,7 +1,7 @@
-internal import Logging
 internal import Estate
 internal import FoundationEssentials
 internal import Hosts
+internal import Logging
 internal import Planning
 internal import RouterProtocol
 internal import ServiceLifecycle

@@ -1,9 +1,9 @@
-internal import Logging
-internal import EngineTypes
 internal import AsyncHTTPClient
+internal import EngineTypes
 internal import FoundationEssentials
 internal import Hosts
 internal import Hummingbird
+internal import Logging
 internal import Planning
 internal import Platform
 internal import RouterProtocol

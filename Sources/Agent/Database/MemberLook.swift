@@ -1,8 +1,8 @@
-internal import EngineTypes
-internal import Logging
 internal import Dispatch
+internal import EngineTypes
 internal import FoundationEssentials
 internal import Hosts
+internal import Logging
 internal import Planning
 internal import Router
 internal import Systems

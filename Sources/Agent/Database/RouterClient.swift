@@ -1,7 +1,7 @@
-internal import Logging
 internal import AsyncHTTPClient
 internal import Engines
 internal import FoundationEssentials
+internal import Logging
 internal import NIOCore
 internal import RouterProtocol
 internal import Systems

@@ -1,6 +1,6 @@
+import Logging
 import Planning
 import Systems
-import Logging
 
 /// Calls an election on this host's manager. It learns the manager's ID in Raft beforehand, because that needs a leader.
 actor ElectionCaller {

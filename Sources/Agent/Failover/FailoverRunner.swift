@@ -1,11 +1,11 @@
-import Engines
 import AgentAPI
-import Estate
-import Platform
-import Logging
-import Systems
-import Planning
 import EngineTypes
+import Engines
+import Estate
+import Logging
+import Planning
+import Platform
+import Systems
 
 /// Performs the actions that ``Failover`` decides, and logs each one that fails.
 struct FailoverRunner: Sendable {

@@ -1,8 +1,8 @@
+import EngineTypes
 import Engines
-import Systems
 import Hosts
 import Logging
-import EngineTypes
+import Systems
 
 /// Hands the lead of the Swarm to another manager before this host's Docker stops.
 package enum LeadHandover {

@@ -1,7 +1,7 @@
-internal import Logging
 internal import AgentAPI
 internal import FoundationEssentials
 internal import Hummingbird
+internal import Logging
 internal import NIOCore
 internal import RouterProtocol
 internal import Systems

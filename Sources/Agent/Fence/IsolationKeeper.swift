@@ -1,7 +1,7 @@
-internal import Logging
 internal import AgentAPI
 internal import FoundationEssentials
 internal import Hosts
+internal import Logging
 internal import Planning
 internal import ServiceLifecycle
 internal import Systems

@@ -1,5 +1,5 @@
-internal import Logging
 internal import Hosts
+internal import Logging
 internal import Planning
 internal import ServiceLifecycle
 internal import Systems

@@ -1,10 +1,10 @@
-internal import Logging
 internal import AgentAPI
 internal import Engines
 internal import Escaping
 internal import Estate
 internal import FoundationEssentials
 internal import Hummingbird
+internal import Logging
 internal import NIOCore
 internal import Planning
 internal import Systems

@@ -1,7 +1,7 @@
-internal import Logging
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
+internal import Logging
 internal import Planning
 internal import Systems
 

@@ -1,6 +1,6 @@
 internal import AgentAPI
-internal import Escaping
 internal import Engines
+internal import Escaping
 internal import FoundationEssentials
 internal import Hosts
 internal import Hummingbird

@@ -1,9 +1,9 @@
-internal import Planning
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
 internal import Hosts
 internal import Logging
+internal import Planning
 internal import ServiceLifecycle
 internal import Systems
 

@@ -1,10 +1,10 @@
+import EngineTypes
 import Engines
 import Estate
-import Systems
 import FoundationEssentials
 import Hosts
-import EngineTypes
 import Planning
+import Systems
 
 /// Performs the actions that ``UpdateTrial`` decides, for the updates that have begun.
 struct UpdateRunner: Sendable {

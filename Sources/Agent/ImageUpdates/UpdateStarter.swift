@@ -1,10 +1,10 @@
-internal import DataStores
-internal import Logging
 internal import AgentAPI
+internal import DataStores
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
 internal import Hosts
+internal import Logging
 internal import Planning
 internal import Platform
 internal import Systems

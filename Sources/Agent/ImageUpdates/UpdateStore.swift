@@ -1,8 +1,8 @@
-internal import Logging
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
 internal import Hosts
+internal import Logging
 internal import Systems
 
 /// Keeps ``UpdateMemory`` in a config of the Swarm. Each change makes the one with the next number, which the Swarm gives once: a leader that

@@ -1,9 +1,9 @@
-internal import Logging
 internal import AgentAPI
 internal import Estate
 internal import FoundationEssentials
 @unsafe @preconcurrency internal import Glibc
 internal import Hosts
+internal import Logging
 internal import Planning
 internal import Platform
 internal import ServiceLifecycle

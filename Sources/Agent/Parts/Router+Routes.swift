@@ -1,5 +1,5 @@
-import Systems
 import Hummingbird
+import Systems
 
 /// A request as the handler of an ``AgentRoute`` sees it.
 struct AgentCall<Body> {

@@ -1,5 +1,5 @@
-internal import Logging
 internal import Hosts
+internal import Logging
 internal import Planning
 
 /// Refuses connections to the gossip port of a silent peer at once, instead of letting them hang.

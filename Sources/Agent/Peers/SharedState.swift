@@ -1,8 +1,8 @@
-internal import Logging
-internal import Systems
 internal import FoundationEssentials
 internal import Hosts
+internal import Logging
 internal import ServiceLifecycle
+internal import Systems
 
 /// What two agents know of the same thing becomes one.
 protocol SharedContent: Codable, Sendable, Equatable {

@@ -1,8 +1,8 @@
 internal import AsyncHTTPClient
 internal import Engines
 internal import FoundationEssentials
-internal import Logging
 internal import HummingbirdTLS
+internal import Logging
 internal import Platform
 internal import ServiceLifecycle
 internal import Systems

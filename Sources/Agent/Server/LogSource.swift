@@ -1,9 +1,9 @@
-internal import HTTPTypes
 internal import AgentAPI
 internal import AsyncHTTPClient
 internal import Engines
 internal import Escaping
 internal import FoundationEssentials
+internal import HTTPTypes
 internal import NIOCore
 internal import Synchronization
 internal import Systems

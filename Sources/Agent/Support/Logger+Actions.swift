@@ -1,6 +1,6 @@
-import Planning
-import Logging
 import Hosts
+import Logging
+import Planning
 
 extension Logger {
     /// The agent's log. systemd stores it in the journal of `trivet-agent`.

@@ -1,9 +1,9 @@
-internal import Logging
 internal import EngineTypes
 internal import Hosts
+internal import Logging
 internal import Planning
-internal import ServiceLifecycle
 internal import Platform
+internal import ServiceLifecycle
 
 /// Restarts this host's Docker when it leads the Swarm in name alone, and makes hosts register again that the leader has overlooked.
 ///

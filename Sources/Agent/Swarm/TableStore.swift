@@ -1,5 +1,5 @@
-internal import Logging
 internal import FoundationEssentials
+internal import Logging
 internal import Systems
 
 /// The last routing table on disk, so that a host that comes up without a Swarm still serves what it can.

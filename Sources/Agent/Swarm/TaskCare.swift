@@ -1,8 +1,8 @@
-internal import Logging
 internal import AgentAPI
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
+internal import Logging
 internal import Platform
 internal import ServiceLifecycle
 internal import Systems

@@ -1,9 +1,9 @@
-internal import Logging
 internal import AsyncHTTPClient
 internal import Engines
 internal import FoundationEssentials
 internal import Hosts
 internal import Hummingbird
+internal import Logging
 internal import Planning
 internal import ServiceLifecycle
 internal import Synchronization

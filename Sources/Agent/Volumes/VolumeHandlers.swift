@@ -1,8 +1,8 @@
-internal import Logging
 internal import AgentAPI
 internal import Estate
 internal import FoundationEssentials
 internal import Hummingbird
+internal import Logging
 internal import NIOCore
 internal import Planning
 internal import Systems

@@ -1,6 +1,6 @@
-internal import Logging
 internal import FoundationEssentials
 internal import Hosts
+internal import Logging
 internal import ServiceLifecycle
 internal import Systems
 

@@ -1,9 +1,5 @@
 import ArgumentParser
 import Operations
-import Estate
-import Hosts
-import Planning
-import Systems
 
 /// `trivet apply`
 struct ApplyCommand: AsyncParsableCommand {

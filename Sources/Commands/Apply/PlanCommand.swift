@@ -1,10 +1,8 @@
-import Workspace
 import ArgumentParser
 import Operations
-import Estate
-import Hosts
 import Planning
 import Systems
+import Workspace
 
 /// `trivet plan`
 struct PlanCommand: AsyncParsableCommand {

@@ -1,9 +1,6 @@
 import ArgumentParser
-import Operations
-import Estate
 import Planning
 import Platform
-import Systems
 
 /// `--only`, `--skip` and `--host`.
 struct SelectionOptions: ParsableArguments {

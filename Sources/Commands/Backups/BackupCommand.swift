@@ -1,12 +1,9 @@
 import ArgumentParser
-import Operations
-import Engines
+import EngineTypes
 import Estate
 import FoundationEssentials
-import Hosts
-import Planning
+import Operations
 import Systems
-import Trust
 
 /// `trivet backup`
 struct BackupCommand: AsyncParsableCommand {

@@ -1,11 +1,5 @@
 import ArgumentParser
 import Operations
-import Escaping
-import Estate
-import Hosts
-import Planning
-import Systems
-import Trust
 
 /// `trivet backup init`
 struct BackupInitCommand: AsyncParsableCommand {

@@ -1,12 +1,10 @@
-import Operations
 import ArgumentParser
 import Console
 import Estate
-import FoundationEssentials
 import Glibc
 import Hosts
+import Operations
 import Planning
-import Systems
 import Trust
 
 /// `trivet backup sheet`

@@ -1,8 +1,7 @@
-import Operations
 import ArgumentParser
 import Estate
-import FoundationEssentials
 import Hosts
+import Operations
 import Planning
 import Systems
 import Trust

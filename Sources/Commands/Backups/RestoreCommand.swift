@@ -1,12 +1,8 @@
 import ArgumentParser
-import Operations
-import Engines
-import Escaping
 import Estate
 import FoundationEssentials
-import Hosts
+import Operations
 import Planning
-import Systems
 
 /// `trivet restore`
 struct RestoreCommand: AsyncParsableCommand {

@@ -1,8 +1,8 @@
-internal import Operations
 internal import AgentAPI
 internal import ArgumentParser
 internal import Estate
 internal import Hosts
+internal import Operations
 internal import Planning
 internal import Systems
 

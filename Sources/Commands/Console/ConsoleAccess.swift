@@ -1,12 +1,11 @@
 import AgentAPI
-import Workspace
-import Operations
-import Escaping
 import Estate
 import FoundationEssentials
 import Hosts
+import Operations
 import Planning
 import Systems
+import Workspace
 
 /// Who may open the console that hosts serve.
 struct ConsoleAccess {

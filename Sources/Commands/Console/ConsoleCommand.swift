@@ -1,14 +1,14 @@
-import Workspace
-import Operations
 import AgentAPI
 import ArgumentParser
 import Console
 import Estate
 import Hosts
 import Lab
+import Operations
 import Planning
 import Platform
 import Systems
+import Workspace
 
 /// `trivet console`
 struct ConsoleCommand: AsyncParsableCommand {

@@ -1,7 +1,7 @@
-internal import Operations
 internal import ArgumentParser
 internal import Estate
 internal import Import
+internal import Operations
 internal import Planning
 
 /// `trivet db check`

@@ -1,13 +1,13 @@
-import Workspace
-import Operations
 import ArgumentParser
 import Estate
 import FoundationEssentials
 import Glibc
 import Hosts
+import Operations
 import Planning
 import Systems
 import Trust
+import Workspace
 
 /// `trivet db load`
 struct DbLoadCommand: AsyncParsableCommand {

@@ -1,10 +1,10 @@
-import Workspace
-import Operations
 import ArgumentParser
 import Estate
 import Hosts
+import Operations
 import Planning
 import Systems
+import Workspace
 
 /// `trivet db shell`
 struct DbShellCommand: AsyncParsableCommand {

@@ -1,8 +1,6 @@
-import Operations
 import ArgumentParser
 import Estate
-import FoundationEssentials
-import Planning
+import Operations
 import Systems
 
 /// `trivet db status`

@@ -1,7 +1,6 @@
-import Operations
 import ArgumentParser
 import Estate
-import FoundationEssentials
+import Operations
 import Planning
 import Systems
 

@@ -1,10 +1,5 @@
 import ArgumentParser
 import Operations
-import Estate
-import Hosts
-import Planning
-import Systems
-import Trust
 
 /// `trivet edge`
 struct EdgeCommand: AsyncParsableCommand {

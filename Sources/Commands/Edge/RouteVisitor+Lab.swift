@@ -1,9 +1,9 @@
-import Operations
-import Lab
 import Engines
+import Estate
+import Lab
+import Operations
 import Planning
 import Workspace
-import Estate
 
 extension RouteVisitor {
     /// - Throws: ``Failure`` for a file without a certificate.

@@ -1,14 +1,12 @@
-import Workspace
 import AgentAPI
-import Operations
 import ArgumentParser
 import Engines
 import Estate
-import FoundationEssentials
-import Hosts
+import Operations
 import Planning
 import Platform
 import Systems
+import Workspace
 
 /// `trivet routes`
 struct RoutesCommand: AsyncParsableCommand {

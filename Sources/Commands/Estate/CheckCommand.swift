@@ -1,8 +1,8 @@
-import Workspace
 import ArgumentParser
 import Estate
 import Planning
 import Trust
+import Workspace
 
 /// `trivet check`
 struct CheckCommand: AsyncParsableCommand {

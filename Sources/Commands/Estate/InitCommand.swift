@@ -1,11 +1,5 @@
-import Operations
 import ArgumentParser
-import Escaping
-import Estate
-import FoundationEssentials
-import Hosts
-import Planning
-import Trust
+import Operations
 
 /// `trivet init`
 struct InitCommand: AsyncParsableCommand {

@@ -1,9 +1,4 @@
 import ArgumentParser
-import Estate
-import FoundationEssentials
-import Hosts
-import Planning
-import Systems
 
 /// The one host that a command changes, held together with all others meanwhile: one host at a time.
 struct HostChoice: ParsableArguments {

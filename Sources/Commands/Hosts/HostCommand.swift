@@ -1,10 +1,8 @@
-import Operations
-import Workspace
 import ArgumentParser
 import Escaping
-import Estate
 import Hosts
-import Planning
+import Operations
+import Workspace
 
 /// `trivet host`
 struct HostCommand: AsyncParsableCommand {

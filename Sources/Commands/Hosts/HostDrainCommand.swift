@@ -1,7 +1,5 @@
 import ArgumentParser
 import Operations
-import Hosts
-import Planning
 
 /// `trivet host drain`
 struct HostDrainCommand: AsyncParsableCommand {

@@ -1,7 +1,7 @@
-internal import Operations
 internal import ArgumentParser
 internal import Estate
 internal import Hosts
+internal import Operations
 internal import Planning
 internal import Systems
 

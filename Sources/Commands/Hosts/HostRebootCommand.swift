@@ -1,8 +1,5 @@
-import Operations
 import ArgumentParser
-import Estate
-import Platform
-import Systems
+import Operations
 
 /// `trivet host reboot`
 struct HostRebootCommand: AsyncParsableCommand {

@@ -1,10 +1,5 @@
 import ArgumentParser
 import Operations
-import Estate
-import Hosts
-import Planning
-import Platform
-import Systems
 
 /// `trivet host replace`
 struct HostReplaceCommand: AsyncParsableCommand {

@@ -1,7 +1,5 @@
 import ArgumentParser
 import Operations
-import Estate
-import Hosts
 
 /// `trivet host resume`
 struct HostResumeCommand: AsyncParsableCommand {

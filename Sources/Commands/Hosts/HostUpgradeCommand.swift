@@ -1,10 +1,7 @@
 import ArgumentParser
 import Operations
-import Estate
-import Hosts
 import Planning
 import Platform
-import Systems
 
 /// `trivet host upgrade`
 struct HostUpgradeCommand: AsyncParsableCommand {

@@ -1,9 +1,5 @@
-import Operations
 import ArgumentParser
-import Estate
-import Hosts
-import Planning
-import Systems
+import Operations
 
 /// `trivet host wipe`
 struct HostWipeCommand: AsyncParsableCommand {

@@ -1,10 +1,10 @@
-internal import Workspace
-internal import Operations
 internal import ArgumentParser
 internal import Estate
 internal import FoundationEssentials
+internal import Operations
 internal import Planning
 internal import Systems
+internal import Workspace
 
 /// `trivet update`
 struct UpdateCommand: AsyncParsableCommand {

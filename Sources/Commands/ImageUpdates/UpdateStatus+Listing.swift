@@ -1,6 +1,6 @@
+import Estate
 import Operations
 import Systems
-import Estate
 
 extension UpdateStatus: Listable {
     static let columns = ["SERVICE", "IMAGE", "NEW", "SINCE", "STATE"]

@@ -1,11 +1,5 @@
-import Operations
 import ArgumentParser
-import Estate
-import FoundationEssentials
-import Hosts
-import Planning
-import Systems
-import Trust
+import Operations
 
 /// `trivet image build`
 struct ImageBuildCommand: AsyncParsableCommand {

@@ -1,10 +1,8 @@
-import Workspace
-import Operations
 import ArgumentParser
 import Estate
-import Hosts
-import Planning
+import Operations
 import Systems
+import Workspace
 
 /// `trivet image`
 struct ImageCommand: AsyncParsableCommand {

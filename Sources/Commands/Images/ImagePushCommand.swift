@@ -1,9 +1,5 @@
-import Operations
 import ArgumentParser
-import Escaping
-import Estate
-import Hosts
-import Planning
+import Operations
 
 /// `trivet image push`
 struct ImagePushCommand: AsyncParsableCommand {

@@ -1,12 +1,9 @@
-import Workspace
-import Operations
-import Import
 import ArgumentParser
-import Escaping
 import Estate
 import Glibc
-import Planning
-import Trust
+import Import
+import Operations
+import Workspace
 
 /// `trivet add`
 struct AddCommand: AsyncParsableCommand {

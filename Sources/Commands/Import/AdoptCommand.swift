@@ -1,9 +1,9 @@
-internal import Operations
 internal import ArgumentParser
 internal import Escaping
 internal import Estate
 internal import Hosts
 internal import Import
+internal import Operations
 internal import Planning
 internal import Trust
 

@@ -1,10 +1,10 @@
-internal import Operations
 internal import ArgumentParser
 internal import Escaping
 internal import Estate
 internal import FoundationEssentials
 internal import Hosts
 internal import Import
+internal import Operations
 internal import Planning
 internal import Systems
 internal import Trust

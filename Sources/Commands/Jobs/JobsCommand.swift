@@ -1,9 +1,8 @@
 import AgentAPI
 import ArgumentParser
-import Operations
 import Estate
 import FoundationEssentials
-import Hosts
+import Operations
 import Planning
 import Systems
 

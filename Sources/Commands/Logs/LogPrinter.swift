@@ -1,5 +1,5 @@
-import Operations
 import FoundationEssentials
+import Operations
 import Platform
 import Systems
 

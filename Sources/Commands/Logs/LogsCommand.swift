@@ -1,8 +1,6 @@
-import Operations
 import AgentAPI
 import ArgumentParser
-import Platform
-import Systems
+import Operations
 
 /// `trivet logs`
 struct LogsCommand: AsyncParsableCommand {

@@ -1,9 +1,8 @@
-import Operations
 import FoundationEssentials
 import Glibc
+import Operations
 import Planning
 import Platform
-import Systems
 
 /// Times as people write them on a command line.
 enum WrittenTime {

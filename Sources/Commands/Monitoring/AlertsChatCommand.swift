@@ -1,9 +1,6 @@
-import Operations
 import ArgumentParser
 import Engines
-import Estate
-import Planning
-import Trust
+import Operations
 
 struct AlertsChatCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,13 +1,11 @@
 import AgentAPI
-import Operations
 import ArgumentParser
 import Engines
 import Estate
 import FoundationEssentials
-import Hosts
+import Operations
 import Planning
 import Systems
-import Trust
 
 /// `trivet alerts`
 struct AlertsCommand: AsyncParsableCommand {

@@ -1,7 +1,7 @@
 import AgentAPI
-import Operations
 import ArgumentParser
 import FoundationEssentials
+import Operations
 import Systems
 
 /// `trivet events`

@@ -1,6 +1,6 @@
-import Workspace
 import ArgumentParser
 import Estate
+import Workspace
 
 /// What the shell completes from the files of the estate at hand: no host is asked, so nobody waits for one that is away.
 enum EstateCompletion {

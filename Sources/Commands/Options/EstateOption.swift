@@ -1,6 +1,6 @@
 import ArgumentParser
-import Workspace
 import Operations
+import Workspace
 
 /// `--estate`, on every command that is about one.
 struct EstateOption: ParsableArguments {

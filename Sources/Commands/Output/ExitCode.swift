@@ -1,7 +1,7 @@
-import Workspace
 import ArgumentParser
 import Estate
 import Planning
+import Workspace
 
 /// The one table from errors to exit codes; `docs/commands.md` shows it.
 enum ExitCode: Int32 {

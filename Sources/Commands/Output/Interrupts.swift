@@ -1,7 +1,5 @@
-import Operations
-import FoundationEssentials
 import Glibc
-import Hosts
+import Operations
 import Synchronization
 
 /// The first interrupt asks to stop after what is under way, the second ends at once.

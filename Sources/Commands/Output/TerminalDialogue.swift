@@ -1,7 +1,7 @@
-import Planning
+import FoundationEssentials
 import Hosts
 import Operations
-import FoundationEssentials
+import Planning
 
 /// Talks with the operator on standard error and standard input.
 struct TerminalDialogue: Dialogue {

@@ -1,12 +1,11 @@
-import Workspace
-import Operations
-import EngineTypes
 import ArgumentParser
 import Estate
 import FoundationEssentials
 import Hosts
+import Operations
 import Planning
 import Systems
+import Workspace
 
 /// `trivet exec`
 struct ExecCommand: AsyncParsableCommand {

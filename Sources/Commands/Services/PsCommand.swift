@@ -1,10 +1,9 @@
-import Operations
+import ArgumentParser
 import EngineTypes
 import Escaping
 import Estate
-import ArgumentParser
 import FoundationEssentials
-import Planning
+import Operations
 import Systems
 
 /// `trivet ps`

@@ -1,9 +1,5 @@
 import ArgumentParser
 import Operations
-import Estate
-import FoundationEssentials
-import Hosts
-import Planning
 import Systems
 
 /// `trivet service`

@@ -1,12 +1,10 @@
-import Workspace
-import Operations
-import EngineTypes
 import ArgumentParser
+import EngineTypes
 import Estate
-import FoundationEssentials
-import Planning
+import Operations
 import Platform
 import Systems
+import Workspace
 
 /// `trivet status`
 struct StatusCommand: AsyncParsableCommand {

@@ -1,12 +1,10 @@
-import Workspace
 import AgentAPI
-import Operations
 import ArgumentParser
 import Estate
-import FoundationEssentials
-import Planning
+import Operations
 import Platform
 import Systems
+import Workspace
 
 /// `trivet storage`
 struct StorageCommand: AsyncParsableCommand {

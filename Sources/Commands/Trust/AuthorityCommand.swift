@@ -1,11 +1,9 @@
-import Workspace
 import ArgumentParser
-import Operations
-import Estate
 import Hosts
+import Operations
 import Planning
-import Systems
 import Trust
+import Workspace
 
 /// `trivet authority`
 struct AuthorityCommand: AsyncParsableCommand {

@@ -1,10 +1,10 @@
-import Workspace
 import ArgumentParser
 import Estate
 import Glibc
 import Hosts
 import Planning
 import Trust
+import Workspace
 
 /// `trivet secret`
 struct SecretCommand: AsyncParsableCommand {

@@ -1,8 +1,5 @@
-import Operations
 import ArgumentParser
-import Estate
-import Planning
-import Trust
+import Operations
 
 /// `trivet trust`
 struct TrustCommand: AsyncParsableCommand {

@@ -1,7 +1,7 @@
-import Operations
 import ArgumentParser
 import Estate
 import FoundationEssentials
+import Operations
 import Systems
 
 /// `trivet volume list`

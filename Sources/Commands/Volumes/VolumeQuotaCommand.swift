@@ -1,7 +1,7 @@
 import AgentAPI
-import Operations
-import Estate
 import ArgumentParser
+import Estate
+import Operations
 import Planning
 import Systems
 

@@ -1,9 +1,5 @@
-import Operations
 import ArgumentParser
-import Estate
-import FoundationEssentials
-import Planning
-import Systems
+import Operations
 
 /// `trivet volume remove`
 struct VolumeRemoveCommand: AsyncParsableCommand {

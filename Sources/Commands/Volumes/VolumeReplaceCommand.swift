@@ -1,11 +1,6 @@
-import DataStores
 import ArgumentParser
+import DataStores
 import Operations
-import Estate
-import FoundationEssentials
-import Hosts
-import Planning
-import Systems
 
 /// `trivet volume replace`
 struct VolumeReplaceCommand: AsyncParsableCommand {

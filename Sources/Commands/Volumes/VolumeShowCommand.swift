@@ -1,6 +1,6 @@
-import Operations
 import ArgumentParser
 import Estate
+import Operations
 import Systems
 
 /// `trivet volume show`

@@ -1,6 +1,6 @@
 import AgentAPI
-import Operations
 import ArgumentParser
+import Operations
 import Planning
 import Systems
 

@@ -1,6 +1,6 @@
+import Engines
 import Escaping
 import Estate
-import Engines
 import FoundationEssentials
 import Platform
 import Systems

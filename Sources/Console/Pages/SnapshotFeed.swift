@@ -1,8 +1,8 @@
-import Planning
+import AgentAPI
 import FoundationEssentials
+import Planning
 import Platform
 import Systems
-import AgentAPI
 
 /// Keeps a ``Snapshot`` current. It reads the status and the containers after every change, and the slower reports less often.
 struct SnapshotFeed: Sendable {

@@ -1,13 +1,13 @@
-internal import Escaping
 internal import AgentAPI
-internal import Systems
 internal import AsyncHTTPClient
 internal import Engines
+internal import Escaping
 internal import Glibc
 internal import HTTPTypes
 internal import Hummingbird
 internal import Logging
 internal import NIOCore
+internal import Systems
 
 /// What people and jobs ask of Trivet itself through the edge. It reads strangers' bytes without any privilege, and the agent
 /// hears of what is in order alone.

@@ -1,8 +1,8 @@
 package import EngineTypes
 package import Estate
-package import Systems
 package import Planning
 package import Platform
+package import Systems
 
 /// The host whose agent calls a ``DataStore``.
 package struct StoreHost: Sendable {

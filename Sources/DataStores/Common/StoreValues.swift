@@ -1,6 +1,6 @@
 import Escaping
-package import Planning
 package import FoundationEssentials
+package import Planning
 package import Systems
 
 /// Puts the data called `other` in the place of `name`. The present data stays under the name `aside`.

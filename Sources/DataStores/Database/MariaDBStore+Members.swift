@@ -1,7 +1,7 @@
-import Planning
-package import Systems
-package import Platform
 package import Estate
+import Planning
+package import Platform
+package import Systems
 
 /// Finds a member that can run statements.
 extension MariaDBStore {

@@ -1,9 +1,9 @@
-import Escaping
 package import EngineTypes
-import Hosts
-package import FoundationEssentials
-package import Planning
+import Escaping
 import Estate
+package import FoundationEssentials
+import Hosts
+package import Planning
 package import Systems
 
 /// The databases of MariaDB. A backup is a dump, and the binary log leads from there to any later second.

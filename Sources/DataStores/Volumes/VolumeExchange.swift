@@ -1,6 +1,6 @@
+import AgentAPI
 import EngineTypes
 import Planning
-import AgentAPI
 import Systems
 
 /// Renames two volumes, so that one takes the place of the other.

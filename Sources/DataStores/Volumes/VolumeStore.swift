@@ -1,6 +1,6 @@
+import AgentAPI
 package import EngineTypes
 package import Estate
-import AgentAPI
 package import FoundationEssentials
 package import Planning
 package import Systems

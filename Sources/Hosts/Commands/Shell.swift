@@ -1,7 +1,7 @@
 import Escaping
 import Glibc
-import Subprocess
 package import Planning
+import Subprocess
 import SystemPackage
 import Timeouts
 

@@ -1,7 +1,7 @@
-import Escaping
-package import Planning
 import Crypto
+import Escaping
 import Estate
+package import Planning
 
 extension File: HostResource {
     /// A longer file is compared by its digest alone.

@@ -125,7 +125,8 @@ extension Stack: HostResource {
 }
 
 extension Docker.Service {
-    fileprivate func observed(in stack: String) -> Stack.Observed.Service {
+    func observed(in stack: String) -> Stack.Observed.Service {
+        // A replacement holds the apply lock. If a deployment sees its hold, the replacement was interrupted.
         let isLeftOver = spec.labels?[Labels.held].flatMap(HoldReason.init) == .replacement
         let paused = isLeftOver ? nil : spec.labels?[Labels.paused].flatMap { Int($0) }
         var observed = Stack.Observed.Service(

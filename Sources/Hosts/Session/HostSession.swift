@@ -1,8 +1,8 @@
 package import Estate
 package import Planning
 import Subprocess
-import SystemPackage
 import Synchronization
+import SystemPackage
 
 /// The operator's end of the one connection to a host.
 ///

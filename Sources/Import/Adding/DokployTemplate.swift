@@ -1,5 +1,5 @@
-internal import Estate
 internal import Escaping
+internal import Estate
 internal import FoundationEssentials
 
 /// Fills in `${variable}` and helpers such as `${password:32}`. Any other stays as it is.

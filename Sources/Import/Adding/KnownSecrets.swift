@@ -1,5 +1,5 @@
-package import Estate
 import Escaping
+package import Estate
 
 /// Finds the values of secrets in text that is about to be written to a plain file.
 ///

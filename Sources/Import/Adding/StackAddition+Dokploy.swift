@@ -1,5 +1,5 @@
-import Estate
 import Escaping
+import Estate
 
 /// In Dokploy's catalogue, `template.toml` beside the Compose file has its variables, sites and files.
 extension StackAddition {

@@ -1,5 +1,5 @@
-package import Estate
 import Escaping
+package import Estate
 
 /// Makes a stack of somebody's Compose file, which stays as it is: values and routes go into the estate file, and what must differ
 /// here into a file that is merged over it.

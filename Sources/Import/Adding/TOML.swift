@@ -1,5 +1,5 @@
-import Estate
 import Escaping
+import Estate
 
 /// Reads as much of TOML as Dokploy's templates use: tables, lists of tables, texts, lists and bare values.
 struct TOML {

@@ -1,9 +1,9 @@
-package import Estate
-import Systems
-package import Planning
 package import AgentAPI
+package import Estate
 import FoundationEssentials
 package import Hosts
+package import Planning
+import Systems
 
 /// Opens connections to hosts for as long as a body runs: SSH sessions, or a simulated estate in a test.
 package protocol Connections: Sendable {

@@ -1,12 +1,11 @@
-import Workspace
 import AgentAPI
 package import Estate
-import FoundationEssentials
 import Hosts
 import Planning
 package import Platform
 package import Systems
 import Timeouts
+import Workspace
 
 /// Questions to the estate, answered by whichever agent answers first.
 package struct EstateClient: Workflow {

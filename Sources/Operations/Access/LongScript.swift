@@ -1,4 +1,3 @@
-import Hosts
 import Planning
 import Synchronization
 

@@ -1,5 +1,5 @@
-package import Planning
 import Hosts
+package import Planning
 
 /// Runs programs on the operator's machine. Data that is too large for a session goes to hosts this way, through `ssh`.
 package protocol Programs: Sendable {

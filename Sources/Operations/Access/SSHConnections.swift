@@ -1,7 +1,7 @@
-import Workspace
-package import Planning
-package import Hosts
 import Estate
+package import Hosts
+package import Planning
+import Workspace
 
 /// Reaches the hosts through the operator's OpenSSH.
 struct SSHConnections: Connections {

@@ -1,9 +1,9 @@
-package import Workspace
-import Hosts
 import AgentAPI
-import Systems
-import Planning
 import Estate
+import Hosts
+import Planning
+import Systems
+package import Workspace
 
 /// Everything outside itself that a workflow uses. Tests replace the hosts, the programs, the operator and the clock.
 package struct OperationContext: Sendable {

@@ -1,10 +1,8 @@
-import Workspace
 import AgentAPI
 import Estate
-import FoundationEssentials
-import Hosts
 import Planning
 import Systems
+import Workspace
 
 /// The way of every change: look, show, ask, lock, perform, follow, note. A question that nobody answers locks no host.
 struct ApplyRun: Workflow {

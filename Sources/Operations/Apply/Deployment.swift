@@ -1,7 +1,7 @@
-import Workspace
-import Planning
 import Estate
+import Planning
 import Systems
+import Workspace
 
 /// Deploys one stack, and changes nothing else of the estate.
 package struct Deployment: Workflow {

@@ -1,4 +1,3 @@
-import Estate
 package import Planning
 import Systems
 

@@ -1,5 +1,4 @@
 import AgentAPI
-import FoundationEssentials
 import Planning
 import Platform
 import Systems

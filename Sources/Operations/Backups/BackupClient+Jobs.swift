@@ -1,6 +1,6 @@
-import Systems
 import Estate
 import Planning
+import Systems
 
 extension BackupClient {
     /// Saves these databases and volumes now, or everything when none is named.

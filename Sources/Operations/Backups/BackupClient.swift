@@ -1,12 +1,10 @@
-import Workspace
 import AgentAPI
 package import Engines
 import Estate
-import FoundationEssentials
-import Hosts
 import Planning
 package import Systems
 import Trust
+import Workspace
 
 /// Backups as the agents see them, and orders to them.
 package struct BackupClient: Workflow {

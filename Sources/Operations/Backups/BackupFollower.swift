@@ -1,5 +1,5 @@
 import AgentAPI
-import Engines
+import EngineTypes
 import FoundationEssentials
 package import Planning
 package import Systems

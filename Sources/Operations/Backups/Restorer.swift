@@ -1,5 +1,4 @@
 import DataStores
-import Engines
 import Estate
 import FoundationEssentials
 package import Planning

@@ -1,8 +1,8 @@
-import Workspace
+import AgentAPI
 import Estate
 import Planning
-import AgentAPI
 package import Systems
+import Workspace
 
 /// Has the leader's agent move tasks, one at a time.
 package struct Rebalancer: Workflow {

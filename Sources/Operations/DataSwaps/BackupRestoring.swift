@@ -1,11 +1,11 @@
-import Estate
-import Workspace
 import DataStores
-import Escaping
-package import FoundationEssentials
 import EngineTypes
-import Systems
+import Escaping
+import Estate
+package import FoundationEssentials
 import Planning
+import Systems
+import Workspace
 
 /// Restores data from the backups under a new name, and puts it in the place of the present data if the operator wants that.
 package struct BackupRestoring: Workflow {

@@ -1,7 +1,7 @@
-import Workspace
+package import DataStores
 import Estate
 import FoundationEssentials
-package import DataStores
+import Workspace
 
 /// Replaces a volume or a database under the estate's lock. The present data stays under a name with the time.
 package struct DataReplacer: Workflow {

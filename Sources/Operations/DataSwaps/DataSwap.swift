@@ -1,7 +1,7 @@
-import Workspace
+import DataStores
 import Estate
 import Planning
-import DataStores
+import Workspace
 
 /// Exchanges one volume or database, with the services stopped that cannot run meanwhile.
 struct DataSwap: Sendable {

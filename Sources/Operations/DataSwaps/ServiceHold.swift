@@ -1,6 +1,6 @@
+import DataStores
 import Estate
 import Planning
-import DataStores
 import Systems
 
 /// Stops services while their data is exchanged. A label in the Swarm tells them from services that the operator has paused, so a later run

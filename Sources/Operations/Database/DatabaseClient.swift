@@ -1,11 +1,9 @@
-import Workspace
 import DataStores
 package import Estate
-import FoundationEssentials
 import Hosts
 import Planning
-import Platform
 package import Systems
+import Workspace
 
 /// The estate's databases as its agents and one server see them.
 package struct DatabaseClient: Workflow {

@@ -1,9 +1,9 @@
-import Workspace
 package import Estate
 import Hosts
 import Planning
 import Synchronization
 package import Systems
+import Workspace
 
 /// SQL on its way into a database.
 package struct DatabaseLoading: Workflow {

@@ -1,8 +1,8 @@
 import Estate
-import Workspace
-import Trust
 import Planning
 import Systems
+import Trust
+import Workspace
 
 /// Gives the tunnel a new secret. If the operator declines the plan, the old secret stays.
 package struct TunnelRotation: Workflow {

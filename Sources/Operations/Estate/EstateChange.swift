@@ -1,7 +1,7 @@
-import Workspace
 import Estate
 package import Planning
 package import Systems
+import Workspace
 
 /// Plans or applies the estate. Servers that are missing are ordered first.
 package struct EstateChange: Workflow {

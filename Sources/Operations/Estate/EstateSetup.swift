@@ -1,10 +1,10 @@
 import Escaping
-import Workspace
-import Hosts
 import Estate
+import FoundationEssentials
+import Hosts
 import Planning
 import Trust
-import FoundationEssentials
+import Workspace
 
 /// Creates what an estate needs beside its file, and leaves what exists as it is.
 package struct EstateSetup {

@@ -1,7 +1,7 @@
-import Workspace
-import Systems
-import Planning
 import Estate
+import Planning
+import Systems
+import Workspace
 
 /// Empties a disk that the estate gives to Ceph, after the operator has typed its serial number.
 package struct DiskWiper: Workflow {

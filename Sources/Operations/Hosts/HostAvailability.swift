@@ -1,6 +1,6 @@
-import Workspace
 import Estate
 import Planning
+import Workspace
 
 /// Drains a host, or lets it take services again.
 package struct HostAvailability: Workflow {

@@ -1,7 +1,6 @@
 import AgentAPI
 import Engines
 import Estate
-import FoundationEssentials
 package import Planning
 import Platform
 import Systems

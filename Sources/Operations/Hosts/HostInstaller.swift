@@ -1,8 +1,8 @@
+import Estate
 import Hosts
-import Workspace
 import Planning
 import Systems
-import Estate
+import Workspace
 
 /// Installs Debian on a machine that runs a rescue system.
 package struct HostInstaller: Workflow {

@@ -1,7 +1,7 @@
-import Workspace
-package import Platform
-import Planning
 import Estate
+import Planning
+package import Platform
+import Workspace
 
 /// Chooses the hosts of a round, and asks.
 extension HostRound {

@@ -1,9 +1,7 @@
-import Workspace
 import Estate
-import Hosts
 import Planning
 import Platform
-import Systems
+import Workspace
 
 /// Reboots hosts, or upgrades them, one after the other: the next goes only when the estate is as well as it was before.
 package struct HostRound: Workflow {

@@ -1,8 +1,8 @@
-import Workspace
 import Estate
-import Platform
 import Planning
+import Platform
 import Systems
+import Workspace
 
 /// Puts a new machine in the place of a dead host.
 package struct HostSuccession: Workflow {

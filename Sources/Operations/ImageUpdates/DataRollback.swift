@@ -1,9 +1,9 @@
-import Workspace
-import EngineTypes
-import Planning
-import Estate
-import Systems
 import DataStores
+import EngineTypes
+import Estate
+import Planning
+import Systems
+import Workspace
 
 /// Rolls an update back together with its stack's data. All names derive from the restore point, so a second run finds what the first has done.
 struct DataRollback: Workflow {

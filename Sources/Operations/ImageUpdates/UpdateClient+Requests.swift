@@ -1,5 +1,5 @@
-package import Systems
 import Planning
+package import Systems
 
 extension UpdateClient {
     /// Updates a unit now, and waits for the result.

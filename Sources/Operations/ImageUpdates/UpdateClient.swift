@@ -1,11 +1,9 @@
-import Workspace
 import AgentAPI
 import Estate
-import FoundationEssentials
-import Hosts
 import Planning
 import Platform
 package import Systems
+import Workspace
 
 /// Updates and balance, as the agent of the Swarm's leader has them.
 package struct UpdateClient: Workflow {

@@ -1,7 +1,6 @@
 import Estate
 import FoundationEssentials
 import Glibc
-import Hosts
 import Planning
 import Systems
 

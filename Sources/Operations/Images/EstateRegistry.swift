@@ -1,7 +1,7 @@
-import Workspace
-package import Systems
-import Planning
 import Estate
+import Planning
+package import Systems
+import Workspace
 
 /// The estate's own registry of images.
 package struct EstateRegistry: Workflow {

@@ -1,10 +1,10 @@
+import Estate
+import FoundationEssentials
+import Hosts
+import Planning
+import Systems
 import Trust
 import Workspace
-import Systems
-import FoundationEssentials
-import Planning
-import Estate
-import Hosts
 
 /// Builds a directory's Dockerfile on a host, and pushes the image to the estate's registry.
 package struct ImageBuild: Workflow {

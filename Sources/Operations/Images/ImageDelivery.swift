@@ -1,9 +1,9 @@
-import Workspace
 package import Estate
 import Hosts
 import Planning
 import Synchronization
 import Systems
+import Workspace
 
 /// The way of one image to the estate's registry.
 struct ImageDelivery: Workflow {

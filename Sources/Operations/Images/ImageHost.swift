@@ -1,8 +1,7 @@
-import Workspace
 import Estate
-import Hosts
 import Planning
 import Systems
+import Workspace
 
 /// The host on which an image is built or loaded, and from which it is pushed.
 struct ImageHost: Sendable {

@@ -1,4 +1,3 @@
-import Planning
 import Synchronization
 import Systems
 

@@ -1,6 +1,6 @@
 import Escaping
-import Planning
 import Hosts
+import Planning
 
 /// An image that an engine has on this machine.
 struct LocalImage: Sendable {

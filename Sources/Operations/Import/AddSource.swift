@@ -1,12 +1,12 @@
-import Workspace
-import Import
 import Engines
 import Escaping
 import Estate
 import FoundationEssentials
 import Hosts
+import Import
 import Planning
 import Synchronization
+import Workspace
 
 /// Where an application's files come from: this machine or a web server. Paths count from the root of either, and it remembers
 /// those that were asked for, so that no more is copied than the Compose file needs.

@@ -1,10 +1,9 @@
-import Workspace
-import Import
-import Escaping
 package import Estate
 import Hosts
+import Import
 import Planning
 import Trust
+import Workspace
 
 /// An addition in the paths of the estate's directory, checked together with the estate and ready to be written.
 package struct AddedStack {

@@ -1,11 +1,11 @@
-import Trust
-import Workspace
 import Escaping
 import Estate
-import Import
-import Systems
-import Planning
 import FoundationEssentials
+import Import
+import Planning
+import Systems
+import Trust
+import Workspace
 
 /// Moves an adopted application from its old server into the estate, or back.
 package struct ApplicationMove: Workflow {

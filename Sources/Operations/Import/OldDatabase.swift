@@ -1,5 +1,5 @@
-import Planning
 package import Import
+import Planning
 
 /// The databases of an old server, or one of them.
 package struct OldDatabase: Workflow {

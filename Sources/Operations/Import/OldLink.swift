@@ -1,4 +1,3 @@
-import Workspace
 import Escaping
 import Estate
 import Hosts
@@ -6,6 +5,7 @@ import Import
 import Planning
 import Synchronization
 import Systems
+import Workspace
 
 /// An old server, as the operator reaches it and as the estate's first host does.
 package struct OldLink: Workflow {

@@ -1,8 +1,8 @@
+import Escaping
+import Hosts
+package import Import
 import Trust
 import Workspace
-import Escaping
-package import Import
-import Hosts
 
 /// Reads an old server, and writes its applications into the estate.
 package struct ServerAdopter: Workflow {

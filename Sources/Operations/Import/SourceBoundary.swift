@@ -1,8 +1,8 @@
-import Workspace
 import Escaping
 import Estate
 import FoundationEssentials
 import Hosts
+import Workspace
 
 /// The part of this machine that `trivet add` may read for a Compose file. All its paths are absolute and without links.
 struct SourceBoundary: Sendable {

@@ -1,9 +1,9 @@
-import Trust
-import Workspace
 import Escaping
 import Estate
-import Planning
 package import Import
+import Planning
+import Trust
+import Workspace
 
 /// Makes a stack of somebody else's Compose file, and writes it into the estate.
 package struct StackAdder: Workflow {

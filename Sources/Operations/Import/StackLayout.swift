@@ -1,10 +1,10 @@
-import Workspace
-import Import
 import Escaping
 import Estate
 import FoundationEssentials
 import Hosts
+import Import
 import Planning
+import Workspace
 
 /// Where the files of an added stack go in the estate's directory. They keep their places among each other, below `stacks/NAME`. A source
 /// that lies in the estate's directory stays where it is.

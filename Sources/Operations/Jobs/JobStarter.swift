@@ -1,8 +1,8 @@
-import Estate
-import Workspace
 import AgentAPI
+import Estate
 import Planning
 package import Systems
+import Workspace
 
 /// Runs a job now, and waits for its end.
 package struct JobStarter: Workflow {

@@ -1,6 +1,4 @@
 package import AgentAPI
-import FoundationEssentials
-import Hosts
 import Planning
 import Platform
 package import Systems

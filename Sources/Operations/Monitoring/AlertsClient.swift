@@ -1,10 +1,10 @@
-import Trust
-import Workspace
-import Estate
-package import Engines
 import AgentAPI
+package import Engines
+import Estate
 import Planning
 import Systems
+import Trust
+import Workspace
 
 /// Silences and tests alerts through any agent. All Alertmanagers know of a change within a second.
 package struct AlertsClient: Workflow {

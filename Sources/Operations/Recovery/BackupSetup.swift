@@ -1,10 +1,10 @@
-import Hosts
-import Workspace
 import Escaping
+import Estate
+import Hosts
 import Planning
 import Systems
 import Trust
-import Estate
+import Workspace
 
 /// Gives the hosts and the recovery sheet their logins at the backup server, and creates the repository.
 package struct BackupSetup: Workflow {

@@ -1,9 +1,9 @@
-import Workspace
-import Estate
 import EngineTypes
+import Estate
 import Planning
-import Trust
 import Systems
+import Trust
+import Workspace
 
 /// Removes expired backups. Where hosts may only add, it does so from this machine with the recovery sheet's key.
 package struct BackupTidying: Workflow {

@@ -1,8 +1,8 @@
 import Estate
-import Workspace
 import FoundationEssentials
-package import Trust
 import Hosts
+package import Trust
+import Workspace
 
 /// Writes an estate's directory and the operator's key from the backups.
 package struct EstateRecovery {

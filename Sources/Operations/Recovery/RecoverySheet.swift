@@ -1,9 +1,9 @@
-import Systems
-import Workspace
 import Estate
 import FoundationEssentials
 import Planning
+import Systems
 package import Trust
+import Workspace
 
 /// The printed page from which an estate can be recovered.
 package struct RecoverySheet: Workflow {

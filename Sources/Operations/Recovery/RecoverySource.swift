@@ -1,11 +1,10 @@
-import Workspace
-import Engines
 package import Estate
 import FoundationEssentials
 import Hosts
 import Planning
 package import Systems
 import Trust
+import Workspace
 
 /// Backups as somebody reaches them who has nothing but the recovery sheet.
 package struct RecoverySource: Sendable {

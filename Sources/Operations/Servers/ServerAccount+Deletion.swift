@@ -1,8 +1,8 @@
-import Platform
-import Systems
-import Planning
 import AgentAPI
 import Estate
+import Planning
+import Platform
+import Systems
 
 extension ServerAccount {
     /// Deletes a server that the estate no longer needs, or a public address without a server.

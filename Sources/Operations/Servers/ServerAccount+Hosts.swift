@@ -1,10 +1,9 @@
-import Workspace
 import Estate
 import Hosts
 import Planning
 package import Platform
 package import Systems
-import Trust
+import Workspace
 
 /// What `plan`, `apply`, `status` and `host replace` have to do with servers.
 extension ServerAccount {

@@ -1,6 +1,6 @@
 import Estate
-import Platform
 import Planning
+import Platform
 import Systems
 
 extension ServerAccount {

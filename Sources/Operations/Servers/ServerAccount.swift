@@ -1,4 +1,3 @@
-import Workspace
 import Engines
 import Escaping
 import Estate
@@ -7,6 +6,7 @@ import Hosts
 import Planning
 package import Systems
 import Trust
+import Workspace
 
 /// The estate's account at its cloud, and the first session with each of its servers.
 package struct ServerAccount: Workflow {

@@ -1,12 +1,11 @@
-import Workspace
-import EngineTypes
 import AgentAPI
+import EngineTypes
 import Estate
-import FoundationEssentials
 import Hosts
 import Planning
 import Platform
 package import Systems
+import Workspace
 
 /// All that people can name when they ask about services and containers, as one host tells of it.
 package struct Inventory: Sendable {

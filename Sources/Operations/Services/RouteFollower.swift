@@ -1,5 +1,4 @@
 import AgentAPI
-import FoundationEssentials
 package import Planning
 import Systems
 

@@ -1,5 +1,4 @@
 import Engines
-import Estate
 package import Planning
 package import Systems
 

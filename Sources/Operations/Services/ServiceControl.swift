@@ -1,5 +1,5 @@
-import Workspace
 package import Systems
+import Workspace
 
 /// Changes one service under the estate's lock.
 package struct ServiceControl: Workflow {

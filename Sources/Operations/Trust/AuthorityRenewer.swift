@@ -1,8 +1,8 @@
 import Estate
-import Workspace
 import Planning
-import Trust
 import Systems
+import Trust
+import Workspace
 
 /// Replaces the certificate authority and all certificates, in three steps that each have their own plan.
 package struct AuthorityRenewer: Workflow {

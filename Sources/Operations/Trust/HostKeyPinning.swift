@@ -1,7 +1,7 @@
-import Workspace
-import Trust
-import Planning
 import Estate
+import Planning
+import Trust
+import Workspace
 
 /// Pins the SSH host keys of the estate's hosts and of its backup server.
 package struct HostKeyPinning: Workflow {

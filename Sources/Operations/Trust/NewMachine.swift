@@ -1,7 +1,7 @@
-import Workspace
 import Estate
 import Planning
 import Trust
+import Workspace
 
 /// A machine that answers at a host's address with other SSH host keys than those that are pinned.
 struct NewMachine: Workflow {

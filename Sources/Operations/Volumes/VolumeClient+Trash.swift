@@ -1,10 +1,10 @@
-import Workspace
+import AgentAPI
 import DataStores
-import FoundationEssentials
 import Estate
+import FoundationEssentials
 import Planning
 import Systems
-import AgentAPI
+import Workspace
 
 extension VolumeClient {
     /// Asks, and moves a volume to the trash.

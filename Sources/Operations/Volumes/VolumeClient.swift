@@ -1,12 +1,8 @@
-import Workspace
-import DataStores
 import AgentAPI
-import Escaping
+import DataStores
 import Estate
-import FoundationEssentials
-import Hosts
-import Planning
 package import Systems
+import Workspace
 
 /// Volumes of the estate as its agents see them, and orders to the agent that can carry them out.
 package struct VolumeClient: Workflow {

@@ -1,8 +1,8 @@
-import Workspace
 import DataStores
+import Estate
 import Planning
 import Systems
-import Estate
+import Workspace
 
 /// Finds the source and the receiving host of a copy into a volume, and asks before it deletes files.
 package struct VolumeCopy: Workflow {

@@ -1,10 +1,10 @@
-import Workspace
 import AgentAPI
 import Estate
 import Hosts
 import Planning
 import Synchronization
 import Systems
+import Workspace
 
 /// A copy into a volume: reserve, send, compare until nothing differs, let go.
 struct VolumeCopying: Workflow {

@@ -1,5 +1,5 @@
-package import Estate
 import Crypto
+package import Estate
 
 /// A file with its whole content.
 package struct File: ResourceValue {

@@ -1,6 +1,6 @@
 import Escaping
-import FoundationEssentials
 package import Estate
+import FoundationEssentials
 package import Planning
 
 /// Trivet's own agent on every host.

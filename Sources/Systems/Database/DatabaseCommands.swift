@@ -1,6 +1,6 @@
 import Escaping
-package import FoundationEssentials
 package import Estate
+package import FoundationEssentials
 package import Planning
 import Timeouts
 

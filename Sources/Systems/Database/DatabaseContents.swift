@@ -1,6 +1,6 @@
 import Escaping
-package import Planning
 package import Estate
+package import Planning
 
 /// Databases and accounts as a server has them. What the estate no longer names is kept.
 package struct DatabaseContents: Sendable, Equatable {

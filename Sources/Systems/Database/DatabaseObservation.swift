@@ -1,6 +1,6 @@
 import Escaping
-import FoundationEssentials
 import Estate
+import FoundationEssentials
 package import Planning
 
 /// The programs that see the databases of a host, and how their answers read.

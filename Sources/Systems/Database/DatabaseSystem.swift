@@ -1,5 +1,5 @@
-import FoundationEssentials
 package import Estate
+import FoundationEssentials
 package import Planning
 
 /// MariaDB: Galera on three hosts and more, else one on the first host. What makes a cluster of them is ``GaleraFormation``.

@@ -1,7 +1,7 @@
+package import EngineTypes
+import Estate
 import FoundationEssentials
 package import Planning
-import Estate
-package import EngineTypes
 
 /// Calls elections among the Swarm's managers, which would otherwise wait for 10 to 20 s. See docs/design/failover.md.
 package struct SwarmLead: Sendable {

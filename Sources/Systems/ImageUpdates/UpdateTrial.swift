@@ -1,5 +1,5 @@
-import Estate
 package import EngineTypes
+import Estate
 
 /// Decides the next action in one phase of an update: it changes the services, waits for their tasks, and watches the routes for errors.
 ///

@@ -1,5 +1,5 @@
-import Estate
 import EngineTypes
+import Estate
 
 extension StorageStatus {
     /// What is wrong with the files, one sentence each.

@@ -1,7 +1,7 @@
-import Escaping
 import EngineTypes
-import Planning
+import Escaping
 import FoundationEssentials
+import Planning
 
 /// Reads from the Docker of another host. It can change nothing there.
 package struct RemoteDocker: Docker.SwarmSource {

@@ -1,7 +1,7 @@
-package import Systems
 import Engines
 import Estate
 import FoundationEssentials
+package import Systems
 
 extension HetznerCloud {
     #if arch(arm64)

@@ -1,8 +1,8 @@
-package import Systems
 package import Engines
 import Escaping
 package import Estate
 import Planning
+package import Systems
 
 /// Hetzner Cloud. All that Trivet makes there has the label `trivet=ESTATE`.
 package struct HetznerCloud: Cloud {
