@@ -1,9 +1,10 @@
-@testable import Agent
 import Engines
 import FoundationEssentials
 import Planning
 import Systems
 import Testing
+
+@testable import Agent
 
 /// What `trivet alerts` says, a moment after something has changed.
 struct AlertsReportTests {

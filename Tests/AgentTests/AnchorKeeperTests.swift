@@ -1,8 +1,9 @@
-@testable import Agent
 import Engines
 import Foundation
 import Systems
 import Testing
+
+@testable import Agent
 
 struct AnchorKeeperTests {
     private func service(on networks: [String], mode: String = "Replicated", label: String = "trivet.estate") throws

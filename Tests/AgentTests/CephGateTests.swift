@@ -1,4 +1,3 @@
-@testable import Agent
 import Estate
 import Foundation
 import Hosts
@@ -6,6 +5,8 @@ import Planning
 import Synchronization
 import Systems
 import Testing
+
+@testable import Agent
 
 struct CephGateTests {
     /// A Ceph that several hosts share, and what their agents say.

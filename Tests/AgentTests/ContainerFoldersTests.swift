@@ -1,6 +1,7 @@
-@testable import Agent
 import Foundation
 import Testing
+
+@testable import Agent
 
 struct ContainerFoldersTests {
     static func docker(ago seconds: Int) -> DockerProcess {

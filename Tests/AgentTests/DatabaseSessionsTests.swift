@@ -1,8 +1,9 @@
-@testable import Agent
 import AsyncHTTPClient
 import Systems
 import TestSupport
 import Testing
+
+@testable import Agent
 
 @Suite struct DatabaseSessionsTests {
     /// As a router says it on `GET /v1/sessions`.

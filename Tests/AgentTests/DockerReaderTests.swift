@@ -1,9 +1,10 @@
-@testable import Agent
 import Engines
 import Platform
 import Systems
 import TestSupport
 import Testing
+
+@testable import Agent
 
 struct DockerReaderTests {
     static let info =

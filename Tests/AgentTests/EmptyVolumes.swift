@@ -1,7 +1,7 @@
+import DataStores
 import Estate
 import Planning
 import Systems
-import DataStores
 
 /// A plain directory without any volume.
 struct EmptyVolumes: LocalVolumes {

@@ -1,4 +1,3 @@
-@testable import Agent
 import Engines
 import Estate
 import Foundation
@@ -7,6 +6,8 @@ import Synchronization
 import Systems
 import TestSupport
 import Testing
+
+@testable import Agent
 
 final class RecordedUnit: MountUnit {
     private let taken = Mutex<[String]>([])

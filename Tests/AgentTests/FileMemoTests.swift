@@ -1,6 +1,7 @@
-@testable import Agent
 import Foundation
 import Testing
+
+@testable import Agent
 
 struct FileMemoTests {
     let path = "/tmp/trivet-stamp-\(UUID().uuidString.prefix(8))"

@@ -1,5 +1,4 @@
 import AgentAPI
-@testable import Agent
 import Foundation
 import Hosts
 import Planning
@@ -7,6 +6,8 @@ import Platform
 import RouterProtocol
 import Systems
 import Testing
+
+@testable import Agent
 
 /// Agents of format 1 and those of today, side by side while an estate is upgraded.
 struct FirstFormatTests {

@@ -1,8 +1,9 @@
-@testable import Agent
 import NIOCore
 import NIOEmbedded
 import NIOTLS
 import Testing
+
+@testable import Agent
 
 struct HandshakesTests {
     static func connect(_ handshakes: Handshakes, from address: String = "10.0.0.2") throws -> EmbeddedChannel {

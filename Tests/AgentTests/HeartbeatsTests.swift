@@ -1,4 +1,3 @@
-@testable import Agent
 import Foundation
 import Logging
 import NIOCore
@@ -9,6 +8,8 @@ import Systems
 import TestSupport
 import Testing
 import Timeouts
+
+@testable import Agent
 
 struct HeartbeatsTests {
     struct Enough: Error {}

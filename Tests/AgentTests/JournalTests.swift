@@ -1,7 +1,8 @@
-@testable import Agent
 import Foundation
 import Systems
 import Testing
+
+@testable import Agent
 
 struct JournalTests {
     /// Of this run; it goes with it, whatever a journal still writes after its test.

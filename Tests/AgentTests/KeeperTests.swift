@@ -1,4 +1,3 @@
-@testable import Agent
 import Engines
 import Foundation
 import Platform
@@ -6,6 +5,8 @@ import Synchronization
 import Systems
 import TestSupport
 import Testing
+
+@testable import Agent
 
 struct KeeperTests {
     static let nodes = #"""

@@ -1,7 +1,8 @@
-@testable import Agent
 import Planning
 import Systems
 import Testing
+
+@testable import Agent
 
 struct LateHealthTests {
     private struct Part: AgentPart {

@@ -2,8 +2,8 @@ import Engines
 import Foundation
 import Hosts
 import Planning
-import Synchronization
 import Platform
+import Synchronization
 import Systems
 import TestSupport
 import Testing

@@ -1,4 +1,3 @@
-@testable import Agent
 import AsyncHTTPClient
 import Engines
 import FoundationEssentials
@@ -6,6 +5,8 @@ import NIOCore
 import Synchronization
 import TestSupport
 import Testing
+
+@testable import Agent
 
 struct LogSourceTests {
     @Test func `a log that says nothing for long is followed on`() {

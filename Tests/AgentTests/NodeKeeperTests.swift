@@ -1,5 +1,5 @@
-import FoundationEssentials
 import Engines
+import FoundationEssentials
 import Planning
 import Platform
 import Synchronization

@@ -1,7 +1,8 @@
-@testable import Agent
 import Systems
 import TestSupport
 import Testing
+
+@testable import Agent
 
 struct PeersTests {
     static func peers(_ stubs: [StubServer], deadline: Duration = .seconds(4)) -> Peers {

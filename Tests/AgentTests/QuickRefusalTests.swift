@@ -1,7 +1,8 @@
-@testable import Agent
 import Planning
 import Synchronization
 import Testing
+
+@testable import Agent
 
 struct QuickRefusalTests {
     /// An nftables with or without the agent's table.

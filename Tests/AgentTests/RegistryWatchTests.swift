@@ -1,13 +1,14 @@
-@testable import Agent
 import Engines
 import Estate
 import Foundation
 import Hosts
 import Planning
 import Synchronization
-@testable import Systems
 import TestSupport
 import Testing
+
+@testable import Agent
+@testable import Systems
 
 struct RegistryWatchTests {
     /// A registry, and a Swarm whose services run its tag 1.2.

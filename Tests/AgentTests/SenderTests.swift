@@ -1,4 +1,3 @@
-@testable import Agent
 import AsyncHTTPClient
 import Engines
 import Foundation
@@ -7,6 +6,8 @@ import Planning
 import Systems
 import TestSupport
 import Testing
+
+@testable import Agent
 
 /// What the certificate of one host is good for at the others.
 struct SenderTests {

@@ -1,8 +1,9 @@
-@testable import Agent
 import Foundation
-import Systems
 import Systemd
+import Systems
 import Testing
+
+@testable import Agent
 
 struct SmallPartsTests {
     @Test(arguments: [

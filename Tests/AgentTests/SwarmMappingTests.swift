@@ -1,8 +1,9 @@
-@testable import Agent
 import Engines
 import Foundation
 import Systems
 import Testing
+
+@testable import Agent
 
 /// Docker's own values in Trivet's.
 struct SwarmMappingTests {

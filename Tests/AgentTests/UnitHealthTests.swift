@@ -1,7 +1,8 @@
-@testable import Agent
 import Hosts
 import Planning
 import Testing
+
+@testable import Agent
 
 struct UnitHealthTests {
     static let manifest = [

@@ -1,4 +1,3 @@
-@testable import Agent
 import Estate
 import Foundation
 import Hosts
@@ -6,6 +5,8 @@ import Planning
 import Systems
 import TestSupport
 import Testing
+
+@testable import Agent
 
 struct VolumeFilesTests {
     static let ceph = "36 35 0:45 / ROOT rw - fuse.ceph-fuse ceph-fuse rw\n"

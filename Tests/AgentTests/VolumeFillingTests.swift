@@ -1,10 +1,11 @@
-@testable import Agent
 import Estate
 import Foundation
 import Planning
 import Systems
 import TestSupport
 import Testing
+
+@testable import Agent
 
 struct VolumeFillingTests {
     private static let config = VolumeConfig(engine: .directory, volumes: ["site_pages": .init(exclusive: true)])

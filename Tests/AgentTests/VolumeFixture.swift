@@ -1,4 +1,3 @@
-@testable import Agent
 import AsyncHTTPClient
 import Engines
 import Estate
@@ -8,6 +7,8 @@ import NIOCore
 import Synchronization
 import Systems
 import TestSupport
+
+@testable import Agent
 
 /// A volume driver on a directory of its own, with a Docker that is told what to say.
 struct VolumeFixture {

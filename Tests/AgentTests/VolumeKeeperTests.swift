@@ -1,9 +1,10 @@
-@testable import Agent
 import Estate
 import Foundation
 import Planning
 import Systems
 import Testing
+
+@testable import Agent
 
 struct VolumeKeeperTests {
     static let used = HeldVolumes.Look(uses: ["site_pages": ["c1"]])

@@ -1,7 +1,8 @@
-@testable import Agent
 import Foundation
 import Systems
 import Testing
+
+@testable import Agent
 
 /// The agent is killed between any two of its steps: what it wrote down and what the gate gave stay, all else is gone.
 /// Whatever happens then, in the end the gate is closed exactly when no container uses the volume.

@@ -1,10 +1,11 @@
-@testable import Agent
 import Estate
 import Foundation
 import Glibc
 import Systems
 import TestSupport
 import Testing
+
+@testable import Agent
 
 /// Docker's side of the protocol, over a real socket.
 struct VolumePluginTests {

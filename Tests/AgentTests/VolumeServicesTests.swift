@@ -1,4 +1,3 @@
-@testable import Agent
 import Engines
 import Estate
 import Foundation
@@ -6,6 +5,8 @@ import Planning
 import Systems
 import TestSupport
 import Testing
+
+@testable import Agent
 
 struct VolumeServicesTests {
     static func docker(loaded: Bool) -> StubServer {

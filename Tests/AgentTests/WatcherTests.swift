@@ -1,4 +1,3 @@
-@testable import Agent
 import Engines
 import Foundation
 import Logging
@@ -7,6 +6,8 @@ import Synchronization
 import Systems
 import TestSupport
 import Testing
+
+@testable import Agent
 
 struct WatcherTests {
     static let settings = AgentSettings(estate: "home", host: "kestrel", address: "10.0.0.1", peers: [], edgePort: 80)

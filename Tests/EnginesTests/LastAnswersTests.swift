@@ -1,5 +1,6 @@
-@testable import Engines
 import Testing
+
+@testable import Engines
 
 struct LastAnswersTests {
     /// How often the answers had to be read.

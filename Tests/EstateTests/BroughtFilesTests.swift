@@ -1,5 +1,5 @@
-import TestSupport
 import Estate
+import TestSupport
 import Testing
 
 @Suite struct `A Compose file for one machine` {

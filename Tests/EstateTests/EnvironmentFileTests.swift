@@ -1,5 +1,6 @@
-@testable import Estate
 import Testing
+
+@testable import Estate
 
 /// The values are those that Compose's own reader gave for the same bytes.
 @Suite struct `A file of variables` {

@@ -1,5 +1,5 @@
-import TestSupport
 import Estate
+import TestSupport
 import Testing
 
 struct FailoverTests {

@@ -1,5 +1,5 @@
-import TestSupport
 import Estate
+import TestSupport
 import Testing
 
 /// Checks an estate of three hosts on Ceph with the stack `site`.

@@ -1,5 +1,6 @@
-@testable import Hosts
 import Testing
+
+@testable import Hosts
 
 struct FactFinderTests {
     @Test func `the interfaces of default routes are read from the kernel's tables`() {

@@ -1,9 +1,10 @@
-import FoundationEssentials
 import Estate
+import FoundationEssentials
 import Glibc
-@testable import Hosts
 import Planning
 import Testing
+
+@testable import Hosts
 
 /// The far end, spoken to through pipes.
 @Suite struct HostEndTests {

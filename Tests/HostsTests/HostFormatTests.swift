@@ -1,8 +1,9 @@
 import FoundationEssentials
 import Glibc
-@testable import Hosts
 import Planning
 import Testing
+
+@testable import Hosts
 
 @Suite(.enabled(if: getuid() == 0)) struct HostFormatTests {
     /// A directory that stands for a host's root.

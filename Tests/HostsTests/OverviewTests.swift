@@ -1,6 +1,7 @@
-@testable import Hosts
 import Planning
 import Testing
+
+@testable import Hosts
 
 @Suite struct OverviewTests {
     @Test func `systemd tells of several units in their order, a paragraph for each`() {

@@ -1,9 +1,10 @@
 import Engines
 import Estate
 import FoundationEssentials
-@testable import Hosts
 import Planning
 import Testing
+
+@testable import Hosts
 
 struct StackOutputTests {
     private func deployed(
@@ -71,6 +72,19 @@ struct StackOutputTests {
         #expect(deployed(text, images: images) == expected)
         #expect(deployed(text, images: ["2": "redis@sha256:b"]) == text.replacing("redis", with: "\"redis@sha256:b\""))
         #expect(deployed(text, images: [:]) == text)
+    }
+
+    @Test(arguments: [HoldReason.rollback, .replacement])
+    func `a deployment starts a service that an interrupted replacement has stopped, but leaves a rollback's stopped`(
+        reason: HoldReason
+    ) throws {
+        let json = """
+            {"ID": "1", "Version": {"Index": 1}, "Spec": {"Name": "site_web", "Mode": {"Replicated": {"Replicas": 0}},
+             "Labels": {"trivet.paused": "2", "trivet.undoing": "\(reason.rawValue)"}}}
+            """
+        let service = try JSONDecoder().decode(Docker.Service.self, from: Data(json.utf8)).observed(in: "site")
+        #expect(service.isPaused == (reason == .rollback))
+        #expect(service.replicas == (reason == .rollback ? 2 : 0))
     }
 
     @Test func `a paused service is deployed without a task, and remembers how many it had`() {

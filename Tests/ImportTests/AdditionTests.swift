@@ -1,6 +1,6 @@
-import TestSupport
-import Import
 import Estate
+import Import
+import TestSupport
 import Testing
 
 @Suite struct `Adding a Compose file` {

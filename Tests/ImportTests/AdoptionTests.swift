@@ -1,8 +1,9 @@
 import Engines
 import Estate
 import Foundation
-@testable import Import
 import Testing
+
+@testable import Import
 
 struct AdoptionTests {
     static let text = "estate: tern\nhosts: { box: local }\n"

@@ -1,10 +1,10 @@
-import Workspace
-import Import
 import Estate
 import FoundationEssentials
 import Hosts
+import Import
 import Planning
 import Testing
+import Workspace
 
 @testable import Operations
 

@@ -1,11 +1,11 @@
-import Trust
-import Workspace
 import EngineTypes
 import Estate
 import FoundationEssentials
 import Planning
 import Systems
 import Testing
+import Trust
+import Workspace
 
 @testable import Operations
 

@@ -1,9 +1,9 @@
-import Workspace
 import Engines
 import Estate
 import Foundation
 import Hosts
 import Testing
+import Workspace
 
 @testable import Operations
 

@@ -1,7 +1,8 @@
-@testable import Operations
 import Estate
 import Planning
 import Testing
+
+@testable import Operations
 
 struct ExternalCheckTests {
     private func stack(_ name: String, networks: [String] = [], _ externals: [ExternalPart]) -> Stack {

@@ -1,7 +1,7 @@
-import TestSupport
 import FoundationEssentials
 import Planning
 import Systems
+import TestSupport
 import Testing
 
 @testable import Operations

@@ -1,4 +1,3 @@
-@testable import Commands
 import EngineTypes
 import FoundationEssentials
 import Planning
@@ -6,6 +5,7 @@ import Platform
 import Systems
 import Testing
 
+@testable import Commands
 @testable import Operations
 
 @Suite struct `What people name` {

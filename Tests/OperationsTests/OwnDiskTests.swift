@@ -1,8 +1,9 @@
 import Foundation
 import Hosts
 import Planning
-@testable import Systems
 import Testing
+
+@testable import Systems
 
 struct OwnDiskTests {
     /// The command that a disk's unit runs as root first, with a stand-in for `chown` that notes what it is given.

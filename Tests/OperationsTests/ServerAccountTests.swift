@@ -1,5 +1,3 @@
-import Workspace
-@testable import Operations
 import Engines
 import Estate
 import Foundation
@@ -10,6 +8,9 @@ import Systems
 import TestSupport
 import Testing
 import Trust
+import Workspace
+
+@testable import Operations
 
 struct ServerAccountTests {
     /// An estate, and Hetzner's stand-in without machines.

@@ -1,6 +1,6 @@
-import Synchronization
 import FoundationEssentials
 import Planning
+import Synchronization
 import Systems
 import Testing
 

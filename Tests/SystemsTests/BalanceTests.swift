@@ -1,6 +1,7 @@
 import Engines
-@testable import Systems
 import Testing
+
+@testable import Systems
 
 struct BalanceTests {
     static let memory: [String: Int] = ["A": 8 << 30, "B": 8 << 30, "C": 8 << 30]

@@ -2,8 +2,9 @@ import Engines
 import Estate
 import Foundation
 import Planning
-@testable import Systems
 import Testing
+
+@testable import Systems
 
 struct UpdateTests {
     static let old = "app:1@sha256:old", new = "app:1@sha256:new"

@@ -6,6 +6,7 @@ import Platform
 import Synchronization
 import Systems
 import TestSupport
+
 @testable import Operations
 
 /// The agents.

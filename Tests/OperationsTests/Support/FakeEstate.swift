@@ -1,5 +1,5 @@
-import Escaping
 import Engines
+import Escaping
 import Estate
 import FoundationEssentials
 import Planning
@@ -253,7 +253,8 @@ extension FakeEstate {
                 )
             },
             tasks: tasks(state).map(\.row) + ghosts,
-            nodes: reachable.map {
+            // Swarm keeps listing a host that is down.
+            nodes: state.down.union(reachable).sorted().map {
                 SwarmSample.node(
                     $0,
                     isDown: state.down.contains($0),
