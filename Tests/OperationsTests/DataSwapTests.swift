@@ -119,6 +119,17 @@ import Testing
         #expect(estate.now.services["site_web"]?.replicas == replicas)
     }
 
+    @Test func `a second run that is interrupted starts no service on a volume that the first has set aside`() async {
+        let estate = Self.estate { state in
+            state.volumes = ["earlier", "copy"]
+            state.services["site_web"]?.replicas = 0
+            state.services["site_web"]?.labels = ["trivet.paused": "2", "trivet.undoing": "replacement"]
+        }
+        let failures = await Self.failures { try await Self.replace(estate, stopping: { true }) }
+        #expect(failures.last?.what == "site_pages is missing since an interrupted replacement")
+        #expect(estate.now.services["site_web"]?.replicas == 0)
+    }
+
     @Test func `after a cut-off run the same command says who still has no tasks`() async throws {
         let estate = Self.estate { $0.services["site_web"]?.replicas = 0 }
         #expect(try await Self.replace(estate) == Self.outcome)

@@ -17,6 +17,7 @@ struct TerminalDialogue: Dialogue {
     var isInteractive: Bool { Terminal.isInteractive }
 
     func say(_ text: String) { Terminal.say(text) }
+    func output(_ line: String) { print(line) }
     func ask(_ question: String) -> String { Terminal.ask(question) }
     func confirm(_ question: String) -> Bool { Terminal.confirm(question) }
     func text(of plan: Plan, full: Bool) -> String { PlanText.render(plan, full: full) }

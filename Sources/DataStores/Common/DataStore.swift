@@ -46,7 +46,9 @@ package protocol DataStore: Sendable {
     /// Refuses a replacement that the operator has asked for wrongly.
     func check(_ replacement: Replacement, in estate: Estate) throws
     func plan(of replacement: Replacement) -> String
-    /// Describes what the present data has and its replacement lacks, where the store can tell.
+    /// Whether ``losses(of:via:)`` can find any, so that it is worth connecting to the hosts before the question.
+    var reportsLosses: Bool { get }
+    /// Describes what the present data has and its replacement lacks.
     func losses(of replacement: Replacement, via access: StoreAccess) async throws -> String?
     /// Checks everything that can be checked while the services still run.
     func prepare(_ replacement: Replacement, via access: StoreAccess) async throws -> any DataExchange
@@ -76,5 +78,5 @@ package protocol DataExchange: Sendable {
     /// - Returns: what is true afterwards.
     func run() async throws -> String
     /// After a failure, returns the reason why the users must stay stopped, if there is one.
-    func obstacleToRestart() async -> Failure?
+    func obstacleToRestart(after failure: Failure) async -> Failure?
 }

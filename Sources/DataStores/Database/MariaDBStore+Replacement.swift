@@ -79,7 +79,7 @@ private struct TableExchange: DataExchange {
         }
     }
 
-    func obstacleToRestart() -> Failure? { nil }
+    func obstacleToRestart(after failure: Failure) -> Failure? { nil }
 }
 
 extension DatabaseReplacement {

@@ -15,6 +15,7 @@ package struct MariaDBStore: DataStore {
     package let command = "db"
     package let replaysChanges = true
     package let exchangesAtomically = true
+    package var reportsLosses: Bool { true }
 
     package init() {}
 

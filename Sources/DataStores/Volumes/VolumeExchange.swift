@@ -1,5 +1,6 @@
 import AgentAPI
 import EngineTypes
+import Estate
 import Planning
 import Systems
 
@@ -12,6 +13,8 @@ struct VolumeExchange: DataExchange {
     private let host: String?
     /// Whether a volume had the name before.
     private var existed = false
+    /// Whether an interrupted run has left users stopped. It may have set the volume aside.
+    private let continuesEarlierRun: Bool
 
     private var name: String { replacement.name }
 
@@ -38,6 +41,9 @@ struct VolumeExchange: DataExchange {
         }
         // Jobs are left alone, because a migration would run again on the data that was put back.
         users = services.filter { !$0.isJob && $0.mounts(volume: replacement.name) }.map(\.spec.name).sorted()
+        continuesEarlierRun = services.contains {
+            $0.mounts(volume: replacement.name) && $0.spec.labels?[Labels.held] != nil
+        }
         host = other.host
         self.replacement = replacement
         self.access = access
@@ -53,11 +59,13 @@ struct VolumeExchange: DataExchange {
     }
 
     /// A service that starts without its volume gets an empty one.
-    func obstacleToRestart() async -> Failure? {
-        guard existed, !has(name, await volumesSoon()) else { return nil }
+    func obstacleToRestart(after failure: Failure) async -> Failure? {
+        let mayBeGone = existed ? failure.kind != .interrupted : continuesEarlierRun
+        guard mayBeGone, !has(name, await volumesSoon()) else { return nil }
         return Failure(
             .failed,
-            "\(name) may be in \(replacement.aside) now",
+            existed
+                ? "\(name) may be in \(replacement.aside) now" : "\(name) is missing since an interrupted replacement",
             next: "`trivet volume list` tells; when \(name) is there, `trivet apply` starts what uses it"
         )
     }

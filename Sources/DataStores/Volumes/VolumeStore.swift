@@ -76,6 +76,8 @@ package struct VolumeStore: DataStore {
     }
 
     /// Comparing two trees of files would take too long.
+    package var reportsLosses: Bool { false }
+
     package func losses(of replacement: Replacement, via access: StoreAccess) -> String? { nil }
 
     package func prepare(_ replacement: Replacement, via access: StoreAccess) async throws -> any DataExchange {

@@ -84,7 +84,7 @@ extension Stack {
     package var rounds: [[Service]] {
         let direct = services.reduce(into: [:]) { $0[$1.name] = $1.needs }
         var rest = services
-        var rounds = [[Service]]()
+        var rounds: [[Service]] = []
         while !rest.isEmpty {
             let jobs = Set(rest.filter(\.isJob).map(\.name))
             let waiting = Self.waiting(for: jobs, in: direct)

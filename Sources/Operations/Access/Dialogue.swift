@@ -9,6 +9,8 @@ package protocol Dialogue: Sendable {
     /// Whether anybody can answer a question.
     var isInteractive: Bool { get }
     func say(_ text: String)
+    /// Prints a result for scripts, on standard output.
+    func output(_ line: String)
     func ask(_ question: String) -> String
     func confirm(_ question: String) -> Bool
     func text(of plan: Plan, full: Bool) -> String

@@ -49,11 +49,18 @@ extension Workflow {
 
     /// Runs a change under the estate's lock. Its outcome goes to the journal and to the operator.
     ///
-    /// - Parameter subject: the host, service or data that changes.
-    func change(_ subject: String, by command: String, _ body: @Sendable (any OpenHosts) async throws -> String)
+    /// - Parameters:
+    ///   - subject: the host, service or data that changes.
+    ///   - estate: a series of changes passes the estate that it began with, because the file may be edited meanwhile.
+    func change(
+        _ subject: String,
+        by command: String,
+        in estate: Estate? = nil,
+        _ body: @Sendable (any OpenHosts) async throws -> String
+    )
         async throws
     {
-        let all = try workspace.estate().hosts
+        let all = try (estate ?? workspace.estate()).hosts
         try await connections.withAll(all) { hosts in
             try await lock(hosts, for: command)
             let outcome = try await body(hosts)

@@ -32,7 +32,8 @@ package struct DataReplacer: Workflow {
     var plan: String { store.plan(of: replacement) }
 
     func losses() async throws -> String? {
-        try await connections.withAll(workspace.estate().hosts) { hosts in
+        guard store.reportsLosses else { return nil }
+        return try await connections.withAll(workspace.estate().hosts) { hosts in
             try await store.losses(of: replacement, via: storeAccess(through: hosts))
         }
     }

@@ -25,7 +25,7 @@ struct DataSwap: Sendable {
             outcome = try await exchange.run()
         } catch {
             let failure = Failure.of(error, while: "replacing \(replacement.name)")
-            if failure.kind != .interrupted, let obstacle = await exchange.obstacleToRestart() {
+            if let obstacle = await exchange.obstacleToRestart(after: failure) {
                 throw Failures(all: [failure, obstacle])
             }
             throw Failures(all: [failure] + (await hold.release()))

@@ -43,7 +43,7 @@ package struct HostRound: Workflow {
     private func take(_ host: Host, of estate: Estate, before: EstateStatus?) async throws {
         let name = host.name
         let isAlone = estate.hosts.count == 1
-        try await change(name, by: "trivet host \(upgrades ? "upgrade" : "reboot")") { sessions in
+        try await change(name, by: "trivet host \(upgrades ? "upgrade" : "reboot")", in: estate) { sessions in
             let hasCeph = estate.storage.engine == .ceph
             let rebooter = HostRebooter(name, hasCeph: hasCeph, upgrades: upgrades) { look in
                 try await connections.withAll([host]) { own in

@@ -124,7 +124,8 @@ package struct ApplicationMove: Workflow {
                 tag: image,
                 host: link.estate.hosts[0].name
             ).run()
-            say("pushed \(pushed.image) from \(pushed.host)")
+            say("pushed from \(pushed.host)")
+            dialogue.output("image: \(pushed.image)")
         }
         try await link.perform("fetch_images")
         try await Deployment(context.agreed).deploy(app)

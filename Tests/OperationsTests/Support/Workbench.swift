@@ -54,6 +54,7 @@ struct FakeOperator: Dialogue, ProgressLine, Interruption {
     var stopping: Bool { pressedControlC() }
 
     func say(_ text: String) { hear(text) }
+    func output(_ line: String) { hear(line) }
     func ask(_ question: String) -> String { "" }
     func confirm(_ question: String) -> Bool { agrees() }
     func text(of plan: Plan, full: Bool) -> String { plan.summary }
