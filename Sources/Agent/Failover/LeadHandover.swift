@@ -8,9 +8,10 @@ import Systems
 package enum LeadHandover {
     package static func run() async {
         let docker = Docker.Client(deadline: .seconds(3))
-        guard let own = try? await docker.info().swarm?.nodeID else { return }
+        let info = await Logger.agent.attempt("asking Docker for its node") { try await docker.info() }
+        guard let own = info?.swarm?.nodeID else { return }
         func nodesWhileLeading() async -> [Docker.Node]? {
-            let nodes = try? await docker.nodes()
+            let nodes = await Logger.agent.attempt("asking Docker who leads") { try await docker.nodes() }
             return nodes?.contains { $0.id == own && $0.manager?.leader == true } == true ? nodes : nil
         }
         for successor in SwarmLead.successors(among: await nodesWhileLeading() ?? []) {

@@ -1,6 +1,7 @@
 internal import AsyncHTTPClient
 internal import Engines
 internal import FoundationEssentials
+internal import Logging
 internal import NIOCore
 internal import Systems
 internal import Timeouts
@@ -78,7 +79,13 @@ struct Peers: Sendable {
     /// Sends news to all peers. A peer that misses it finds out later by itself.
     func tell<Body: Encodable & Sendable, Value: Sendable>(_ route: AgentRoute<Body, Value>, _ body: Body) async {
         await withDiscardingTaskGroup { group in
-            for peer in all { group.addTask { _ = try? await send(route, body, to: peer, within: .seconds(1)) } }
+            for peer in all {
+                group.addTask {
+                    await Logger.agent.attempt("sending news to \(peer.name)") {
+                        try await send(route, body, to: peer, within: .seconds(1))
+                    }
+                }
+            }
         }
     }
 

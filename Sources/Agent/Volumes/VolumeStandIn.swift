@@ -25,7 +25,7 @@ package enum VolumeStandIn {
         logger.notice("the agent does not answer: standing in for its volume driver")
         let listener = PluginListener(path: VolumeDriver.socket, plugin: plugin(logger), logger: logger)
         await withTaskGroup(of: Void.self) { group in
-            group.addTask { try? await listener.run() }
+            group.addTask { await logger.attempt("standing in for the volume driver") { try await listener.run() } }
             group.addTask { await waitForAgent(environment) }
             // Left without tidying up: the place may be the agent's by now.
             await group.next()

@@ -7,10 +7,13 @@ package import Planning
 package struct SwarmLead: Sendable {
     private static let path = "/etc/trivet/leave-lead"
 
+    /// systemd sets MAINPID only while Docker still runs. After a partial upgrade, only the next program may know the command.
+    private static let script =
+        "[ -z \"${MAINPID:-}\" ] || \(HostPaths.binary) hand-over-lead || \(HostPaths.binary).next hand-over-lead\n"
+
     /// However Docker is stopped, by a reboot, an upgrade or by hand, it hands the lead over first.
     static let resources: [Resource] = [
-        // systemd sets MAINPID only while Docker still runs.
-        .file(File(path, SealedText("[ -z \"${MAINPID:-}\" ] || exec \(HostPaths.binary) hand-over-lead\n"))),
+        .file(File(path, SealedText(script))),
         .file(
             File(
                 "/etc/systemd/system/docker.service.d/trivet-lead.conf",
