@@ -230,7 +230,7 @@ let package = Package(
         ),
         tests("Router", ["RouterProtocol", logging, nioCore, nioEmbedded, nioHTTP, nioPosix]),
         tests("Import", ["TestSupport", "Hosts", "Engines", "Planning", "Estate"]),
-        tests("Lab", ["Planning", "Estate"], exclude: ["Golden"]),
+        tests("Lab", ["TestSupport", "Planning", "Estate", "Escaping"], exclude: ["Golden"]),
         tests(
             "Commands",
             [
@@ -241,6 +241,7 @@ let package = Package(
         .testTarget(
             name: "EndToEndTests",
             dependencies: ["TestSupport", "Platform", "Systems", "Hosts", "Planning", "Estate"],
+            exclude: ["schedule.txt"],
             swiftSettings: settings
         ),
     ]

@@ -21,6 +21,7 @@ trap leave EXIT
 
 say() { printf '%s\n' "$*" >&2; }
 die() { say "$(basename "$0"): $*"; exit 1; }
+! cmp -s "$trivet" "$project/.build/quick/trivet" || die "$trivet is not optimised; run scripts/lab --optimised, or set TRIVET_BINARY"
 quietly() { "$@" > "$work/log" 2>&1 || { cat "$work/log" >&2; die "failed: $*"; }; }
 now() { date +%s%N; }                       # nanoseconds
 since() { awk -v n=$(($(now) - $1)) 'BEGIN { printf "%.2f", n / 1e9 }'; }
@@ -31,7 +32,7 @@ median() { sort -n "$1" | awk '{ v[NR] = $1 } END { m = NR % 2 ? v[(NR + 1) / 2]
 ratio() { awk -v a="$1" -v b="$2" 'BEGIN { printf "%.1f", a / b }'; }
 
 need_lab() {
-  [ -f "$TRIVET_ESTATE" ] || die "no lab is up at $TRIVET_ESTATE; scripts/lab brings one up, or set TRIVET_ESTATE"
+  [ -f "$TRIVET_ESTATE" ] || die "no lab is up at $TRIVET_ESTATE; scripts/lab --optimised brings one up, or set TRIVET_ESTATE"
   [ -x "$trivet" ] || die "$trivet is missing; scripts/lab installs it, or set TRIVET_BINARY"
 }
 # The secrets that examples/weather wants.

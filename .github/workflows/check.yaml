@@ -14,6 +14,11 @@ jobs:
     container: swift:6.2-bookworm
     steps:
       - uses: actions/checkout@v4
+      - uses: actions/cache@v4
+        with:
+          # BoringSSL's objects, which scripts/cc stores by toolchain and revision.
+          path: .build-objects/[0-9]*
+          key: objects-${{ hashFiles('Package.swift', 'scripts/cc') }}
       - run: scripts/test --unit
 
   package:
@@ -25,7 +30,7 @@ jobs:
     container: swift:6.2-bookworm
     steps:
       - uses: actions/checkout@v4
-      - run: scripts/prepare
+      - run: scripts/prepare --build
       - run: scripts/package
       - uses: softprops/action-gh-release@v2
         with:

@@ -1,7 +1,7 @@
-@testable import Commands
 import Planning
 import Testing
 
+@testable import Commands
 @testable import Operations
 
 struct ApplyRunTests {

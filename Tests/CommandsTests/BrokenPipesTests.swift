@@ -1,6 +1,7 @@
-@testable import Commands
 import Glibc
 import Testing
+
+@testable import Commands
 
 struct BrokenPipesTests {
     @Test func `a pipe is unheard once nobody can read it`() {

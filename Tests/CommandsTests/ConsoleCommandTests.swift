@@ -1,8 +1,9 @@
 import ArgumentParser
 import Commands
-@testable import Estate
 import Foundation
 import Testing
+
+@testable import Estate
 
 @Suite struct ConsoleCommandTests {
     @Test(arguments: [

@@ -95,12 +95,18 @@ import Testing
     private static let project = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
         .deletingLastPathComponent().path
 
-    @Test func `each command and option that help names has a command line that is run on the lab`() throws {
+    @Test func `each command and option has an example that must succeed, or a reason why it has none`() throws {
         let catalogue = try CommandCatalogue(TrivetCommand._dumpHelp())
-        let lines = CommandExample.all.flatMap(\.lines).map { $0.split(separator: " ").map(String.init) }
-        let shown = Set(lines.flatMap(catalogue.entries))
-        let missing = catalogue.entries.filter { !shown.contains($0) }
-        #expect(missing.isEmpty, "add a line with each of these to Tests/TestSupport/CommandExample.swift")
+        let shown = CommandExample.all.flatMap(\.commands).flatMap(catalogue.entries)
+        let mismatches = Set(catalogue.entries).subtracting(shown).symmetricDifference(
+            CommandExample.withoutSuccess.keys
+        )
+        #expect(mismatches.isEmpty, "update Tests/TestSupport/CommandExample.swift")
+    }
+
+    @Test func `each example belongs to a test on the lab`() throws {
+        let schedule = try String(contentsOfFile: "\(Self.project)/Tests/EndToEndTests/schedule.txt", encoding: .utf8)
+        #expect(CommandExample.all.map(\.test).filter { !schedule.contains("/\($0)\n") } == [])
     }
 
     @Test func `each example of help is a command line that trivet understands`() {

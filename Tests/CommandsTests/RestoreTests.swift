@@ -1,10 +1,10 @@
-@testable import Operations
 import Engines
 import FoundationEssentials
 import Systems
 import Testing
 
 @testable import Commands
+@testable import Operations
 
 @Suite struct `What a whole restore brings back` {
     private static let day = 86400.0

@@ -1,10 +1,10 @@
-import Operations
-import Workspace
 import Estate
 import FoundationEssentials
+import Operations
 import Planning
 import Systems
 import Testing
+import Workspace
 
 @testable import Commands
 

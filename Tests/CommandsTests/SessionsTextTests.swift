@@ -1,6 +1,7 @@
-@testable import Commands
 import Systems
 import Testing
+
+@testable import Commands
 
 @Suite struct SessionsTextTests {
     private static let found = EstateSessions(

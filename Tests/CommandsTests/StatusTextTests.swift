@@ -1,9 +1,10 @@
-@testable import Commands
 import Estate
 import FoundationEssentials
 import Platform
 import Systems
 import Testing
+
+@testable import Commands
 
 @Suite struct StatusTextTests {
     private static func estate(_ change: (inout HostStatus) -> Void) -> EstateStatus {

@@ -1,11 +1,11 @@
-@testable import Operations
-@testable import Workspace
 import Estate
 import FoundationEssentials
 import Planning
 import Testing
 
 @testable import Commands
+@testable import Operations
+@testable import Workspace
 
 @Suite struct WorkspaceTests {
     private static let hosts = "estate: try\nhosts: { kestrel: { ssh: root@203.0.113.1 } }\n"

@@ -90,7 +90,7 @@ extension EndToEnd.Access {
         }
     }
 
-    @Test(.drill) func `a shared connection to a host that is its own jump host does not confirm new rules`()
+    @Test func `a shared connection to a host that is its own jump host does not confirm new rules`()
         async throws
     {
         try await withServer { lab in
@@ -110,7 +110,7 @@ extension EndToEnd.Access {
         }
     }
 
-    @Test(.drill) func `a host restores its firewall by itself when the operator's machine dies meanwhile`()
+    @Test func `a host restores its firewall by itself when the operator's machine dies meanwhile`()
         async throws
     {
         try await withServer { lab in

@@ -8,31 +8,7 @@ extension EndToEnd.Deploying {
     {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
-            let compose = """
-                services:
-                  app:
-                    image: &image registry.internal:5000/weather/almanac:1
-                    volumes: ["./data:/data", "/etc/timezone:/etc/timezone:ro"]
-                    networks: [traefik]
-                    labels: ["traefik.http.routers.a.rule=Host(`wiki.weather.example`)", "traefik.http.services.a.loadbalancer.server.port=80"]
-                    depends_on: { migrate: { condition: service_completed_successfully } }
-                    deploy: { placement: { constraints: [node.labels.disk == ssd] } }
-                  migrate:
-                    image: *image
-                    entrypoint: /migrate
-                    volumes: ["./data:/data", "./migrate:/migrate"]
-                  once:
-                    image: *image
-                    entrypoint: [echo, once]
-                networks: { traefik: { external: true } }
-
-                """
-            let source = "\(lab.directory)/../wiki"
-            for (path, text) in [
-                "compose.yaml": compose, "data/log": "seeded\n", "migrate": "#!/bin/sh\necho no table; exit 3\n",
-            ] {
-                try HostFile.write("\(source)/\(path)", Array(text.utf8))
-            }
+            let source = try Self.writeWiki(beside: lab)
             try await lab.trivet("add", source).expect(4).says("app: the external network traefik")
             try await lab.trivet("add", source, "--yes").expect(0).says(
                 "wrote stacks/wiki/data/",
@@ -65,5 +41,35 @@ extension EndToEnd.Deploying {
             #expect(try await lab.on("kestrel", "docker service ps -q wiki_once").lines.count == 1)
             try await lab.becomesWell(within: .seconds(30))
         }
+    }
+
+    /// Writes an application for a single machine, and returns its directory.
+    private static func writeWiki(beside lab: TestLab) throws -> String {
+        let compose = """
+            services:
+              app:
+                image: &image registry.internal:5000/weather/almanac:1
+                volumes: ["./data:/data", "/etc/timezone:/etc/timezone:ro"]
+                networks: [traefik]
+                labels: ["traefik.http.routers.a.rule=Host(`wiki.weather.example`)", "traefik.http.services.a.loadbalancer.server.port=80"]
+                depends_on: { migrate: { condition: service_completed_successfully } }
+                deploy: { placement: { constraints: [node.labels.disk == ssd] } }
+              migrate:
+                image: *image
+                entrypoint: /migrate
+                volumes: ["./data:/data", "./migrate:/migrate"]
+              once:
+                image: *image
+                entrypoint: [echo, once]
+            networks: { traefik: { external: true } }
+
+            """
+        let source = "\(lab.directory)/../wiki"
+        for (path, text) in [
+            "compose.yaml": compose, "data/log": "seeded\n", "migrate": "#!/bin/sh\necho no table; exit 3\n",
+        ] {
+            try HostFile.write("\(source)/\(path)", Array(text.utf8))
+        }
+        return source
     }
 }

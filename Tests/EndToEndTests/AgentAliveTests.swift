@@ -59,7 +59,7 @@ extension EndToEnd.AgentAlive {
         #expect(liar.status != 0 && liar.output.isEmpty)
     }
 
-    @Test(.drill) func `the estate's authority is replaced, and all is well with the next one`() async throws {
+    @Test func `the estate's authority is replaced, and all is well with the next one`() async throws {
         let lab = try await Labs.shared.weather()
         let renewal = try await lab.trivet("authority", "renew", "--yes", timeout: 400).expect(0)
         renewal.says("3 of 3", "The authority is replaced")

@@ -40,6 +40,18 @@ extension EndToEnd.Alerts {
                 async let chat = lab.trivet("alerts", "chat", "--api", "http://\(phone.address):8081")
                 try await phone.isWritten(by: "Mildred")
                 try await chat.expect(0).says("55", "Mildred", "chat: 55, token: !secret telegram")
+                async let json = lab.trivet(
+                    "alerts",
+                    "chat",
+                    "--api",
+                    "http://\(phone.address):8081",
+                    "--secret",
+                    "telegram",
+                    "--format",
+                    "json"
+                )
+                try await phone.isWritten(by: "operator")
+                try await json.expect(0).says("55")
                 try await lab.trivet("apply", "--yes", timeout: 300).expect(0)
                 try await body(lab, phone)
             }
@@ -48,6 +60,15 @@ extension EndToEnd.Alerts {
             throw error
         }
         try await phone.stop()
+    }
+
+    @Test func `a test alert reaches the phone`() async throws {
+        try await telling { lab, phone in
+            try await eventually("Alertmanager answers", within: .seconds(30)) {
+                try await lab.trivet("alerts", "test").succeeded
+            }
+            try await phone.gets("this is a test", within: .seconds(30))
+        }
     }
 
     @Test func `a host that loses its power is one message`() async throws {
@@ -72,7 +93,7 @@ extension EndToEnd.Alerts {
         }
     }
 
-    @Test(.drill) func `a job that fails and data that stops are told of, and so is the end of it all`() async throws {
+    @Test func `a job that fails and data that stops are told of, and so is the end of it all`() async throws {
         try await telling { lab, phone in
             try await Self.fail(lab, "nightly import")
             // Nothing feeds the station any more.
@@ -89,7 +110,7 @@ extension EndToEnd.Alerts {
         }
     }
 
-    @Test(.drill) func `when all hosts are off, the address outside misses them, and hears them again`() async throws {
+    @Test func `when all hosts are off, the address outside misses them, and hears them again`() async throws {
         try await telling { lab, phone in
             try await eventually("three pings came", within: .seconds(240)) { try await phone.pings().count > 2 }
             let gaps = try await phone.pings()

@@ -5,6 +5,29 @@ import Testing
 
 /// What is gone comes back.
 extension EndToEnd.Backups {
+    @Test func `a database and a volume are saved and restored, and the recovery sheet opens the backups`() async throws
+    {
+        let lab = try await Labs.shared.weather()
+        try await Vault.beside(lab) { vault in
+            try await lab.restoring {
+                try lab.write("trivet.yaml", try lab.read("trivet.yaml") + "\nbackup: \(vault.place)\n")
+                try await lab.trivet("backup", "init", "--yes").expect(0)
+                try await lab.trivet("backup", "run").expect(0).says("saved:")
+
+                try await lab.trivet("restore", "blog", "--as", "blog_copy", "--yes").expect(0)
+                #expect(try await lab.ask("SELECT MIN(user_login) FROM blog_copy.wp_users", on: "osprey") == "admin")
+                try await lab.say("DROP DATABASE blog_copy", on: "merlin")
+                try await lab.trivet("restore", "site_readings", "--as", "readings_copy", "--yes").expect(0)
+                try await lab.on("osprey", "test -s /srv/trivet/volumes/readings_copy/readings").expect(0)
+                try await lab.trivet("volume", "remove", "readings_copy", "--yes").expect(0)
+
+                let sheet = try await lab.trivet("backup", "sheet").expect(0).lines
+                let line = try #require(sheet.first { $0.contains("AGE-SECRET-KEY-1") })
+                try await lab.trivet("backup", "sheet", "--check", input: "\(line)\n").expect(0).says("The line opens")
+            }
+        }
+    }
+
     @Test func `hosts save by themselves, and what was lost is restored beside what is there`() async throws {
         let lab = try await Labs.shared.weather()
         try await Vault.beside(lab) { vault in
@@ -18,6 +41,9 @@ extension EndToEnd.Backups {
                     "volume/site_readings",
                     "registry"
                 )
+                try await lab.trivet("backup", "status", "--format", "json").expect(0).says("blog")
+                try await lab.trivet("backup", "list", "blog", "--format", "json").expect(0).says("blog")
+                try await lab.trivet("backup", "sheet", "--html").expect(0).says("AGE-SECRET-KEY-1")
                 // All that the estate's file names, or nobody could apply it again.
                 let named = "grep '\"lab-authority.pem\" : \"-----BEGIN' /etc/trivet/backup/estate.json"
                 try await lab.on("kestrel", named).expect(0)
@@ -30,29 +56,7 @@ extension EndToEnd.Backups {
                 )
                 try await lab.say("DROP DATABASE blog_before", on: "merlin")
 
-                // All that came after the backup, up to a mistake; others' users and events are no hindrance.
-                let others =
-                    "CREATE EVENT almanac_x.e ON SCHEDULE EVERY 1 DAY DO DO 0; DROP DATABASE almanac_x; DROP USER x@'%'"
-                try await lab.say("CREATE DATABASE almanac_x; CREATE USER x@'%'; \(others)", on: "merlin")
-                try await lab.say("CREATE TABLE blog.guests AS SELECT seq AS id FROM blog.seq_1_to_500", on: "merlin")
-                try await lab.say("UPDATE blog.guests SET id = id + 1000; DO SLEEP(1.1)", on: "merlin")
-                let moment = try await lab.on("merlin", "date +%s").expect(0).lines[0]
-                try await lab.say("DROP TABLE blog.guests", on: "kestrel")
-                try await lab.trivet(
-                    "restore",
-                    "blog",
-                    "--at",
-                    "@\(moment)",
-                    "--as",
-                    "blog_then",
-                    "--yes",
-                    timeout: 120
-                )
-                .expect(0).says("and the changes since")
-                #expect(
-                    try await lab.ask("SELECT MIN(id), COUNT(*) FROM blog_then.guests", on: "osprey") == "1001\t500"
-                )
-                try await lab.say("DROP DATABASE blog_then", on: "merlin")
+                try await restoreToAMoment(in: lab)
 
                 try await lab.trivet("restore", "site_readings", "--as", "readings_before", "--yes", timeout: 120)
                     .expect(0)
@@ -75,6 +79,32 @@ extension EndToEnd.Backups {
         }
     }
 
+    /// A restore includes the changes after the backup, up to a mistake. Other databases' users and events do not stop it.
+    private func restoreToAMoment(in lab: TestLab) async throws {
+        let others =
+            "CREATE EVENT almanac_x.e ON SCHEDULE EVERY 1 DAY DO DO 0; DROP DATABASE almanac_x; DROP USER x@'%'"
+        try await lab.say("CREATE DATABASE almanac_x; CREATE USER x@'%'; \(others)", on: "merlin")
+        try await lab.say("CREATE TABLE blog.guests AS SELECT seq AS id FROM blog.seq_1_to_500", on: "merlin")
+        try await lab.say("UPDATE blog.guests SET id = id + 1000; DO SLEEP(1.1)", on: "merlin")
+        let moment = try await lab.on("merlin", "date +%s").expect(0).lines[0]
+        try await lab.say("DROP TABLE blog.guests", on: "kestrel")
+        try await lab.trivet(
+            "restore",
+            "blog",
+            "--at",
+            "@\(moment)",
+            "--as",
+            "blog_then",
+            "--yes",
+            timeout: 120
+        )
+        .expect(0).says("and the changes since")
+        #expect(
+            try await lab.ask("SELECT MIN(id), COUNT(*) FROM blog_then.guests", on: "osprey") == "1001\t500"
+        )
+        try await lab.say("DROP DATABASE blog_then", on: "merlin")
+    }
+
     /// What a mistake or somebody who broke in has ruined makes way for what was saved, and could come back.
     private func replace(in lab: TestLab) async throws {
         let posts = try await lab.ask("SELECT COUNT(*) FROM blog.wp_posts", on: "merlin")
@@ -85,7 +115,7 @@ extension EndToEnd.Backups {
         #expect(try await lab.ask("SELECT MIN(user_login) FROM blog.wp_users", on: "osprey") == "new")
         let undo = try #require(said.split(separator: "`").first { $0.hasPrefix("trivet db replace") })
         let words = undo.split(separator: " ").dropFirst().map(String.init)
-        try await Shell.run(lab.command(words + ["--yes"])).expect(0)
+        try await lab.run(words + ["--yes"]).expect(0)
         #expect(try await lab.ask("SELECT COUNT(*) FROM blog.wp_posts", on: "osprey") == "0")
         // Each replacement is saved at once, and with it the mistake.
         try await lab.trivet("restore", "blog", "--at", "@\(good)", "--replace", "--yes", timeout: 300).expect(0)
@@ -117,18 +147,7 @@ extension EndToEnd.Backups {
     @Test func `an estate of which nothing is left comes back from its recovery sheet`() async throws {
         var lab = try await Labs.up(Labs.lost, "--hosts", "1")
         try await Vault.beside(lab) { vault in
-            let own = """
-
-                database: { databases: { forum: { password: !secret forum } } }
-                backup: { to: "\(vault.place)", append_only: true }
-
-                """
-            try await lab.trivet("init").expect(0)
-            try await lab.trivet("secret", "set", "forum", input: "forum").expect(0)
-            try lab.write("trivet.yaml", try lab.read("trivet.yaml") + own)
-            try await lab.trivet("apply", "--yes", "--skip", "stacks", timeout: 600).expect(0)
-            try await lab.addHello()
-            try await lab.trivet("apply", "--yes").expect(0)
+            try await applyForum(to: lab, savingAt: vault)
             let image = "docker service inspect --format '{{.Spec.TaskTemplate.ContainerSpec.Image}}' hello_web"
             let deployed = try await lab.on("kestrel", image).expect(0).lines
             // Another one of the same name, which is not deployed.
@@ -142,17 +161,7 @@ extension EndToEnd.Backups {
                 .expect(0)
             try await lab.trivet("backup", "init", "--yes", timeout: 300).expect(0)
             try await lab.trivet("backup", "run", timeout: 300).expect(0)
-            try await lab.say("CREATE TABLE forum.`x``;\\! touch /run/broken-out #` (id INT)", on: "kestrel")
-            try await lab.trivet("backup", "run", "forum", timeout: 60).expect(0)
-            try await lab.trivet("backup", "check", "forum", "forum_files", timeout: 120).expect(0)
-                .says("5000 rows restored", "files restored")
-            try await lab.on("kestrel", "ls /run/broken-out").expect(2)
-            // Who is root on a host cannot take the backups along; the operator can.
-            let count = "/etc/trivet/backup/restic snapshots --no-lock | tail -n 1"
-            let there = try await lab.on("kestrel", count).expect(0).lines
-            _ = try await lab.on("kestrel", "/etc/trivet/backup/restic forget --tag db/forum --keep-last 1")
-            #expect(try await lab.on("kestrel", count).lines == there)
-            try await lab.trivet("backup", "tidy", timeout: 120).expect(0).says("Applying Policy", "done")
+            try await checkAndTidy(lab)
             let sheet = try await lab.trivet("backup", "sheet").expect(0).output
             let line = try #require(sheet.split(separator: "\n").first { $0.contains("AGE-SECRET-KEY-1") })
 
@@ -162,24 +171,7 @@ extension EndToEnd.Backups {
             let old = try await lab.on("kestrel", "tar -C /etc/trivet -c backup | base64 -w 0").expect(0).lines[0]
             try await Labs.down(Labs.lost)
             lab = try await Labs.up(Labs.lost, "--hosts", "1")
-            // Its key went with the lab.
-            let servers = try lab.read("trivet.yaml")
-            let login = try lab.read("ssh_config")
-            try FileManager.default.removeItem(atPath: lab.directory)
-            try await lab.trivet("recover", vault.place, "--into", lab.directory, "--yes", input: "\(line)\n").expect(0)
-                .says(
-                    "Now, there"
-                )
-
-            // New servers have other addresses and keys.
-            let kept = try lab.read("trivet.yaml")
-            try lab.write(
-                "trivet.yaml",
-                servers + (kept.firstRange(of: "\ndatabase:").map { String(kept[$0.lowerBound...]) } ?? "")
-            )
-            try lab.write("ssh_config", login)
-            try await lab.trivet("trust", "--replace", "--yes").expect(0)
-            try await lab.trivet("apply", "--yes", "--skip", "stacks", timeout: 600).expect(0)
+            try await recover(lab, from: vault, line: line)
             try await lab.trivet("restore", "--all", "--yes", timeout: 300).expect(0).says("db/forum is restored")
             #expect(try await lab.ask("SELECT COUNT(*) FROM forum.ledger", on: "kestrel") == "5000")
             try await lab.on("kestrel", "cat \(file) && stat -c %u /srv/trivet/volumes/forum_files").expect(0).says(
@@ -190,38 +182,78 @@ extension EndToEnd.Backups {
             try await lab.trivet("apply", "--yes", timeout: 300).expect(0).says("as it ran last")
             #expect(try await lab.on("kestrel", image).expect(0).lines == deployed)
             try await lab.trivet("backup", "run", "forum", timeout: 120).expect(0)
-            // An old host that comes back has its old login.
-            let comeBack = """
-                cd /etc/trivet && mv backup new && echo '\(old)' | base64 -d | tar -x && backup/restic snapshots
-                status=$?; rm -rf backup && mv new backup; [ $status != 0 ]
-                """
-            try await lab.on("kestrel", comeBack).expect(0).says("wrong password")
+            try await expectRefusal(ofOldLogin: old, in: lab)
         }
         try await Labs.down(Labs.lost)
     }
 
+    private func expectRefusal(ofOldLogin old: String, in lab: TestLab) async throws {
+        // An old host that comes back has its old login.
+        let comeBack = """
+            cd /etc/trivet && mv backup new && echo '\(old)' | base64 -d | tar -x && backup/restic snapshots
+            status=$?; rm -rf backup && mv new backup; [ $status != 0 ]
+            """
+        try await lab.on("kestrel", comeBack).expect(0).says("wrong password")
+    }
+
+    private func applyForum(to lab: TestLab, savingAt vault: Vault) async throws {
+        let own = """
+
+            database: { databases: { forum: { password: !secret forum } } }
+            backup: { to: "\(vault.place)", append_only: true }
+
+            """
+        try await lab.trivet("init").expect(0)
+        try await lab.trivet("secret", "set", "forum", input: "forum").expect(0)
+        try lab.write("trivet.yaml", try lab.read("trivet.yaml") + own)
+        try await lab.trivet("apply", "--yes", "--skip", "stacks", timeout: 600).expect(0)
+        try await lab.addHello()
+        try await lab.trivet("apply", "--yes").expect(0)
+    }
+
+    private func checkAndTidy(_ lab: TestLab) async throws {
+        try await lab.say("CREATE TABLE forum.`x``;\\! touch /run/broken-out #` (id INT)", on: "kestrel")
+        try await lab.trivet("backup", "run", "forum", timeout: 60).expect(0)
+        try await lab.trivet("backup", "check", "forum", "forum_files", timeout: 120).expect(0)
+            .says("5000 rows restored", "files restored")
+        try await lab.on("kestrel", "ls /run/broken-out").expect(2)
+        // Who is root on a host cannot take the backups along; the operator can.
+        let count = "/etc/trivet/backup/restic snapshots --no-lock | tail -n 1"
+        let there = try await lab.on("kestrel", count).expect(0).lines
+        _ = try await lab.on("kestrel", "/etc/trivet/backup/restic forget --tag db/forum --keep-last 1")
+        #expect(try await lab.on("kestrel", count).lines == there)
+        try await lab.trivet("backup", "tidy", "--yes", timeout: 120).expect(0).says("Applying Policy", "done")
+    }
+
+    /// Recovers the estate's directory with the line of the recovery sheet, and applies it to new servers.
+    private func recover(_ lab: TestLab, from vault: Vault, line: Substring) async throws {
+        // Its key went with the lab.
+        let servers = try lab.read("trivet.yaml")
+        let login = try lab.read("ssh_config")
+        try FileManager.default.removeItem(atPath: lab.directory)
+        try await lab.trivet("recover", vault.place, "--into", lab.directory, "--yes", input: "\(line)\n").expect(0)
+            .says(
+                "Now, there"
+            )
+
+        // New servers have other addresses and keys.
+        let kept = try lab.read("trivet.yaml")
+        try lab.write(
+            "trivet.yaml",
+            servers + (kept.firstRange(of: "\ndatabase:").map { String(kept[$0.lowerBound...]) } ?? "")
+        )
+        try lab.write("ssh_config", login)
+        try await lab.trivet("trust", "--replace", "--yes").expect(0)
+        try await lab.trivet("apply", "--yes", "--skip", "stacks", timeout: 600).expect(0)
+    }
+
     /// What fails in the middle changes nothing but the time.
-    @Test(.drill) func `a target that is away or hangs is named, and another host goes on for one that dies`()
+    @Test func `a target that is away or hangs is named, and another host goes on for one that dies`()
         async throws
     {
         let lab = try await Labs.shared.weather()
         let item = "volume/site_pages"
-        /// Breaks something once it is under way, which takes a while with so much.
-        func breaking(when sign: String, _ words: [String], by ruin: (String) async throws -> Void) async throws
-            -> CommandResult
-        {
-            let file = "/srv/trivet/volumes/site_pages/big-$(date +%s)"
-            try await lab.on("osprey", "dd if=/dev/urandom of=\(file) bs=4M count=75 iflag=fullblock").expect(0)
-            async let ended = Shell.run(lab.command(words, timeout: 400))
-            var host: String?
-            try await eventually("`trivet backup` says \(sign)", within: .seconds(60)) {
-                let line = try await lab.trivet("backup").lines.first { $0.contains(sign) }
-                host = line.flatMap { line in lab.names.first { line.contains($0) } }
-                return host != nil
-            }
-            try await ruin(try #require(host))
-            return try await ended
-        }
+
         try await Vault.beside(lab) { vault in
             try await lab.restoring {
                 try lab.write("trivet.yaml", try lab.read("trivet.yaml") + "\nbackup: \(vault.place)\n")
@@ -235,12 +267,13 @@ extension EndToEnd.Backups {
                 try await lab.trivet("backup", "run", item, timeout: 120).expect(0)
 
                 let run = ["backup", "run", item]
-                try await breaking(when: " % ", run) { _ in try await vault.hangs(true) }.expect(1)
+                try await breaking(lab, when: " % ", run) { _ in try await vault.hangs(true) }.expect(1)
                 try await vault.hangs(false)
-                try await breaking(when: " % ", run) { try await lab.lab("kill", $0) }.expect(0).says("1 saved")
+                try await breaking(lab, when: " % ", run) { try await lab.lab("kill", $0) }.expect(0).says("1 saved")
                 try await lab.lab("start", "--all")
 
                 _ = try await breaking(
+                    lab,
                     when: "is restoring",
                     ["restore", "site_pages", "--as", "pages_before", "--yes"]
                 ) {
@@ -252,5 +285,23 @@ extension EndToEnd.Backups {
                 try await lab.on("osprey", "find /srv/trivet/volumes/site_pages -name 'big-*' -delete").expect(0)
             }
         }
+    }
+
+    /// Breaks something once it is under way, which takes a while with so much.
+    private func breaking(_ lab: TestLab, when sign: String, _ words: [String], by ruin: (String) async throws -> Void)
+        async throws
+        -> CommandResult
+    {
+        let file = "/srv/trivet/volumes/site_pages/big-$(date +%s)"
+        try await lab.on("osprey", "dd if=/dev/urandom of=\(file) bs=4M count=75 iflag=fullblock").expect(0)
+        async let ended = lab.run(words, timeout: 400)
+        var host: String?
+        try await eventually("`trivet backup` says \(sign)", within: .seconds(60)) {
+            let line = try await lab.trivet("backup").lines.first { $0.contains(sign) }
+            host = line.flatMap { line in lab.names.first { line.contains($0) } }
+            return host != nil
+        }
+        try await ruin(try #require(host))
+        return try await ended
     }
 }

@@ -4,8 +4,7 @@ import Testing
 extension EndToEnd.BrokenHosts {
     private static let clocks = "/etc/chrony/conf.d/trivet.conf"
 
-    @Test(.drill)
-    func `a package that cannot be installed is named with apt's words, and the other hosts are finished`()
+    @Test func `a package that cannot be installed is named with apt's words, and the other hosts are finished`()
         async throws
     {
         let lab = try await Labs.shared.weather()

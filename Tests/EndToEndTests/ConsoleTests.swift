@@ -28,15 +28,13 @@ extension EndToEnd.Operating {
         #expect(result.succeeded, "\(result.output)\(result.errors.suffix(3000))")
     }
 
-    @Test(.drill, .browser)
-    func `everybody can read the console's pages, on a phone, in the dark and without a script`()
+    @Test func `everybody can read the console's pages, on a phone, in the dark and without a script`()
         async throws
     {
         try await browse(try await Labs.shared.weather(), "walk")
     }
 
-    @Test(.drill, .browser) func `a log and a terminal go on when the host that answers loses its power`() async throws
-    {
+    @Test func `a log and a terminal go on when the host that answers loses its power`() async throws {
         let lab = try await Labs.shared.weather()
         let hosts = lab.hosts.map { "\($0.host)=\($0.outside)" }.joined(separator: ",")
         try await lab.restoring {
@@ -48,7 +46,7 @@ extension EndToEnd.Operating {
         }
     }
 
-    @Test(.drill, .browser) func `two tabs go on when a container ends and when Docker hangs`() async throws {
+    @Test func `two tabs go on when a container ends and when Docker hangs`() async throws {
         let lab = try await Labs.shared.weather()
         let script = """
             at() { host=$1; shift; "$0" lab shell --name \(lab.name) "$host" -- sh -c "$*"; }
@@ -61,7 +59,7 @@ extension EndToEnd.Operating {
         try await lab.restoring { try await browse(lab, "endure", "merlin", "sh", "-c", script, UnderTest.binary) }
     }
 
-    @Test(.browser) func `a passkey opens the console on every host, and what is done there has a name`() async throws {
+    @Test func `a passkey opens the console on every host, and what is done there has a name`() async throws {
         let lab = try await Labs.shared.weather()
         let link = try await lab.trivet("console", "--add", "ann").expect(0).lines.first { $0.hasPrefix("https://") }
         try await Self.browser(["passkey", try #require(link)] + lab.hosts.map(\.outside))

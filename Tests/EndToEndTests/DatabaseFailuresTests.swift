@@ -236,7 +236,9 @@ extension EndToEnd.DatabaseFailures {
         // By the end it may have come back to where it was.
         #expect(after.epoch > before.epoch)
         #expect(try await lab.write(1, on: after.name))
-        try await lab.trivet("host", "upgrade", "--all", "--yes").expect(0).says("Nothing waits")
+        try await lab.trivet("host", "upgrade", "--all", "--yes", "--force", "--timeout", "600").expect(0).says(
+            "Nothing waits"
+        )
         try await lab.trivet("plan").expect(0).says("Nothing to do")
     }
 

@@ -56,15 +56,18 @@ extension EndToEnd.Database {
             """,
             on: "kestrel"
         )
-        for way in [["-"], [packed], ["--from", "mysql://mover@\(server):3307/old"]] {
+        try await lab.trivet("secret", "set", "mover", input: "word").expect(0)
+        let remote = ["--from", "mysql://mover@\(server):3307/old"]
+        for way in [["-"], [packed], remote, remote + ["--password-secret", "mover"]] {
             try await lab.say("UPDATE blog.notes SET text = ''", on: "kestrel")
             let arguments = ["db", "load", "blog", "--yes"] + way.filter { $0 != "-" }
-            let environment = ["TRIVET_FROM_PASSWORD": "word"]
+            let environment = way == remote ? ["TRIVET_FROM_PASSWORD": "word"] : [:]
             let input = way == ["-"] ? dump : nil
-            let result = try await Shell.run(lab.command(arguments, input: input, environment: environment))
+            let result = try await lab.run(arguments, input: input, environment: environment)
             result.expect(0).says("blog has all of")
             #expect(try await lab.ask("SELECT text FROM blog.notes", on: "osprey") == "grüße")
         }
+        try await lab.trivet("secret", "remove", "mover").expect(0)
         try await lab.say("DROP DATABASE old; DROP USER mover; DROP TABLE blog.notes", on: "kestrel")
         #expect(try await lab.ask(Self.blog, edge: "kestrel").code == 200)
     }
@@ -82,7 +85,7 @@ extension EndToEnd.Database {
         try await lab.trivet("db", "load", "blog", file, "--yes").expect(2).says("is damaged")
     }
 
-    @Test(.drill) func `while a host is lost the blog goes on, and its member catches up`() async throws {
+    @Test func `while a host is lost the blog goes on, and its member catches up`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
             try await lab.lab("kill", "merlin")

@@ -56,7 +56,7 @@ extension EndToEnd.DayTwo {
         }
     }
 
-    @Test(.drill) func `a host is not drained while another is away`() async throws {
+    @Test func `a host is not drained while another is away`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
             try await lab.lab("kill", "osprey")

@@ -124,7 +124,7 @@ extension EndToEnd.Drift {
         }
     }
 
-    @Test(.drill) func `a service address that is changed is the only one afterwards`() async throws {
+    @Test func `a service address that is changed is the only one afterwards`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
             try lab.edit("trivet.yaml", "service: 10.77.255.1", "service: 10.77.255.2")
@@ -138,7 +138,7 @@ extension EndToEnd.Drift {
         }
     }
 
-    @Test(.drill) func `a registry that left the estate goes with its files, and its images stay`() async throws {
+    @Test func `a registry that left the estate goes with its files, and its images stay`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
             let estate = try lab.read("trivet.yaml")

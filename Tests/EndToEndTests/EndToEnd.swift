@@ -1,14 +1,15 @@
 import FoundationEssentials
 import Testing
 
-/// The whole way, on real Debian hosts inside this machine, by the binary that is shipped.
+/// Tests of the shipped program on Debian hosts inside this machine. `schedule.txt` says when each of them runs.
 ///
-/// One lab at a time is under test, so everything runs one after the other, in the order in which the suites stand
-/// here. Each test leaves the estate converged and all hosts up; none depends on more than that.
+/// The tests share a lab, so they run one at a time, in the order of these suites. Each test leaves the estate applied and all
+/// hosts up, and expects nothing else from earlier tests.
 @Suite(
     .serialized,
     .timeLimit(.minutes(20)),
     .inTime,
+    .checksExamples,
     .enabled(if: UnderTest.isWanted, "TRIVET_E2E=1 and TRIVET_BINARY; scripts/test sets them")
 )
 enum EndToEnd {
@@ -27,44 +28,34 @@ enum EndToEnd {
     @Suite struct PowerAndCables {}
     @Suite struct Storage {}
     @Suite struct Registry {}
-    @Suite(.drill) struct StorageFailures {}
+    @Suite struct StorageFailures {}
     @Suite struct Space {}
     @Suite struct VolumeCopy {}
     @Suite struct Database {}
-    @Suite(.drill) struct DatabaseFailures {}
+    @Suite struct DatabaseFailures {}
     /// Late: by then the dashboards have numbers.
     @Suite struct Alerts {}
     @Suite struct Backups {}
     @Suite struct Updates {}
     @Suite struct DayTwo {}
-    @Suite(.drill) struct Replacing {}
-    @Suite(.drill) struct Faults {}
-    /// The last on the lab of three hosts: what no test before has run.
+    @Suite struct Replacing {}
+    @Suite struct Faults {}
     @Suite struct Documented {}
     @Suite struct OneHost {}
+    @Suite struct MovingIn {}
     @Suite struct Leaving {}
     @Suite struct Workers {}
-    @Suite(.drill) struct Servers {}
-    @Suite(.drill) struct MovingIn {}
-    @Suite(.drill) struct Growing {}
-    @Suite(.drill) struct OlderDebian {}
-    @Suite(.drill) struct Upgrading {}
-}
-
-extension Trait where Self == ConditionTrait {
-    /// For what takes a minute or more and is shown in another way too: `scripts/test` stays below 45 min.
-    static var drill: Self { .enabled(if: UnderTest.isDrilled, "scripts/test --drills") }
-}
-
-extension Trait where Self == ConditionTrait {
-    static var browser: Self { .enabled(if: UnderTest.hasBrowser, "scripts/browser ready") }
+    @Suite struct Servers {}
+    @Suite struct Growing {}
+    @Suite struct OlderDebian {}
+    @Suite struct Upgrading {}
 }
 
 extension Trait where Self == InTime {
     static var inTime: Self { InTime() }
 }
 
-/// Begins no test any more once the time is up: on a slow machine some are left out, and named, so that the others count.
+/// Starts no test after the time that `scripts/test --within` has set.
 struct InTime: SuiteTrait, TestTrait, TestScoping {
     let isRecursive = true
 
@@ -89,10 +80,7 @@ enum UnderTest {
     static var isWanted: Bool { environment["TRIVET_E2E"] == "1" && !binary.isEmpty }
     /// In seconds since 1970; nil where there is time for all.
     static var end: Double? { environment["TRIVET_E2E_END"].flatMap { Double($0) } }
-    /// Whether scripts/browser has all that it needs.
-    static var hasBrowser: Bool { FileManager.default.fileExists(atPath: "\(project)/.build/tools/browser/ready") }
-    /// Whether the long ones run too, in which parts fail one after the other.
-    static var isDrilled: Bool { environment["TRIVET_DRILLS"] == "1" }
+
     /// A directory with the programs of released versions.
     static let released = environment["TRIVET_RELEASED"]
     /// For work on the tests: a lab that is there is used as it is, and stays.

@@ -26,6 +26,7 @@ extension EndToEnd.FromOutside {
         let names = TestLab.pages.map { "\(lab.hosts[0].outside) \($0.0)\n" }.joined()
         let routes = try await lab.withNames(names, "routes", "--root", root)
         routes.expect(0).says("weather.example", "ACME", lab.hosts[0].outside)
+        try await lab.trivet("routes", "--format", "json").expect(0).says("weather.example")
         // Without more the lab's own DNS and authority are asked.
         try await lab.trivet("routes").expect(0).says("weather.example", "ACME", "+\(lab.hosts.count - 1)")
         let nowhere = try await lab.withNames("", "routes", "--root", root, "blog.weather.example")
@@ -215,7 +216,7 @@ struct Cloud {
 
     func trivet(_ arguments: String...) async throws -> CommandResult {
         let environment = ["TRIVET_CLOUDFLARE": "http://\(address):8080"]
-        return try await Shell.run(lab.command(arguments, environment: environment))
+        return try await lab.run(arguments, environment: environment)
     }
 
     func visit(_ url: String) async throws -> Visit { try await lab.visit(url, at: address, root: root) }

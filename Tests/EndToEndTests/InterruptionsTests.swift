@@ -13,7 +13,7 @@ extension EndToEnd.Interruptions {
         try await lab.isActive("chrony.service", on: host)
     }
 
-    @Test(.drill) func `of two applies at once the second says who is at work and since when`() async throws {
+    @Test func `of two applies at once the second says who is at work and since when`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
             try await Self.makeWork(lab, slow: "merlin", seconds: 3)
@@ -50,7 +50,7 @@ extension EndToEnd.Interruptions {
         }
     }
 
-    @Test(.drill) func `an apply that is killed leaves nothing half done, and the next one finishes`() async throws {
+    @Test func `an apply that is killed leaves nothing half done, and the next one finishes`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
             try await Self.makeWork(lab, slow: "osprey", seconds: 3)
@@ -133,8 +133,7 @@ extension EndToEnd.Interruptions {
         }
     }
 
-    @Test(.drill)
-    func `a host that dies while it is applied is named, the others are finished, and the next apply fixes it`()
+    @Test func `a host that dies while it is applied is named, the others are finished, and the next apply fixes it`()
         async throws
     {
         let lab = try await Labs.shared.weather()

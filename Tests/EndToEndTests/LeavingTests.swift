@@ -6,7 +6,9 @@ import Testing
 extension EndToEnd.Leaving {
     @Test(.enabled(if: !UnderTest.keepsLabs, "the labs are to stay"), arguments: [Labs.one, Labs.three])
     func `a lab that goes leaves nothing behind`(name: String) async throws {
-        guard FileManager.default.fileExists(atPath: "/var/lib/trivet/lab/\(name)") else { return }
+        if !FileManager.default.fileExists(atPath: "/var/lib/trivet/lab/\(name)") {
+            _ = name == Labs.three ? try await Labs.shared.weather() : try await Labs.up(name, "--hosts", "1")
+        }
         let lab = try await Labs.lab(name)
         try await lab.lab("down")
         #expect(!FileManager.default.fileExists(atPath: "/var/lib/trivet/lab/\(name)"))

@@ -3,6 +3,46 @@ import Planning
 import Testing
 
 extension EndToEnd.MovingIn {
+    /// Runs one container with a directory of pages behind nginx.
+    private static let smallServer = """
+        set -e
+        apt-get install -qy --no-install-recommends nginx-light busybox-static
+        systemctl start docker
+        tar -C /usr -c bin/busybox | docker import - notes
+        mkdir /srv/notes
+        echo 'written before' > /srv/notes/index.html
+        docker run -d --name notes --init --restart always -p 127.0.0.1:8001:80 -v /srv/notes:/www notes busybox httpd -f -h /www
+        cat > /etc/nginx/sites-available/default << END
+        server {
+          listen 80;
+          server_name notes.old.example;
+          location / { proxy_pass http://127.0.0.1:8001; }
+        }
+        END
+        systemctl restart nginx
+        """
+
+    @Test func `a container moves in with its files, and the old server forwards its visitors`() async throws {
+        let lab = try await Labs.shared.weather()
+        let old = try await Labs.up("test-old", "--hosts", "1")
+        let address = old.hosts[0].outside
+        let login = "root@\(address)"
+        try await old.on("kestrel", Self.smallServer).expect(0)
+        try await old.on("kestrel", "cat >> /root/.ssh/authorized_keys", input: lab.read("../id_ed25519.pub")).expect(0)
+        try await lab.restoring {
+            let keys = try await Shell.check(Command("ssh-keyscan", [address])).output
+            try lab.write("known_hosts", try lab.read("known_hosts") + keys)
+            try await lab.trivet("adopt", login, "--format", "json").expect(0).says("notes.old.example")
+            try await lab.trivet("apply", "--yes").expect(0)
+            try await lab.trivet("move", "notes", "--yes", "--timeout", "120").expect(0).says("notes runs")
+            #expect(try await old.on("kestrel", "docker ps -q").lines.isEmpty)
+            #expect(try await lab.ask("notes.old.example", edge: "merlin").body.contains("written before"))
+            try await old.on("kestrel", "curl -sS -H 'Host: notes.old.example' 127.0.0.1").says("written before")
+            try await lab.trivet("move", "--finish", "--from", login, "--yes").expect(0).says("link is gone")
+        }
+        try await Labs.down(old.name)
+    }
+
     @Test func `an old server's six applications move in through failures, and visitors lose nothing`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
@@ -14,6 +54,9 @@ extension EndToEnd.MovingIn {
             )
             let result = try await Shell.run(moving)
             for line in result.lines where line.contains("longest wait") { print("drill: \(line)") }
+            for line in result.errors.split(separator: "\n") where line.hasPrefix("succeeded: ") {
+                ExampleCheck.record(line.split(separator: " ").dropFirst().map(String.init), result)
+            }
             result.expect(0).says("the old server is empty")
         }
     }

@@ -65,7 +65,7 @@ extension EndToEnd.Operating {
         try await lab.trivet("host", "shell", "osprey", "--", "sh", "-c", "exit 9").expect(9)
     }
 
-    @Test(.drill) func `a paused service stays paused through an apply and a deployment until it is resumed`()
+    @Test func `a paused service stays paused through an apply and a deployment until it is resumed`()
         async throws
     {
         let lab = try await Labs.shared.weather()

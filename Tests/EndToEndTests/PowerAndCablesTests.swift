@@ -3,7 +3,7 @@ import Planning
 import Testing
 
 extension EndToEnd.PowerAndCables {
-    @Test(.drill) func `a host that cannot be reached is left out of the plan by name, and the others are applied`()
+    @Test func `a host that cannot be reached is left out of the plan by name, and the others are applied`()
         async throws
     {
         let lab = try await Labs.shared.weather()
@@ -30,12 +30,17 @@ extension EndToEnd.PowerAndCables {
     {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
-            try await Self.fail(try await lab.leader(), of: lab, within: .seconds(150))
-            try await lab.trivet("events", "--limit", "100").says("election called")
+            let leader = try await lab.leader()
+            let earlier = try await lab.events()
+            try await Self.fail(leader, of: lab, within: .seconds(150))
+            // Swarm alone would move the service too, only later. These events show that the agents did it.
+            let events = try await lab.events().subtracting(earlier)
+            #expect(events.map(\.what).contains("election called"))
+            #expect(Set(events.filter { $0.what == "host lost" }.map(\.subject)) == [leader])
         }
     }
 
-    @Test(.drill) func `each host loses power in turn, and neither a reading nor a row is lost or doubled`()
+    @Test func `each host loses power in turn, and neither a reading nor a row is lost or doubled`()
         async throws
     {
         let lab = try await Labs.shared.weather()
@@ -52,7 +57,7 @@ extension EndToEnd.PowerAndCables {
         }
     }
 
-    @Test(.drill) func `the lead is handed over before Docker stops, and a mark that stays is named`() async throws {
+    @Test func `the lead is handed over before Docker stops, and a mark that stays is named`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
             let leader = try await lab.leader()
@@ -67,7 +72,7 @@ extension EndToEnd.PowerAndCables {
         }
     }
 
-    @Test(.drill) func `a Docker that refuses the call for an election is named, and the managers elect by themselves`()
+    @Test func `a Docker that refuses the call for an election is named, and the managers elect by themselves`()
         async throws
     {
         let lab = try await Labs.shared.weather()
@@ -106,7 +111,7 @@ extension EndToEnd.PowerAndCables {
         }
     }
 
-    @Test(.drill) func `after a power cut of all hosts everything serves again by itself`() async throws {
+    @Test func `after a power cut of all hosts everything serves again by itself`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
             try await lab.lab("kill", "--all")

@@ -8,24 +8,7 @@ extension EndToEnd.Deploying {
     {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
-            let compose = """
-                services:
-                  probe:
-                    image: &image registry.internal:5000/weather/almanac:1
-                    deploy: { replicas: 0 }
-                    network_mode: host
-                    cap_add: [net_admin]
-                    volumes: ["/var/run/docker.sock:/s", "etc:/host:ro", "./note:/note"]
-                    env_file: /etc/os-release
-                  plain: { image: *image, deploy: { replicas: 0 }, networks: [default, proxy] }
-                volumes: { etc: { driver_opts: { type: none, o: bind, device: /etc } } }
-                networks: { proxy: { external: true } }
-
-                """
-            let source = "\(lab.directory)/../probe"
-            for (path, text) in ["compose.yaml": compose, "note": "a"] {
-                try HostFile.write("\(source)/\(path)", Array(text.utf8))
-            }
+            let source = try Self.writeProbe(beside: lab)
             try await lab.trivet(
                 "add",
                 source,
@@ -57,6 +40,29 @@ extension EndToEnd.Deploying {
                 ]
             )
         }
+    }
+
+    /// Writes an application that asks for many privileges, and returns its directory.
+    private static func writeProbe(beside lab: TestLab) throws -> String {
+        let compose = """
+            services:
+              probe:
+                image: &image registry.internal:5000/weather/almanac:1
+                deploy: { replicas: 0 }
+                network_mode: host
+                cap_add: [net_admin]
+                volumes: ["/var/run/docker.sock:/s", "etc:/host:ro", "./note:/note"]
+                env_file: /etc/os-release
+              plain: { image: *image, deploy: { replicas: 0 }, networks: [default, proxy] }
+            volumes: { etc: { driver_opts: { type: none, o: bind, device: /etc } } }
+            networks: { proxy: { external: true } }
+
+            """
+        let source = "\(lab.directory)/../probe"
+        for (path, text) in ["compose.yaml": compose, "note": "a"] {
+            try HostFile.write("\(source)/\(path)", Array(text.utf8))
+        }
+        return source
     }
 }
 

@@ -25,9 +25,10 @@ extension EndToEnd.Replacing {
                     "nothing was changed"
                 )
                 try await Self.cutShort(host, of: lab)
-                try await lab.trivet("host", "replace", host, "--yes", timeout: 500).expect(0).says(
+                try await lab.trivet("host", "replace", host, "--yes", "--timeout", "300", timeout: 500).expect(0).says(
                     "\(host) is replaced"
                 )
+
                 try await lab.becomesWell(within: .seconds(300))
             }
             try await Self.isWhole(lab)
@@ -151,8 +152,7 @@ extension EndToEnd.Replacing {
             "nobody has said that this is the new \(host)"
         )
         try await lab.trivet("host", "replace", host, "--yes", "--fingerprint", "SHA256:other").expect(1)
-        let key = "ssh-keygen -l -f /etc/ssh/ssh_host_ed25519_key.pub | cut -d' ' -f2"
-        let fingerprint = try await lab.on(host, key).output.filter { !$0.isNewline }
+        let fingerprint = try await lab.fingerprint(of: host)
         let cut = try await lab.during("host", "replace", host, "--yes", "--fingerprint", fingerprint) { running in
             try await running.waits(for: "mounting /srv/trivet", within: .seconds(240))
             try await running.send("KILL")

@@ -5,54 +5,29 @@ import TestSupport
 import Testing
 
 extension EndToEnd.Servers {
+    @Test func `apply orders a server and sets it up, and a second apply orders nothing`() async throws {
+        let cloud = try await CloudLab.up(hosts: ["kestrel"], isPlain: false)
+        try await cloud.trivet("apply", "--yes").says("order a cx43 in fsn1", "Done.")
+        try await cloud.lab.on("kestrel", "docker node ls").expect(0).says("Leader")
+        try await cloud.trivet("server", "list", "--format", "json").says("kestrel", "cx43")
+        try await cloud.control(#"{"writes":[]}"#)
+        try await cloud.trivet("apply", "--yes").says("Nothing to do")
+        try await cloud.control("{}").says(#""writes": []"#)
+        try await Labs.down(cloud.lab.name)
+    }
+
     @Test func `a token and one file become three serving hosts, and a killed server is replaced by one command`()
         async throws
     {
-        // The first address is the gateway's, so the host there only makes the image.
-        let hosts = ["image", "kestrel", "merlin", "osprey"]
-        let source = "/tmp/trivet-cloud-\(UUID().uuidString)"
-        try HostFile.makeDirectory(source)
-        try HostFile.write(
-            "\(source)/trivet.yaml",
-            Array("estate: cloud\nhosts: { \(hosts.map { "\($0): \($0)" }.joined(separator: ", ")) }\n".utf8)
-        )
-        let lab = try await Labs.up("test-cloud", "--estate", source, "--plain", "--mtu", "1450")
-        let cloud = try StandIn("hetzner", [UnderTest.binary, lab.name])
-        let account = ["HCLOUD_ENDPOINT": "http://\(cloud.server)/v1"]
-        @discardableResult
-        func trivet(_ words: String..., status: Int32 = 0) async throws -> CommandResult {
-            let start = ContinuousClock.now
-            let result = try await Shell.run(
-                lab.command(words, environment: account, timeout: 900)
-            )
-            print("trivet \(words.joined(separator: " ")): \(Int((.now - start) / .seconds(1))) s")
-            try #require(result.status == status, "\(result.words.suffix(3000))")
-            return result
-        }
-        @discardableResult
-        func control(_ body: String) async throws -> CommandResult {
-            try await Shell.check(Command("curl", ["-sSf", "-d", body, "http://\(cloud.server)/control"]))
-        }
-        try HostFile.remove("\(lab.directory)/known_hosts")
-        try lab.write(
-            "trivet.yaml",
-            """
-            estate: cloud
-            cloud: { hetzner: { token: !secret hetzner, location: fsn1, type: cx43 } }
-            network: { private: 10.\(100 + lab.number).0.0/24, admin: [\(lab.internet)] }
-            hosts:
-            \(lab.hosts.dropFirst().map { "  \($0.host): { server: hetzner, address: \($0.private), disks: [10G] }\n" }.joined())
-            """
-        )
-        try await trivet("init")
-        try await lab.trivet("secret", "set", "hetzner", input: "write\n").expect(0)
-        try await trivet("server", "image", "--yes")
+        let cloud = try await CloudLab.up(hosts: ["kestrel", "merlin", "osprey"], isPlain: true)
+        let lab = cloud.lab
+        try await cloud.trivet("server", "image", "--yes")
         let identity =
             "cd \(lab.directory)/../image-* && test -x usr/bin/caddy && find etc/machine-id etc/ssh root -type f -size +0 \\( -name '*-id' -o -name '*key*' \\)"
         #expect(try await Shell.check(Command("sh", ["-c", identity])).lines == [])
-        try await trivet("plan").says("order a cx43 in fsn1", "from the prepared image", "39.30 EUR")
-        try await trivet("apply", status: 4).says("nothing was ordered")
-        try await trivet("apply", "--yes")
+        try await cloud.trivet("plan").says("order a cx43 in fsn1", "from the prepared image", "39.30 EUR")
+        try await cloud.trivet("apply", status: 4).says("nothing was ordered")
+        try await cloud.trivet("apply", "--yes")
         let push = Command(
             "\(UnderTest.project)/examples/weather/images/push",
             [lab.directory],
@@ -65,28 +40,35 @@ extension EndToEnd.Servers {
             "trivet.yaml",
             try lab.read("trivet.yaml") + "stacks: { app: { compose: app.yaml, routes: { app.example: 'app:80' } } }\n"
         )
-        try await control(#"{"writes":[],"sold_out":["cx43"]}"#)
-        try await trivet("apply", "--yes")
-        try await control("{}").says(#""writes": []"#)
-        try await trivet("server", "delete", "merlin", "--confirm", "merlin", status: 1).says("still needs")
+        try await cloud.control(#"{"writes":[],"sold_out":["cx43"]}"#)
+        try await cloud.trivet("apply", "--yes")
+        try await cloud.control("{}").says(#""writes": []"#)
+        try await cloud.trivet("server", "delete", "merlin", "--confirm", "merlin", status: 1).says("still needs")
 
+        try await Self.replaceMerlin(in: cloud)
+        if !UnderTest.keepsLabs { try await Labs.down(lab.name) }
+    }
+
+    private static func replaceMerlin(in cloud: CloudLab) async throws {
+        let lab = cloud.lab
         try await lab.lab("kill", "merlin")
-        try await trivet("status", status: 1).says("cx43 is sold out in fsn1", "`type: cx53`")
+        try await cloud.trivet("status", status: 1).says("cx43 is sold out in fsn1", "`type: cx53`")
         try lab.edit("trivet.yaml", "merlin: { server: hetzner", "merlin: { server: { hetzner: { type: cx53 } }")
         try await eventually("the estate misses merlin, and asks", within: .seconds(90), every: .seconds(1)) {
-            try await Shell.run(lab.command(["host", "replace", "merlin", "--new"], environment: account, timeout: 60))
+            try await lab.run(["host", "replace", "merlin", "--new"], environment: cloud.environment, timeout: 60)
                 .status == 4
         }
-        try await trivet("host", "replace", "merlin", "--new", "--yes").says("merlin is replaced")
+        try await cloud.trivet("host", "replace", "merlin", "--new", "--yes").says("merlin is replaced")
         try await eventually("any host can fail", within: .seconds(240), every: .seconds(3)) {
             try await lab.trivet("status").words.contains("any one host can fail")
         }
         #expect(try await lab.ask("app.example", edge: "merlin").code == 200)
-        let words = try await trivet("server", "list").output.split(whereSeparator: \.isWhitespace).map(String.init)
+        let words = try await cloud.trivet("server", "list").output.split(whereSeparator: \.isWhitespace).map(
+            String.init
+        )
         let dead = try #require(words.first { $0.hasPrefix("merlin.cloud-") })
-        try await trivet("server", "delete", dead, "--confirm", dead)
-        try await trivet("plan", "--exit-code")
-        if !UnderTest.keepsLabs { try await Labs.down(lab.name) }
+        try await cloud.trivet("server", "delete", dead, "--confirm", dead)
+        try await cloud.trivet("plan", "--exit-code")
     }
 
     @Test func `a rescue system with old arrays gets Debian on one disk, and the other stays as it is`() async throws {
@@ -117,9 +99,12 @@ extension EndToEnd.Servers {
             "no whole disk is left"
         )
         try await lab.trivet("host", "install", "kestrel").expect(4).says("- /dev/vdb", "has linux_raid_member")
-        try await lab.trivet("host", "install", "kestrel", "--vlan", "4000", "--yes").expect(0).says(
-            "trivet host wipe kestrel /dev/sda"
-        )
+        let options = ["--vlan", "4000", "--mtu", "1400", "--disk", "/dev/vdb", "--debian", "13"]
+        let fingerprint = try await lab.fingerprint(of: "kestrel")
+        try await lab.run(["host", "install", "kestrel", "--fingerprint", fingerprint, "--yes"] + options).expect(0)
+            .says(
+                "trivet host wipe kestrel /dev/sda"
+            )
         try await lab.trivet("host", "install", "kestrel", "--yes").expect(0).says("already")
         // The script holds the private host keys.
         try await lab.on("kestrel", "test ! -e /post-install").expect(0)

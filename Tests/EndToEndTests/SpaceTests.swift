@@ -7,7 +7,7 @@ extension EndToEnd.Space {
     private static let host = "kestrel"
     private static let image = "registry.internal:5000/hello"
 
-    @Test(.drill)
+    @Test
     func `a full disk is rid of what nothing needs, takes no deployments, and takes them again when there is room`()
         async throws
     {

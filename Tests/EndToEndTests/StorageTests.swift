@@ -37,7 +37,7 @@ extension EndToEnd.Storage {
         }
     }
 
-    @Test(.drill) func `a host that is cut off ends what holds the volume, and writes nothing after the hand-over`()
+    @Test func `a host that is cut off ends what holds the volume, and writes nothing after the hand-over`()
         async throws
     {
         let lab = try await Labs.shared.weather()
@@ -75,8 +75,11 @@ extension EndToEnd.Storage {
             try await lab.trivet("volume", "remove", "spare", "--yes").succeeded
         }
         try await lab.on("merlin", "test -e /srv/trivet/volumes/spare").expect(1)
-        try await lab.trivet("volume", "list", "--removed").expect(0).says("spare")
-        try await lab.trivet("volume", "restore", "spare").expect(0)
+        let removed = try await lab.trivet("volume", "list", "--removed").expect(0).lines.filter {
+            $0.hasPrefix("spare")
+        }
+        let time = try #require(removed.max()?.split(separator: " ").first { $0.hasSuffix("Z") })
+        try await lab.trivet("volume", "restore", "spare", "--removed", String(time)).expect(0)
         try await lab.on("osprey", "cat /srv/trivet/volumes/spare/note").expect(0).says("kept")
         try await lab.trivet("volume", "remove", "spare", "--yes").expect(0)
     }

@@ -32,7 +32,7 @@ extension EndToEnd.Updates {
         }
     }
 
-    @Test(.drill) func `bad images are refused and told once, through a deployment and the loss of the leader`()
+    @Test func `bad images are refused and told once, through a deployment and the loss of the leader`()
         async throws
     {
         let lab = try await Labs.shared.weather()
@@ -81,7 +81,7 @@ extension EndToEnd.Updates {
         try await phone.stop()
     }
 
-    @Test(.drill) func `one host pulls from another registry, and an image that is gone there is still the way back`()
+    @Test func `one host pulls from another registry, and an image that is gone there is still the way back`()
         async throws
     {
         let lab = try await Labs.shared.weather()
@@ -117,7 +117,7 @@ extension EndToEnd.Updates {
             try await lab.trivet("update", "--check").expect(0).says("1.0 → 1.1", "waiting time")
             try await lab.trivet("update", "skip", "shop").expect(0)
             try await lab.trivet("update", "shop", "--now").expect(4).says("skipped it")
-            try await lab.trivet("update", "shop", "--now", "--yes").expect(0)
+            try await lab.trivet("update", "list", "shop", "--now", "--yes").expect(0)
             #expect(try await lab.shop() == "1.1")
             try await lab.on(lab.names[0], "docker service ls | grep shop_web").says("trivet-copy")
             try await lab.trivet("plan", "--exit-code").expect(0)
@@ -130,8 +130,7 @@ extension EndToEnd.Updates {
         }
     }
 
-    @Test(.drill) func `a bad migration is undone with its database, and a volume that two stacks share`() async throws
-    {
+    @Test func `a bad migration is undone with its database, and a volume that two stacks share`() async throws {
         let lab = try await Labs.shared.weather()
         try await Vault.beside(lab) { vault in
             try await lab.restoring {
@@ -139,29 +138,7 @@ extension EndToEnd.Updates {
                 let first =
                     "sql('CREATE OR REPLACE TABLE orders (id INT PRIMARY KEY, price INT)'); file_put_contents('/data/note', ' kept ');"
                 try await lab.pushShop("one", page: page, migration: first)
-                let common =
-                    "image: \(TestLab.images)/shop:1, environment: { PASSWORD: '${PASSWORD}' }, volumes: ['data:/data']"
-                try lab.write(
-                    "stacks/shop.yaml",
-                    """
-                    services:
-                      migrate: { \(common), command: php /migrate.php }
-                      web: { \(common), depends_on: { migrate: { condition: service_completed_successfully } }, \(Self.check) }
-                    volumes: { data: {} }
-                    """
-                )
-                try lab.write(
-                    "stacks/till.yaml",
-                    "services:\n  app: { image: \(TestLab.images)/shop:1, volumes: ['data:/data'] }\nvolumes: { data: { name: shop_data, external: true } }\n"
-                )
-                try await lab.trivet("secret", "set", "shop", input: "shop-of-the-tests").expect(0)
-                try lab.edit("trivet.yaml", "  databases:\n", "  databases:\n    shop: { password: !secret shop }\n")
-                let shared = "volumes: { data: { exclusive: false } }"
-                try await Self.addShop(
-                    "update: auto, env: { PASSWORD: !secret shop }, \(shared)",
-                    more: "  till: { compose: stacks/till.yaml }\n",
-                    to: lab
-                )
+                try await Self.addShopWithData(to: lab)
                 try lab.write("trivet.yaml", try lab.read("trivet.yaml") + "\nbackup: \(vault.place)\n")
                 try await lab.trivet("backup", "init", "--yes").expect(0)
                 try await lab.trivet("backup", "run", "db/shop").expect(0)
@@ -187,7 +164,7 @@ extension EndToEnd.Updates {
         }
     }
 
-    @Test(.drill) func `tasks return to a host that was off without a failed request, and an exclusive volume stays`()
+    @Test func `tasks return to a host that was off without a failed request, and an exclusive volume stays`()
         async throws
     {
         let lab = try await Labs.shared.weather()
@@ -229,5 +206,32 @@ extension EndToEnd.Updates {
         )
         let applied = try await lab.trivet("apply", "--yes")
         try #require(applied.succeeded, "\(applied.words.suffix(2000))")
+    }
+
+    /// Deploys a shop with a database, a migration, and a volume that a second stack uses too.
+    private static func addShopWithData(to lab: TestLab) async throws {
+        let common =
+            "image: \(TestLab.images)/shop:1, environment: { PASSWORD: '${PASSWORD}' }, volumes: ['data:/data']"
+        try lab.write(
+            "stacks/shop.yaml",
+            """
+            services:
+              migrate: { \(common), command: php /migrate.php }
+              web: { \(common), depends_on: { migrate: { condition: service_completed_successfully } }, \(Self.check) }
+            volumes: { data: {} }
+            """
+        )
+        try lab.write(
+            "stacks/till.yaml",
+            "services:\n  app: { image: \(TestLab.images)/shop:1, volumes: ['data:/data'] }\nvolumes: { data: { name: shop_data, external: true } }\n"
+        )
+        try await lab.trivet("secret", "set", "shop", input: "shop-of-the-tests").expect(0)
+        try lab.edit("trivet.yaml", "  databases:\n", "  databases:\n    shop: { password: !secret shop }\n")
+        let shared = "volumes: { data: { exclusive: false } }"
+        try await Self.addShop(
+            "update: auto, env: { PASSWORD: !secret shop }, \(shared)",
+            more: "  till: { compose: stacks/till.yaml }\n",
+            to: lab
+        )
     }
 }

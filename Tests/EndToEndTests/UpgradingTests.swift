@@ -39,16 +39,7 @@ extension EndToEnd.Upgrading {
         }
         async let visits = Self.visits(lab, from: first, edges, seconds: 200)
         async let writes = Self.writes(lab, from: first, seconds: 200)
-        try await lab.trivet("apply", "--yes", timeout: 600).expect(1).says("left out: \(away)")
-        try await lab.lab("start", away)
-        try await lab.becomesSynced(within: .seconds(180))
-        try await eventually("\(away) is upgraded too", within: .seconds(400), every: .seconds(5)) {
-            try await lab.trivet("apply", "--yes", timeout: 600).succeeded
-        } orSaying: {
-            (try? await lab.trivet("plan").words) ?? ""
-        }
-        try await lab.trivet("plan", "--exit-code").expect(0)
-        try await lab.becomesWell(within: .seconds(120))
+        try await Self.upgrade(lab, without: away)
 
         let (page, rows) = (try await visits, try await writes)
         print("\(version) without \(away): page \(page), rows \(rows)")
@@ -88,6 +79,20 @@ extension EndToEnd.Upgrading {
         try await lab.trivet("apply", "--yes", timeout: 600).expect(0)
         try await lab.addHello()
         try await lab.trivet("apply", "--yes", timeout: 600).expect(0)
+    }
+
+    /// Upgrades two hosts while the third is off, and then the third.
+    private static func upgrade(_ lab: TestLab, without away: String) async throws {
+        try await lab.trivet("apply", "--yes", timeout: 600).expect(1).says("left out: \(away)")
+        try await lab.lab("start", away)
+        try await lab.becomesSynced(within: .seconds(180))
+        try await eventually("\(away) is upgraded too", within: .seconds(400), every: .seconds(5)) {
+            try await lab.trivet("apply", "--yes", timeout: 600).succeeded
+        } orSaying: {
+            (try? await lab.trivet("plan").words) ?? ""
+        }
+        try await lab.trivet("plan", "--exit-code").expect(0)
+        try await lab.becomesWell(within: .seconds(120))
     }
 
     /// How many pages were asked for, and the longest time without one, in seconds.

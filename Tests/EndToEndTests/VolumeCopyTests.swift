@@ -35,7 +35,7 @@ extension EndToEnd.VolumeCopy {
         }
     }
 
-    @Test(.drill) func `a copy that is killed leaves no half file under its name, and the next one finishes it`()
+    @Test func `a copy that is killed leaves no half file under its name, and the next one finishes it`()
         async throws
     {
         let lab = try await Labs.shared.weather()
@@ -60,8 +60,7 @@ extension EndToEnd.VolumeCopy {
     }
 
     // Whether the cut meets a copy under way depends on how fast the machine is.
-    @Test(.enabled(if: UnderTest.isDrilled, "scripts/test --drills"))
-    func `a full volume and a way that breaks stop a copy in words, and the same command finishes it`()
+    @Test func `a full volume and a way that breaks stop a copy in words, and the same command finishes it`()
         async throws
     {
         let lab = try await Labs.shared.weather()

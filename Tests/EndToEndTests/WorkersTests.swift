@@ -2,7 +2,7 @@ import Planning
 import Testing
 
 extension EndToEnd.Workers {
-    @Test(.drill) func `a fourth host is a worker, runs tasks, and its edge serves every route`() async throws {
+    @Test func `a fourth host is a worker, runs tasks, and its edge serves every route`() async throws {
         let lab = try await Labs.up(Labs.four, "--hosts", "4")
         let worker = try #require(lab.names.last)
         try await lab.trivet("init").expect(0)

@@ -1,5 +1,8 @@
+import Escaping
+import FoundationEssentials
 import Lab
 import Planning
+import TestSupport
 import Testing
 
 @Suite struct BaseTests {
@@ -61,6 +64,25 @@ import Testing
         }
         #expect(Set(names).count == 4)
         #expect(names.allSatisfy { $0.split(separator: "-").count == 3 })
+    }
+
+    @Test func `the script that makes a base system during the build has the program's recipe`() throws {
+        let system = BaseSystem(release: .trixie, kind: .prepared)
+        let bootstrap = BaseCommands.bootstrap(system.release, tree: "", sources: []).arguments.dropLast()
+        let recipe = """
+            # Generated for scripts/base by: RECORD=1 scripts/test --unit --filter LabTests
+            bases=\(LabPaths().bases)
+            lock=\(LabPaths().lock("base"))
+            release=\(system.release)
+            plain=\(BaseSystem(release: system.release, kind: .plain).directory)
+            prepared=\(system.directory)
+            bootstrap=(\(bootstrap.map { Quote.shell($0) }.joined(separator: " ")))
+            packages=(\(system.packages.joined(separator: " ")))
+
+            """
+        let file = "\(Project.root)/scripts/base.recipe"
+        if ProcessInfo.processInfo.environment["RECORD"] != nil { try Data(recipe.utf8).write(to: URL(filePath: file)) }
+        #expect(try String(contentsOfFile: file, encoding: .utf8) == recipe)
     }
 
     @Test func `packages reach the script as arguments`() {

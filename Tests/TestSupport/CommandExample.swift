@@ -1,181 +1,215 @@
-/// Command lines that show each command and option of `trivet` to work.
+/// Command lines that must succeed in one test on the lab. A refusal does not count.
 ///
-/// `Documented` runs those on the lab that no other test has run before. A new command or option wants a line here, or a place
-/// in one that is here.
+/// Every command and option of `trivet` needs a place in an example, or in ``withoutSuccess``.
 package struct CommandExample: Sendable {
-    package enum Outcome: Sendable {
-        /// Ends with code 0.
-        case done
-        /// Ends with code 0 or, when something is not well, with 1; either way it prints what it saw.
-        case report
-        /// Is refused with a reason: to do it would take long, or break something. Another test or a drill does it.
-        case refusal
-        /// Never run by itself, but by what the reason names.
-        case elsewhere(String)
-    }
+    package let test: String
+    /// The arguments after `trivet`. None of them contains a space.
+    let lines: [String]
 
-    package var outcome: Outcome
-    /// Without `trivet`, one after the other; no word has a space in it.
-    package var lines: [String]
+    package var commands: [[String]] { lines.map { line in line.split(separator: " ").map(String.init) } }
 
-    private static func done(_ lines: String...) -> Self { Self(outcome: .done, lines: lines) }
-    private static func report(_ line: String) -> Self { Self(outcome: .report, lines: [line]) }
-    private static func refusal(_ line: String) -> Self { Self(outcome: .refusal, lines: [line]) }
-    private static func elsewhere(_ line: String, _ reason: String) -> Self {
-        Self(outcome: .elsewhere(reason), lines: [line])
-    }
+    package static let all = runAsWritten + runByOtherTests
 
-    package static let all = estate + services + images + volumes + databases + hosts + backups + labs + processes
+    package static func commands(of test: String) -> [[String]] { all.filter { $0.test == test }.flatMap(\.commands) }
 
-    private static let estate = [
-        done("init --name weather-watch"),
-        refusal("add /nowhere --name tried --route tried.example --set A=b --allow-path /nowhere --yes --format json"),
-        done("check --format json", "check --show site"),
-        done(
-            "plan --only base --skip firewall --host kestrel --allow-low-memory --exit-code --full --take-over --format json"
+    /// The commands and options that no test sees end with exit code 0, each with the reason.
+    package static let withoutSuccess = [
+        "agent": "It runs until systemd stops it, on every host of every lab.",
+        "agent --settings": "The agent runs until systemd stops it.",
+        "router": "It runs until systemd stops it, in every lab with a database.",
+        "router --config": "The router runs until systemd stops it.",
+        "host-session": "Every command that reaches a host runs it there.",
+        "volume-stand-in": "systemd runs it on every host, before Docker.",
+        "database-changes": restoreToAMoment, "database-changes --domain": restoreToAMoment,
+        "database-changes --after": restoreToAMoment, "database-changes --until": restoreToAMoment,
+        "logs --follow": "Only a signal ends it. The suite Operating checks its output.",
+        "host replace --fingerprint": "The suite Replacing kills that run half-way, after the key was accepted.",
+        "lab down --bases": "It would remove the base systems that the other tests need.",
+        "recover --user": "It needs a REST or S3 server, and the lab's backup server speaks SFTP.",
+    ]
+
+    private static let restoreToAMoment = "A host runs it for `restore --at`, in the suite Backups."
+
+    /// The suite `Documented` runs these lines in order.
+    private static let runAsWritten = [
+        Self(
+            test: "the examples for the estate and its reports succeed",
+            lines: [
+                "status --format json", "storage --format json", "jobs --format json", "alerts list --format json",
+                "events --limit 1 --format json", "init --name weather-watch", "check --format json",
+                "check --show site",
+                "plan --only base --skip firewall --host kestrel --allow-low-memory --exit-code --full --take-over --format json",
+                "apply --only base --skip firewall --host kestrel --allow-low-memory --take-over --yes --timeout 60",
+                "deploy almanac --yes --timeout 60", "secret set tried --from /etc/hostname",
+                "secret list --format json", "secret remove tried --force", "trust kestrel --replace --yes",
+                "authority show", "console --port 9750 --people", "console --add tried --view",
+                "console --remove tried", "alerts silence kestrel --for 2m --because tried", "alerts unsilence kestrel",
+                "update list --check --format json", "update hook", "host shell kestrel -- true",
+                "add LAB/tried.yaml --name tried --route tried.example=app:80 --set TAG=1 --yes --format json",
+            ]
         ),
-        done("apply --only base --skip firewall --host kestrel --allow-low-memory --take-over --yes --timeout 60"),
-        done("deploy almanac --yes --timeout 60"),
-        done("secret set tried --from /etc/hostname", "secret list --format json", "secret remove tried --force"),
-        done("trust kestrel --replace --yes"),
-        done("authority show"),
-        elsewhere("authority renew --yes", "AgentAlive"),
-        refusal("edge rotate --yes"),
-        refusal("adopt root@127.0.0.1:9 --format json"),
-        refusal("move nothing --from root@127.0.0.1:9 --back --warm --yes --timeout 5"),
-        elsewhere("move --finish --from root@old.example", "MovingIn"),
-        refusal("db check root@127.0.0.1:9 --fix --yes --format json"),
-        refusal("db follow root@127.0.0.1:9:nothing --back --stop --yes"),
-        refusal("volume copy nothing --from /nowhere --exact --yes"),
-        refusal("server list --format json"),
-        refusal("server delete nothing --confirm nothing"),
-        refusal("server image --yes"),
-        refusal("host replace merlin --new"),
-        refusal("host install merlin --vlan 4000 --mtu 1400 --disk /dev/null --debian 13 --fingerprint none --yes"),
-    ]
-
-    private static let services = [
-        report("status --format json"),
-        done("console --port 9750 --people"),
-        done("console --add tried --view", "console --remove tried"),
-        report("routes weather.example --root /etc/ssl/certs/ca-certificates.crt --format json"),
-        done("ps site --all --format json"),
-        done("logs site_feeder --tail 1 --since 1h --until 1m --timestamps --format json"),
-        elsewhere("logs site_web --follow", "Operating"),
-        done("exec site_feeder --user 0 --workdir / --env A=b -- true"),
-        refusal("service restart nothing --timeout 5"),
-        refusal("service pause nothing --timeout 5"),
-        refusal("service resume nothing --timeout 5"),
-        refusal("service scale nothing 2 --timeout 5"),
-        refusal("service move nothing merlin --timeout 5"),
-        done("update list --check --format json", "update hook"),
-        refusal("update list nothing --now --yes"),
-        refusal("update skip nothing"),
-        refusal("update back nothing --with-data --yes"),
-        done("rebalance --yes --format json"),
-        report("jobs --format json"),
-        refusal("jobs nothing --run"),
-        done("events --limit 1 --format json"),
-        report("alerts list --format json"),
-        done("alerts silence kestrel --for 2m --because tried", "alerts unsilence kestrel"),
-        refusal("alerts test"),
-        refusal("alerts chat --secret nothing --api http://127.0.0.1:9 --format json"),
-    ]
-
-    private static let images = [
-        refusal("image build /nowhere --tag tried --file Dockerfile --build-arg A=b --target last --pull --no-cache"),
-        refusal("image build /nowhere --host kestrel --format json"),
-        refusal("image push nothing --tag tried --host kestrel --format json"),
-        done("image list --format json"),
-    ]
-
-    private static let volumes = [
-        done("volume list --removed --format json"),
-        done("volume show site_readings --host kestrel --format json"),
-        refusal("volume quota nothing 1G"),
-        done(
-            "volume snapshot site_readings --as tried",
-            "volume snapshots site_readings --format json",
-            "volume snapshot site_readings --remove tried"
+        Self(
+            test: "the examples for services succeed",
+            lines: [
+                "ps site --all --format json",
+                "logs site_feeder --tail 1 --since 1h --until 1m --timestamps --format json",
+                "exec site_feeder --user 0 --workdir / --env A=b -- true", "rebalance --yes --format json",
+                "service restart almanac_app --timeout 120", "service pause almanac_app --timeout 120",
+                "service resume almanac_app --timeout 120", "service scale almanac_app 2 --timeout 120",
+                "service scale almanac_app 1", "service move almanac_app merlin --timeout 120",
+            ]
         ),
-        refusal("volume remove nothing --host kestrel --yes"),
-        refusal("volume restore nothing --removed 2026-01-31T12:00:00Z --host kestrel"),
-        refusal("volume replace nothing other --host kestrel --yes --timeout 5"),
-        refusal("volume copy site_pages --from /nowhere --host kestrel"),
-        refusal("volume copy nothing --from-volume kestrel:nothing"),
-        report("storage --format json"),
+        Self(
+            test: "the examples for images succeed",
+            lines: [
+                "image build LAB/tools --tag built:1 --file Other --build-arg NAME=a --target first --pull --no-cache --host kestrel --format json",
+                "image push own --tag pushed:1 --host kestrel --format json", "image list --format json",
+            ]
+        ),
+        Self(
+            test: "the examples for volumes succeed",
+            lines: [
+                "volume copy second --from LAB/estate/stacks --host kestrel --exact --yes", "volume quota second 1G",
+                "volume show second --host kestrel --format json", "volume snapshot second --as tried",
+                "volume snapshots second --format json", "volume snapshot second --remove tried",
+                "volume replace first second --host kestrel --yes --timeout 60",
+                "volume remove first --host kestrel --yes", "volume list --removed --format json",
+                "volume restore first --host kestrel",
+            ]
+        ),
+        Self(
+            test: "the examples for databases succeed",
+            lines: [
+                "db status --format json", "db top --all --once --every 2 --format json",
+                "db shell blog --user blog --host kestrel", "db shell blog --root", "db users --format json",
+                "db dump blog", "db load blog --root --yes", "db drop tried --user --confirm tried",
+            ]
+        ),
+        Self(
+            test: "the examples that restart every host and every database server succeed",
+            lines: [
+                "db restart --all", "host reboot --all --force --timeout 600",
+                "host drain osprey --force --timeout 300", "host resume osprey",
+            ]
+        ),
+        Self(
+            test: "the examples for labs succeed",
+            lines: [
+                "lab up --name test-examples --hosts 2 --release trixie --plain --disk 1G --mtu 1400",
+                "lab status --name test-examples --format json", "lab cut --name test-examples kestrel --from merlin",
+                "lab cut --name test-examples --all --private", "lab heal --name test-examples --all --private",
+                "lab cut --name test-examples --all --outside", "lab heal --name test-examples --all --outside",
+                "lab cut --name test-examples --all --both", "lab heal --name test-examples --all --both",
+                "lab kill --name test-examples --all", "lab start --name test-examples kestrel --fresh",
+                "lab start --name test-examples merlin --new-disk", "lab start --name test-examples --all",
+                "lab shell --name test-examples kestrel -- true", "lab down --name test-examples",
+            ]
+        ),
     ]
 
-    private static let databases = [
-        report("db status --format json"),
-        done("db top --all --once --every 2 --format json"),
-        done("db shell blog --user blog --host kestrel"),
-        done("db shell blog --root"),
-        done("db users --format json"),
-        done("db dump blog"),
-        done("db load blog --root --yes"),
-        refusal("db load blog --from mysql://blog@127.0.0.1:9/blog --password-secret nothing"),
-        refusal("db replace blog nothing --table posts --yes"),
-        refusal("db drop nothing --user --confirm nothing"),
-        refusal("db restart nothing"),
-        elsewhere("db restart --all", "DatabaseFailures"),
-        refusal("db recover kestrel --yes"),
-    ]
-
-    private static let hosts = [
-        done("host shell kestrel -- true"),
-        refusal("host drain nothing --force --timeout 5"),
-        refusal("host resume nothing"),
-        refusal("host reboot nothing --force --timeout 5"),
-        elsewhere("host reboot --all", "the same as with names"),
-        refusal("host upgrade nothing --yes --force --timeout 5"),
-        elsewhere("host upgrade --all", "the same as with names"),
-        refusal("host replace nothing --yes --fingerprint SHA256:nothing --timeout 5"),
-        refusal("host wipe nothing /dev/vdb --serial nothing"),
-    ]
-
-    /// The lab's estate saves nothing: `Backups` adds that, and takes it away again.
-    private static let backups = [
-        refusal("backup status --format json"),
-        refusal("backup init --yes"),
-        refusal("backup run blog"),
-        refusal("backup list blog --format json"),
-        refusal("backup check blog"),
-        refusal("backup tidy 3d3dd757 --yes"),
-        refusal("backup sheet --html"),
-        refusal("backup sheet --check"),
-        refusal("restore blog --at 2026-01-31 --as tried --table posts --yes"),
-        refusal("restore blog --replace --yes"),
-        refusal("restore --all --yes"),
-        refusal("recover nowhere --into /tmp/trivet-nowhere --user nobody --yes"),
-    ]
-
-    private static let labs = [
-        refusal("lab up --name test-nothing --hosts 9 --release trixie --plain --disk 1G --mtu 1400"),
-        refusal("lab up --name test-nothing --estate /nowhere"),
-        refusal("lab up --name test-nothing --hosts 1 --vm nothing --vm-memory 2048"),
-        refusal("lab down --name test-nothing --bases"),
-        done("lab status --name test-three --format json"),
-        refusal("lab kill --name test-three nothing"),
-        refusal("lab kill --name test-nothing --all"),
-        done("lab start --name test-three --all"),
-        refusal("lab start --name test-three kestrel --fresh"),
-        refusal("lab start --name test-three kestrel --new-disk"),
-        refusal("lab cut --name test-three nothing --from kestrel"),
-        refusal("lab cut --name test-nothing --all --private"),
-        refusal("lab cut --name test-nothing --all --outside"),
-        refusal("lab cut --name test-nothing --all --both"),
-        done("lab heal --name test-three --all --private"),
-        done("lab heal --name test-three --all --outside"),
-        done("lab heal --name test-three --all --both"),
-        done("lab shell --name test-three kestrel -- true"),
-    ]
-
-    private static let processes = [
-        refusal("agent --settings /nowhere.json"),
-        refusal("router --config /nowhere.json"),
-        elsewhere("host-session", "every command that speaks with a host"),
-        elsewhere("volume-stand-in", "systemd on each host"),
-        refusal("database-changes --domain 0 --after 1 --until 2 /nowhere"),
+    /// Only the commands and options count here, because the tests choose their own values.
+    private static let runByOtherTests = [
+        Self(
+            test: "visitors reach every route by HTTPS through any host, and HTTP leads them there",
+            lines: ["routes --root FILE --format json"]
+        ),
+        Self(
+            test: "an estate moves behind Cloudflare with no port open, and leaves it again",
+            lines: ["edge rotate --yes"]
+        ),
+        Self(
+            test: "a Compose file for one machine runs after add and apply, with its files, its migration and a job",
+            lines: ["jobs NAME --run"]
+        ),
+        Self(
+            test: "the plan marks the privileges that a service gains or loses, and names paths outside the estate",
+            lines: ["add SOURCE --allow-path PATH"]
+        ),
+        Self(
+            test: "the estate's authority is replaced, and all is well with the next one",
+            lines: ["authority renew --yes"]
+        ),
+        Self(
+            test: "a volume in use is not removed; an unused one goes to the trash and comes back with its files",
+            lines: ["volume restore NAME --removed TIME"]
+        ),
+        Self(
+            test: "a deployed stack's volume is made by the first copy, and each kind of source comes as it is",
+            lines: ["volume copy NAME --from-volume SOURCE"]
+        ),
+        Self(
+            test: "a dump comes back, as it is, packed, and straight from another server",
+            lines: ["db load NAME --from URL --password-secret NAME"]
+        ),
+        Self(
+            test: "one alone requires manual action, and what only the others had is set aside",
+            lines: ["db recover HOST --yes"]
+        ),
+        Self(
+            test: "newer packages come to one host after the other, and the writer makes way first",
+            lines: ["host upgrade --all --yes --force --timeout SECONDS"]
+        ),
+        Self(
+            test: "a test alert reaches the phone",
+            lines: ["alerts test", "alerts chat --secret NAME --api URL --format json"]
+        ),
+        Self(
+            test: "hosts save by themselves, and what was lost is restored beside what is there",
+            lines: [
+                "backup init --yes", "backup run", "backup status --format json", "backup list --format json",
+                "backup sheet --html", "restore NAME --at TIME --as OTHER --yes",
+                "restore NAME --table TABLE --replace", "db replace NAME OTHER --table TABLE --yes",
+            ]
+        ),
+        Self(
+            test: "an estate of which nothing is left comes back from its recovery sheet",
+            lines: [
+                "backup check", "backup tidy --yes", "backup sheet --check", "recover PLACE --into PATH --yes",
+                "restore --all",
+            ]
+        ),
+        Self(
+            test: "one host pulls from another registry, and an image that is gone there is still the way back",
+            lines: ["update skip NAME", "update list NAME --now --yes"]
+        ),
+        Self(
+            test: "a bad migration is undone with its database, and a volume that two stacks share",
+            lines: ["update back NAME --with-data --yes"]
+        ),
+        Self(
+            test: "a dead host is replaced by a new machine, interrupted half-way, and nothing acknowledged is lost",
+            lines: ["host replace HOST --yes --timeout SECONDS"]
+        ),
+        Self(
+            test: "a container moves in with its files, and the old server forwards its visitors",
+            lines: ["adopt LOGIN --format json", "move NAME --yes --timeout SECONDS", "move --finish --from LOGIN"]
+        ),
+        Self(
+            test: "an old server's six applications move in through failures, and visitors lose nothing",
+            lines: [
+                "move NAME --warm", "move NAME --back", "db check SOURCE --fix --yes", "db check SOURCE --format json",
+                "db follow SOURCE --back --yes", "db follow SOURCE --stop",
+            ]
+        ),
+        Self(
+            test: "apply orders a server and sets it up, and a second apply orders nothing",
+            lines: ["server list --format json"]
+        ),
+        Self(
+            test: "a token and one file become three serving hosts, and a killed server is replaced by one command",
+            lines: ["server image --yes", "host replace HOST --new", "server delete NAME --confirm NAME"]
+        ),
+        Self(
+            test: "a rescue system with old arrays gets Debian on one disk, and the other stays as it is",
+            lines: ["host install HOST --vlan ID --mtu BYTES --disk DEVICE --debian 13 --fingerprint KEY --yes"]
+        ),
+        Self(
+            test: "a fourth host brings its disk, which is emptied, comes again, and is removed with its host",
+            lines: ["host wipe HOST DEVICE --serial SERIAL"]
+        ),
+        Self(
+            test: "a storage host takes a used disk only after a wipe, and finds it again under another name",
+            lines: ["lab up --vm HOST --vm-memory SIZE"]
+        ),
     ]
 }

@@ -1,4 +1,3 @@
-@testable import Operations
 import Escaping
 import Estate
 import Hosts
@@ -7,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import Commands
+@testable import Operations
 
 @Suite struct `Untrusted sizes` {
     struct Input: CustomTestStringConvertible {

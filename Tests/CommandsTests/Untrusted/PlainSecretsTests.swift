@@ -1,4 +1,3 @@
-import Workspace
 import Engines
 import Estate
 import FoundationEssentials
@@ -7,6 +6,7 @@ import Planning
 import TestSupport
 import Testing
 import Trust
+import Workspace
 
 @testable import Commands
 @testable import Import

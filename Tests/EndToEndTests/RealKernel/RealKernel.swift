@@ -7,8 +7,8 @@ import Testing
 @Suite(
     .serialized,
     .timeLimit(.minutes(150)),
-    .drill,
     .inTime,
+    .checksExamples,
     .enabled(if: UnderTest.isWanted, "scripts/test --drills")
 )
 struct RealKernel {
@@ -29,7 +29,7 @@ extension TestLab {
     /// Runs a command that may take long under emulation. The drill ends if it fails.
     @discardableResult
     func succeed(_ arguments: String..., input: String? = nil) async throws -> CommandResult {
-        let result = try await Shell.run(command(arguments, input: input, timeout: 3600))
+        let result = try await run(arguments, input: input, timeout: 3600)
         try #require(result.succeeded, "trivet \(arguments.joined(separator: " "))\n\(result.words.suffix(6000))")
         return result
     }

@@ -28,7 +28,7 @@ private struct StorageHostDrill {
 
     static func boot() async throws -> StorageHostDrill {
         try await Labs.down(Labs.three)
-        let lab = try await Labs.up("test-storage", "--hosts", "3", "--vm", "kestrel")
+        let lab = try await Labs.up("test-storage", "--hosts", "3", "--vm", "kestrel", "--vm-memory", "4096")
         for host in lab.hosts {
             try lab.edit("trivet.yaml", "address: \(host.private) }", "address: \(host.private), disks: [/dev/vdb] }")
         }
@@ -52,15 +52,15 @@ private struct StorageHostDrill {
             """
         )
         let uses = ["in use as swap", "in use by raid1 md0", "in use by lvm old-data", "mounted at /mnt"]
-        let plan = try await Shell.run(lab.command(["plan"], timeout: 900)).expect(1).says("something is on it", "gpt")
-        let wipe = try await Shell.run(lab.command(wiping, timeout: 900)).expect(1).says("is in use", "vgchange -an")
+        let plan = try await lab.run(["plan"], timeout: 900).expect(1).says("something is on it", "gpt")
+        let wipe = try await lab.run(wiping, timeout: 900).expect(1).says("is in use", "vgchange -an")
         for use in uses { #expect(plan.words.contains(use) && wipe.words.contains(use), "\(plan.words)\(wipe.words)") }
         #expect(try await lab.output(on: server, "wipefs --noheadings --output TYPE \(disk)1") == "ext4")
     }
 
     func wipeDisk() async throws {
         try await lab.output(on: server, "umount /mnt && swapoff \(disk)2 && vgchange -an old && mdadm --stop /dev/md0")
-        try await Shell.run(lab.command(wiping, timeout: 900)).expect(0).says("partition vdb4", "is empty")
+        try await lab.run(wiping, timeout: 900).expect(0).says("partition vdb4", "is empty")
         #expect(try await lab.output(on: server, "lsblk -nro NAME \(disk); wipefs \(disk)") == "vdb")
     }
 
@@ -104,7 +104,7 @@ private struct StorageHostDrill {
         )
         #expect(try await lab.output(on: server, "readlink -e /var/lib/ceph/osd/ceph-*/block") == "/dev/vdc")
         try await lab.settles()
-        try await Shell.run(lab.command(["plan"], timeout: 900)).says(stableName).doesNotSay("wipe", "remove osd")
+        try await lab.run(["plan"], timeout: 900).says(stableName).doesNotSay("wipe", "remove osd")
         try lab.edit(
             "trivet.yaml",
             "\(lab.hosts[0].private), disks: [\(disk)]",

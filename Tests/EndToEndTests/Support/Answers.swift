@@ -45,10 +45,12 @@ struct ContainerAnswer: Decodable {
 }
 
 /// A row of `trivet events --format json`.
-struct EventAnswer: Decodable {
+struct EventAnswer: Decodable, Hashable {
+    var time: String
     var host: String
     var who: String
     var what: String
+    var subject: String
     var detail: String
 }
 

@@ -82,9 +82,14 @@ actor Labs {
     }
 
     /// A fresh lab; what an earlier run left under its name is taken away first.
-    static func up(_ name: String, _ arguments: String...) async throws -> TestLab {
+    static func up(_ name: String, _ options: String...) async throws -> TestLab {
+        try await up(name, options: options)
+    }
+
+    static func up(_ name: String, options: [String]) async throws -> TestLab {
         try await down(name)
-        try await Shell.check(Command(UnderTest.binary, ["lab", "up", "--name", name] + arguments, timeout: 1800))
+        let words = ["lab", "up", "--name", name] + options
+        ExampleCheck.record(words, try await Shell.check(Command(UnderTest.binary, words, timeout: 1800)))
         return try await lab(name)
     }
 

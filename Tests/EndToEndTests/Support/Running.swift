@@ -47,8 +47,8 @@ extension TestLab {
             FileManager.default.fileExists(atPath: "\(directory)/errors")
         }
         try await body(running)
-        CommandsRun.note(arguments)
         var result = try await ended
+        ExampleCheck.record(arguments, result)
         result.errors = running.words
         result.output = running.output
         return result

@@ -1,5 +1,6 @@
 import Hosts
 import Planning
+import Testing
 
 /// Asking what is so.
 extension TestLab {
@@ -8,6 +9,17 @@ extension TestLab {
     }
 
     func isWell() async throws -> Bool { try await status().verdict.well }
+
+    func events() async throws -> Set<EventAnswer> {
+        try await trivet("events", "--limit", "10000", "--format", "json").expect(0).decoded(as: Set<EventAnswer>.self)
+    }
+
+    /// The fingerprint of a host's SSH key, as its console would show it.
+    func fingerprint(of host: String) async throws -> String {
+        try await on(host, "ssh-keygen -l -f /etc/ssh/ssh_host_ed25519_key.pub | cut -d' ' -f2").output.filter {
+            !$0.isNewline
+        }
+    }
 
     func containers() async throws -> [ContainerAnswer] {
         try await trivet("ps", "--format", "json", timeout: 30).decoded(as: [ContainerAnswer].self)

@@ -48,7 +48,7 @@ extension TestLab {
         try Data("127.0.0.1 localhost\n\(lines)".utf8).write(to: URL(filePath: file))
         let plain = command(arguments, timeout: 60)
         let script = #"mount --bind "$0" /etc/hosts && exec "$@""#
-        return try await Shell.run(
+        let result = try await Shell.run(
             Command(
                 "unshare",
                 ["-m", "sh", "-c", script, file, plain.executable] + plain.arguments,
@@ -56,5 +56,7 @@ extension TestLab {
                 timeout: 60
             )
         )
+        ExampleCheck.record(arguments, result)
+        return result
     }
 }

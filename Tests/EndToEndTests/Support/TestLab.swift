@@ -32,10 +32,15 @@ struct TestLab: Sendable {
         environment: [String: String] = [:],
         timeout: Double = 300
     ) async throws -> CommandResult {
-        let result = try await Shell.run(
-            command(arguments, input: input, environment: environment, timeout: timeout)
-        )
-        if result.succeeded { CommandsRun.note(arguments) }
+        try await run(arguments, input: input, environment: environment, timeout: timeout)
+    }
+
+    @discardableResult
+    func run(_ arguments: [String], input: String? = nil, environment: [String: String] = [:], timeout: Double = 300)
+        async throws -> CommandResult
+    {
+        let result = try await Shell.run(command(arguments, input: input, environment: environment, timeout: timeout))
+        ExampleCheck.record(arguments, result)
         return result
     }
 
@@ -65,7 +70,10 @@ struct TestLab: Sendable {
     /// A verb of `trivet lab` on this lab; it must succeed.
     @discardableResult
     func lab(_ verb: String, _ arguments: String...) async throws -> CommandResult {
-        try await Shell.check(command(["lab", verb, "--name", name] + arguments))
+        let words = ["lab", verb, "--name", name] + arguments
+        let result = try await Shell.check(command(words))
+        ExampleCheck.record(words, result)
+        return result
     }
 
     /// Runs a script as root on a host, past its network and SSH.
@@ -73,7 +81,7 @@ struct TestLab: Sendable {
     func on(_ host: String, _ script: String, input: String? = nil, timeout: Double = 120) async throws -> CommandResult
     {
         let words = ["lab", "shell", "--name", name, host, "--", "sh", "-c", script]
-        return try await Shell.run(command(words, input: input, timeout: timeout))
+        return try await run(words, input: input, timeout: timeout)
     }
 
     /// The same on every host, side by side; each must succeed.

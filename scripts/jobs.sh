@@ -1,0 +1,50 @@
+# Logged steps and background jobs for scripts/lab and scripts/test, which source this file in the project's directory.
+# shellcheck shell=bash
+logs=$PWD/.build/test-logs
+mkdir -p "$logs"
+declare -A job_ids=()
+
+say() { printf '\n== %s (%d s)\n' "$*" "$SECONDS"; }
+
+# start NAME COMMAND…: runs the command in the background, in its own process group, with its output in a log.
+start() {
+  # Without job control, the command would ignore SIGINT.
+  set -m
+  "${@:2}" > "$logs/$1.log" 2>&1 < /dev/null &
+  job_ids[$1]=$!
+  set +m
+}
+
+# finish NAME: waits for the job. Prints its summary, or what failed.
+finish() {
+  local log=$logs/$1.log status=0
+  wait "${job_ids[$1]}" || status=$?
+  unset "job_ids[$1]"
+  if [ "$status" = 0 ]; then
+    grep -E 'Test run with|^Done [0-9]+ runs|differ: |would run' "$log" || true
+    return 0
+  fi
+  { grep -E '✘|error:|failed' "$log" | head -n 60; } || true
+  tail -n 25 "$log"
+  echo "${0##*/}: the step \"$1\" failed with exit code $status. Its full output is in $log." >&2
+  return 1
+}
+
+# run NAME COMMAND…
+run() {
+  start "$@"
+  finish "$1"
+}
+
+stop_jobs() {
+  local id
+  for id in "${job_ids[@]}"; do kill -- "-$id" 2> /dev/null || true; done
+}
+trap stop_jobs EXIT
+trap 'exit 130' INT TERM
+
+# Fills the cache of the example's image layers.
+make_layers() {
+  examples/weather/images/build .build/images
+  rm -r .build/images
+}
