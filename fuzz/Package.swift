@@ -32,7 +32,7 @@ let package = Package(
     targets: [
         instrumented("Parsers", ["CZlib", .product(name: "NIOCore", package: "swift-nio")]),
         instrumented("Readers", ["EngineTypes", "Planning", "Estate", "Escaping", crypto]),
-        instrumented("EngineTypes"),
+        instrumented("EngineTypes", ["Escaping"]),
         instrumented("Planning", ["EngineTypes", "Estate", "Escaping", "Timeouts", crypto]),
         instrumented("Estate", ["CYAML", "Escaping", "Timeouts", crypto]),
         instrumented("Escaping"),
