@@ -218,7 +218,7 @@ let package = Package(
             ]
         ),
         tests("Trust", ["Systems", "Planning", "Estate", crypto]),
-        tests("Engines", ["TestSupport", "EngineTypes", "Timeouts", httpClient]),
+        tests("Engines", ["TestSupport", "EngineTypes", "Timeouts", httpClient], exclude: ["Recorded"]),
         tests(
             "Agent",
             [
