@@ -49,6 +49,13 @@ actor Labs {
         if spoiled <= 2, !UnderTest.keepsLabs { state = .down }
     }
 
+    /// Removes the weather lab. The next test that asks for it gets a fresh one.
+    func removeWeather() async throws {
+        guard !UnderTest.keepsLabs else { return }
+        state = .down
+        try await Self.down(Self.three)
+    }
+
     private static func makeWeather() async throws -> TestLab {
         if UnderTest.keepsLabs, let lab = try? await lab(three), FileManager.default.fileExists(atPath: lab.kept) {
             return lab
