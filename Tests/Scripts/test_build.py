@@ -26,11 +26,11 @@ class Build(unittest.TestCase):
     def test_builds_that_start_together_all_succeed_and_remove_outdated_headers(self):
         self.assertEqual(self.start().wait(), 0)
         objects = next(self.project.rglob("standard.h")).parent
-        for number in range(1000):
+        for number in range(5000):
             header = objects / str(number) / "standard.pch"
             header.parent.mkdir()
             header.touch()
             os.utime(header, (0, 0))
-        builds = [self.start() for _ in range(4)]
-        self.assertEqual([build.wait() for build in builds], [0] * 4)
+        builds = [self.start() for _ in range(8)]
+        self.assertEqual([build.wait() for build in builds], [0] * 8)
         self.assertEqual(list(objects.rglob("standard.pch")), [])
