@@ -101,6 +101,12 @@ extension EndToEnd.Updates {
                 systemctl stop other; systemd-run -q --collect -u other docker-registry serve \(place)/settings
                 """
             )
+            // Docker keeps what it has read in /etc/hosts for a few seconds.
+            for host in lab.names {
+                try await eventually("\(host) reaches the registry", within: .seconds(30)) {
+                    try await lab.on(host, "docker pull other.example:5001/none").words.contains("manifest unknown")
+                }
+            }
             try await lab.pushShop("one", to: "other.example:5001/shop:1.0")
             try lab.write(
                 "stacks/shop.yaml",
