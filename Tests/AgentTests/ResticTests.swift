@@ -35,6 +35,26 @@ struct ResticTests {
         #expect(script.contains("RESTIC_REPOSITORY=rest:https://tern:a%2Fb%27c@backup.example:8000/trivet\n"))
     }
 
+    /// On its own, restic loses SSH's error in a few runs of a hundred. An error that comes late is always lost.
+    @Test(arguments: [false, true])
+    func `the reason why SSH has failed is passed on`(appendOnly: Bool) async throws {
+        let repository = try Repository(target: BackupTarget("sftp://box@127.0.0.1:1/trivet"), appendOnly: appendOnly)
+        defer { repository.remove() }
+        let programs = "\(repository.directory)/bin"
+        let ssh = "\(programs)/ssh"
+        try FileManager.default.createDirectory(atPath: programs, withIntermediateDirectories: true)
+        try Data("#!/bin/sh\nexec >&2\nsleep 0.5\necho 'Connection refused'\nexit 255\n".utf8).write(
+            to: URL(filePath: ssh)
+        )
+        try FileManager.default.setAttributes([.posixPermissions: 0o700], ofItemAtPath: ssh)
+        let path = "\(programs):/usr/bin"
+        let result = try await repository.run(
+            Command(BackupsSystem.program, ["snapshots"], environment: ["PATH": path])
+        )
+        #expect(!result.succeeded)
+        #expect(result.errors.contains("Connection refused"))
+    }
+
     @Test func `a repository on the hosts' own disk is refused, and one that is there is left alone`() async throws {
         let repository = try Repository()
         defer { repository.remove() }
@@ -219,8 +239,12 @@ private struct Repository {
     var place: String { "\(directory)/repository" }
     private var program: String { "\(directory)/restic" }
 
-    init() throws {
-        access = ResticAccess(directory: directory, target: .directory("\(directory)/repository"))
+    init(target: BackupTarget? = nil, appendOnly: Bool = false) throws {
+        access = ResticAccess(
+            directory: directory,
+            target: target ?? .directory("\(directory)/repository"),
+            appendOnly: appendOnly
+        )
         try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         try Data("secret".utf8).write(to: URL(filePath: access.password))
         try Data(access.script().reveal().utf8).write(to: URL(filePath: program))

@@ -80,6 +80,10 @@ package struct ResticAccess: Sendable {
         }
     }
 
+    /// restic exits as soon as SSH's output ends, and may not have passed on SSH's error by then. This shell keeps the
+    /// output open a little longer. It has no double quotes, because restic reads its options as CSV.
+    private static let lingerOnFailure = "sh -fc '$@ || { sleep 0.2; exit 255; }' sh"
+
     /// OpenSSH with what lies here, and with nothing of the person's who runs it.
     private var secureShell: String? {
         guard case .sftp(.remote(let user, let host, let port), _) = target else { return nil }
@@ -88,6 +92,6 @@ package struct ResticAccess: Sendable {
             "GlobalKnownHostsFile=none", "ConnectTimeout=10", "ServerAliveInterval=15", "LogLevel=ERROR",
         ].map { "-o \($0)" }
         let place = (user.map { ["-l \($0)"] } ?? []) + (port.map { ["-p \($0)"] } ?? [])
-        return (["ssh -F none -i \(key)"] + settings + place + [host]).joined(separator: " ")
+        return ([Self.lingerOnFailure, "ssh -F none -i \(key)"] + settings + place + [host]).joined(separator: " ")
     }
 }
