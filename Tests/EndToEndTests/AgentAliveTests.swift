@@ -11,7 +11,7 @@ extension EndToEnd.AgentAlive {
             guard now != "0", now != before else { return false }
             return try await lab.isWell()
         }
-        #expect(try await lab.serves(through: ["osprey"]))
+        try await lab.expectToServe(through: ["osprey"])
     }
 
     @Test func `an agent that hangs is restarted by systemd's watchdog`() async throws {

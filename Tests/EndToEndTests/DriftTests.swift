@@ -160,7 +160,7 @@ extension EndToEnd.Drift {
             )
             try await lab.trivet("plan", "--exit-code").expect(0)
         }
-        #expect(try await lab.serves())
+        try await lab.expectToServe()
     }
 
     private static func answers(_ codes: [String: Int], of lab: TestLab) async throws {

@@ -107,7 +107,7 @@ extension EndToEnd.PowerAndCables {
                 let (apps, webs) = (try await lab.places(of: "almanac_app"), try await lab.places(of: "site_web"))
                 return apps.count == 1 && webs.count == 2
             }
-            #expect(try await lab.serves())
+            try await lab.expectToServe()
         }
     }
 

@@ -5,7 +5,7 @@ import Testing
 extension EndToEnd.Serving {
     @Test func `three plain hosts become a platform that serves each route through each host's edge`() async throws {
         let lab = try await Labs.shared.weather()
-        #expect(try await lab.serves())
+        try await lab.expectToServe()
         let page = try await lab.ask("weather.example", edge: "osprey")
         #expect(page.body.contains("The weather on the roof"))
         let nobody = try await lab.ask("nobody.example", edge: "kestrel")

@@ -24,7 +24,7 @@ extension EndToEnd.Updates {
             #expect(refused.image == second)
             try await lab.trivet("status").says("refused: 1 → build")
             try await lab.trivet("deploy", "site", "--yes").expect(0).says("Nothing to do")
-            #expect(try await lab.serves())
+            try await lab.expectToServe()
             try await lab.on(
                 lab.names[0],
                 "docker pull -q \(second) && docker tag \(second) \(image) && docker push -q \(image)"

@@ -54,13 +54,22 @@ extension TestLab {
     ]
 
     /// Whether each route answers through each host's edge.
-    func serves(through edges: [String]? = nil) async throws -> Bool {
+    func serves(through edges: [String]? = nil) async throws -> Bool { try await failingPage(through: edges) == nil }
+
+    /// The first page that does not answer, with the edge and the status code. The code 0 is no answer in time.
+    func failingPage(through edges: [String]? = nil) async throws -> String? {
         for edge in edges ?? names {
             for (route, path) in Self.pages {
-                guard try await ask(route, path: path, edge: edge).code == 200 else { return false }
+                let answer = try await ask(route, path: path, edge: edge)
+                if answer.code != 200 { return "\(route) through \(edge): \(answer.code) \(answer.body.prefix(200))" }
             }
         }
-        return true
+        return nil
+    }
+
+    func expectToServe(through edges: [String]? = nil, at location: SourceLocation = #_sourceLocation) async throws {
+        let failure = try await failingPage(through: edges)
+        #expect(failure == nil, sourceLocation: location)
     }
 
     /// A property of a unit, as systemd on the host shows it.
