@@ -242,7 +242,7 @@ extension EndToEnd.DatabaseFailures {
         try await lab.trivet("plan").expect(0).says("Nothing to do")
     }
 
-    /// The same packages under a lower version.
+    /// The same packages under a lower version. `dpkg -i` ends their hold, so they are held again.
     private static let older = """
         cd $(mktemp -d) && chmod 755 . && apt-get -qq update && apt-get -qq download mariadb-server mariadb-client || exit
         for package in *.deb; do
@@ -250,7 +250,8 @@ extension EndToEnd.DatabaseFailures {
             sed -i "s/$version/&~older/g" tree/DEBIAN/control && dpkg-deb -Znone -b tree older-$package > /dev/null || exit
             rm -r tree
         done
-        DEBIAN_FRONTEND=noninteractive dpkg -i --force-downgrade,confold older-*.deb
+        DEBIAN_FRONTEND=noninteractive dpkg -i --force-downgrade,confold older-*.deb &&
+        apt-mark hold mariadb-server mariadb-client
         """
 
     @Test func `changed settings restart one member after the other`() async throws {
