@@ -86,27 +86,7 @@ extension EndToEnd.Updates {
     {
         let lab = try await Labs.shared.weather()
         try await lab.restoring {
-            let place = "/srv/trivet/other"
-            try await lab.on(
-                lab.names[0],
-                """
-                mkdir -p \(place) && cd \(place) && openssl req -x509 -noenc -keyout key -out ca.crt -subj /CN=other -addext subjectAltName=DNS:other.example
-                echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $PWD } }," > settings
-                echo "  http: { addr: '127.0.0.1:5001', tls: { key: $PWD/key, certificate: $PWD/ca.crt } } }" >> settings
-                """
-            ).expect(0)
-            try await lab.onAll(
-                """
-                echo 127.0.0.1 other.example >> /etc/hosts; install -Dt /etc/docker/certs.d/other.example:5001 \(place)/ca.crt
-                systemctl stop other; systemd-run -q --collect -u other docker-registry serve \(place)/settings
-                """
-            )
-            // Docker keeps what it has read in /etc/hosts for a few seconds.
-            for host in lab.names {
-                try await eventually("\(host) reaches the registry", within: .seconds(30)) {
-                    try await lab.on(host, "docker pull other.example:5001/none").words.contains("manifest unknown")
-                }
-            }
+            try await Self.startOtherRegistry(in: lab)
             try await lab.pushShop("one", to: "other.example:5001/shop:1.0")
             try lab.write(
                 "stacks/shop.yaml",
@@ -133,6 +113,31 @@ extension EndToEnd.Updates {
             try await lab.trivet("update", "back", "shop").expect(0)
             #expect(try await lab.shop() == "one")
             try await lab.on(lab.names[0], "rm -r /srv/trivet/other").expect(0)
+        }
+    }
+
+    /// Serves `other.example:5001` on every host, from the shared folder `/srv/trivet/other`.
+    private static func startOtherRegistry(in lab: TestLab) async throws {
+        let place = "/srv/trivet/other"
+        try await lab.on(
+            lab.names[0],
+            """
+            mkdir -p \(place) && cd \(place) && openssl req -x509 -noenc -keyout key -out ca.crt -subj /CN=other -addext subjectAltName=DNS:other.example
+            echo "{ version: 0.1, storage: { filesystem: { rootdirectory: $PWD } }," > settings
+            echo "  http: { addr: '127.0.0.1:5001', tls: { key: $PWD/key, certificate: $PWD/ca.crt } } }" >> settings
+            """
+        ).expect(0)
+        try await lab.onAll(
+            """
+            echo 127.0.0.1 other.example >> /etc/hosts; install -Dt /etc/docker/certs.d/other.example:5001 \(place)/ca.crt
+            systemctl stop other; systemd-run -q --collect -u other docker-registry serve \(place)/settings
+            """
+        )
+        // Docker keeps what it has read in /etc/hosts for a few seconds.
+        for host in lab.names {
+            try await eventually("\(host) reaches the registry", within: .seconds(30)) {
+                try await lab.on(host, "docker pull other.example:5001/none").words.contains("manifest unknown")
+            }
         }
     }
 
