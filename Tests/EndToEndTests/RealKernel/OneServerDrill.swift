@@ -1,3 +1,4 @@
+import Escaping
 import Foundation
 import Hosts
 import Planning
@@ -110,6 +111,7 @@ private struct OneServerDrill {
     }
 
     func upgradeKernel() async throws {
+        try await pinAllButKernel()
         let before = try await lab.output(on: server, "uname -r")
         try await keepingData {
             let upgrade = try await lab.succeed("host", "upgrade", server, "--yes").says("linux-image", "rebooting")
@@ -122,6 +124,20 @@ private struct OneServerDrill {
         let after = try await lab.output(on: server, "uname -r")
         #expect(after != before)
         RealKernel.note("kernel \(before) became \(after)")
+    }
+
+    /// Debian may have published a new Docker or MariaDB since the base system was built. The server would then be drained first.
+    private func pinAllButKernel() async throws {
+        let preferences = """
+            Package: linux-*
+            Pin: version *
+            Pin-Priority: 500
+
+            Package: *
+            Pin: release a=now
+            Pin-Priority: 990
+            """
+        try await lab.output(on: server, "echo \(Quote.shell(preferences)) > /etc/apt/preferences.d/kernel-only")
     }
 
     /// Every row that was acknowledged before the body must be in the volume and the database afterwards, and the guestbook must go on.
