@@ -9,6 +9,7 @@ import time
 
 import MySQLdb
 from MySQLdb.constants import CLIENT
+from watchdog import watchdog
 
 socket, words, seed, count = sys.argv[1], open(sys.argv[2]).read().split(), int(sys.argv[3]), int(sys.argv[4])
 choose = random.Random(seed)
@@ -45,6 +46,19 @@ def run(connection, text):
             cursor.close()
         except MySQLdb.Error:
             pass
+
+
+def run_limited(connection: MySQLdb.Connection, text: bytes) -> bool:
+    """Like `run`, but ends an endless loop. In a loop, MariaDB sometimes misses `max_statement_time`, and even a KILL."""
+    kill = f"KILL QUERY {connection.thread_id()}"
+
+    def interrupt() -> None:
+        other = connect()
+        run(other, kill)
+        other.close()
+
+    with watchdog(3, interrupt):
+        return run(connection, text)
 
 
 def prepare():
@@ -172,6 +186,8 @@ def main():
 
     # Each word once as it is, then what chance makes of them.
     calls = [f"SELECT {name}{blank}('a')" for name in names for blank in ("", " ")]
+    # Chance seldom makes a loop that MariaDB does not end, so every run has one.
+    calls.append("SET max_statement_time = 0; DO next_invoice(1); WHILE 1 DO SELECT 1; END WHILE")
     for number in range(len(calls) + count):
         mode = choose.choice(list(modes) + [0] * 4) if number >= len(calls) else 0
         text = calls[number] if number < len(calls) else statement()
@@ -182,7 +198,7 @@ def main():
         before = before or position()
         try:
             run(connection, f"SET SESSION sql_mode = '{modes[mode]}', max_statement_time = 2")
-            taken += run(connection, text.encode())
+            taken += run_limited(connection, text.encode())
             run(connection, "COMMIT")
             after = position()
             connection.close()
