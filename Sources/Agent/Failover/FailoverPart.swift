@@ -12,14 +12,12 @@ internal import Systems
 struct FailoverPart: AgentPart, Service {
     let system = SwarmSystem.name
     private let context: AgentContext
-    private let neighbours: Neighbours
-    private let known: KnownFiles
+    private let fence: Fence
     private let elections: ElectionCaller
 
-    init(_ context: AgentContext, neighbours: Neighbours, known: KnownFiles) {
+    init(_ context: AgentContext, fence: Fence) {
         self.context = context
-        self.neighbours = neighbours
-        self.known = known
+        self.fence = fence
         let lead = SwarmLead(manager: "\(context.settings.address):2377") { try await Shell.run($0) }
         elections = ElectionCaller(lead: lead, logger: context.logger)
     }
@@ -77,13 +75,12 @@ struct FailoverPart: AgentPart, Service {
 
     private func view() async -> Failover.View {
         let reading = await context.table.lastReading()
-        let nodes = reading?.nodes ?? []
         return Failover.View(
-            gone: neighbours.missed.gone ?? [],
+            gone: fence.neighbours.missed.gone ?? [],
             suspects: context.suspects.current,
-            nodes: nodes.map(Failover.Node.init),
+            nodes: (reading?.nodes ?? []).map(Failover.Node.init),
             marked: Set(reading?.marked ?? []),
-            withoutFiles: Set(nodes.map(\.name).filter { host in known[host].map { $0.state != .working } ?? false })
+            withoutFiles: fence.hostsWithoutFiles
         )
     }
 

@@ -46,6 +46,9 @@ struct Fence: Sendable {
         self.context = context
     }
 
+    /// The other hosts that should have CephFS mounted, and whose mount does not work.
+    var hostsWithoutFiles: Set<String> { known.hostsWithoutFiles(engine: try? config().engine) }
+
     /// How the files are kept, for the status.
     var reader: StorageReader {
         StorageReader(settings: context.settings, ceph: ceph, watch: watch, peers: neighbours.peers, config: config)

@@ -30,7 +30,7 @@ struct AgentParts {
             FencePart(fence, volumes: volumes.keeper, routing: writer.news),
             space,
             database,
-            FailoverPart(context, neighbours: fence.neighbours, known: fence.known),
+            FailoverPart(context, fence: fence),
             packageUpdates,
             TunnelPart(context),
             monitoring,
