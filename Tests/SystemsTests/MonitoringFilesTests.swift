@@ -151,6 +151,25 @@ struct MonitoringFilesTests {
         }
     }
 
+    /// The Alertmanager of a host that returns may get a consequence before its cause, and would then announce it.
+    @Test func `the consequences of a host that is down do not fire`() async throws {
+        let consequences: Set<DefaultAlert> = [
+            .exporterDown, .serviceShort, .serviceCrashes, .serviceMetricsMissing, .storageWarns,
+            .databaseMemberMissing,
+        ]
+        let hostDown = [Self.up("node", 0), Self.up("trivet", 0)]
+        let silent = Self.cases.filter { consequences.contains($0.alert) }.map { fixture in
+            let series = fixture.alert == .exporterDown ? hostDown : hostDown + fixture.firing
+            return Self.test(fixture.alert.rawValue, series, 0)
+        }
+        let onAnotherHost = Self.test("ExporterDown", hostDown + [#"up{job="node",instance="merlin"} 0"#], 1)
+        try await withFiles(Self.estate) { directory in
+            let text = "rule_files: [rules.yml]\nevaluation_interval: 1m\ntests:\n" + silent.joined() + onAnotherHost
+            try Data(text.utf8).write(to: URL(filePath: "\(directory)/test.yml"))
+            try await Tool.run("promtool", "test", "rules", "\(directory)/test.yml")
+        }
+    }
+
     @Test func `a single MariaDB is in no cluster, and is told of when it does not answer`() async throws {
         var estate = Self.estate
         estate.database = DatabaseSpec(engine: .mariadb)

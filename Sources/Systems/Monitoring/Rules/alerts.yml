@@ -10,7 +10,7 @@ groups:
       summary: "{{ $labels.instance }} does not answer"
       next: "trivet status"
   - alert: ExporterDown
-    expr: up{job=~"node|trivet|database|prometheus|alertmanager"} == 0
+    expr: up{job=~"node|trivet|database|prometheus|alertmanager"} == 0 unless on (instance) ALERTS{alertname="HostDown", alertstate="firing"}
     for: 3m
     labels: { severity: warning }
     annotations:
@@ -108,7 +108,7 @@ groups:
       summary: "{{ $labels.service }} is not running"
       next: "trivet logs {{ $labels.service }}"
   - alert: ServiceShort
-    expr: max by (stack, service) (trivet_service_running_tasks) > 0 < max by (stack, service) (trivet_service_desired_tasks)
+    expr: max by (stack, service) (trivet_service_running_tasks) > 0 < max by (stack, service) (trivet_service_desired_tasks) unless on () ALERTS{alertname="HostDown", alertstate="firing"}
     for: 5m
     labels: { severity: warning, follows: host }
     annotations:
@@ -116,7 +116,7 @@ groups:
       next: "trivet ps {{ $labels.service }} --all"
   - alert: ServiceCrashes
     # What never ran, such as without its image, is told of by the other alerts. Of three Prometheus makes 3.2.
-    expr: max by (stack, service) (increase(trivet_service_task_crashes_total[15m])) > 3.5
+    expr: max by (stack, service) (increase(trivet_service_task_crashes_total[15m])) > 3.5 unless on () ALERTS{alertname="HostDown", alertstate="firing"}
     labels: { severity: warning, follows: host }
     annotations:
       summary: "{{ $labels.service }} ended {{ $value | printf \"%.0f\" }} times in 15 minutes"
@@ -130,7 +130,7 @@ groups:
       summary: "the update of {{ $labels.service }} {{ if eq $labels.state \"rollback_completed\" }}failed, the version before runs again{{ else }}is stuck{{ end }}"
       next: "trivet events"
   - alert: ServiceMetricsMissing
-    expr: up{job="services"} == 0
+    expr: up{job="services"} == 0 unless on () ALERTS{alertname="HostDown", alertstate="firing"}
     for: 10m
     labels: { severity: warning, follows: host }
     annotations:
@@ -158,7 +158,7 @@ groups:
       summary: "a part of the files cannot be used"
       next: "trivet storage"
   - alert: StorageWarns
-    expr: max(trivet_ceph_health) == 1
+    expr: max(trivet_ceph_health) == 1 unless on () ALERTS{alertname="HostDown", alertstate="firing"}
     for: 20m
     labels: { severity: warning, follows: host }
     annotations:

@@ -10,7 +10,7 @@ groups:
       summary: "quorum lost: the databases are unavailable"
       next: "trivet db status"
   - alert: DatabaseMemberMissing
-    expr: max(mysql_global_status_wsrep_cluster_size) < count(up{job="database"})
+    expr: max(mysql_global_status_wsrep_cluster_size) < count(up{job="database"}) unless on () ALERTS{alertname="HostDown", alertstate="firing"}
     for: 5m
     labels: { severity: warning, follows: host }
     annotations:
