@@ -59,7 +59,7 @@ extension EndToEnd.DatabaseFailures {
         try await lab.lab("start", host)
         try await lab.becomesSynced(within: .seconds(120))
         #expect(try await lab.ask("SELECT count(*) FROM forum.ledger", on: host) == "1")
-        // This estate has no Ceph, so there is no mount to wait for.
+        // The leader must unmark the host although it has no CephFS mount, because this estate does not use Ceph.
         try await eventually("\(host) is no longer marked as lost", within: .seconds(60), every: .seconds(1)) {
             let labels = try await lab.on(other, "docker node inspect --format '{{.Spec.Labels}}' \(host)")
             return labels.succeeded && !labels.output.contains("trivet.lost")

@@ -145,9 +145,7 @@ struct MonitoringFilesTests {
                 let name = fixture.alert.rawValue
                 return [Self.test(name, fixture.firing, 1), Self.test(name, fixture.well, 0)]
             }
-            let text = "rule_files: [rules.yml]\nevaluation_interval: 1m\ntests:\n" + tests.joined()
-            try Data(text.utf8).write(to: URL(filePath: "\(directory)/test.yml"))
-            try await Tool.run("promtool", "test", "rules", "\(directory)/test.yml")
+            try await Self.runRuleTests(tests, in: directory)
         }
     }
 
@@ -164,9 +162,7 @@ struct MonitoringFilesTests {
         }
         let onAnotherHost = Self.test("ExporterDown", hostDown + [#"up{job="node",instance="merlin"} 0"#], 1)
         try await withFiles(Self.estate) { directory in
-            let text = "rule_files: [rules.yml]\nevaluation_interval: 1m\ntests:\n" + silent.joined() + onAnotherHost
-            try Data(text.utf8).write(to: URL(filePath: "\(directory)/test.yml"))
-            try await Tool.run("promtool", "test", "rules", "\(directory)/test.yml")
+            try await Self.runRuleTests(silent + [onAnotherHost], in: directory)
         }
     }
 
@@ -182,9 +178,7 @@ struct MonitoringFilesTests {
             let tests = [(1, 0), (0, 1)].map { isUp, count in
                 Self.test("Database.*", series + ["mysql_up{instance=\"a\"} \(isUp)"], count)
             }
-            let text = "rule_files: [rules.yml]\nevaluation_interval: 1m\ntests:\n" + tests.joined()
-            try Data(text.utf8).write(to: URL(filePath: "\(directory)/test.yml"))
-            try await Tool.run("promtool", "test", "rules", "\(directory)/test.yml")
+            try await Self.runRuleTests(tests, in: directory)
         }
     }
 
@@ -243,6 +237,12 @@ struct MonitoringFilesTests {
             #expect(message.contains("and 9999999 more: trivet alerts"))
             #expect(message.utf8.count <= 4096)
         }
+    }
+
+    private static func runRuleTests(_ tests: [String], in directory: String) async throws {
+        let text = "rule_files: [rules.yml]\nevaluation_interval: 1m\ntests:\n" + tests.joined()
+        try Data(text.utf8).write(to: URL(filePath: "\(directory)/test.yml"))
+        try await Tool.run("promtool", "test", "rules", "\(directory)/test.yml")
     }
 
     /// Two hours in, so that the longest wait is over.
