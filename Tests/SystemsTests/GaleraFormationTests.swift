@@ -98,6 +98,13 @@ typealias Action = GaleraFormation.Action
         #expect(world.apply() == .act([.join(host: "c", donors: ["a", "b"])]))
     }
 
+    @Test func `a member that stalls the cluster is not asked for its data`() {
+        var stalled = HostDatabase.synced()
+        stalled.holdsUp = true
+        let world = GaleraWorld(hosts: ["a": .synced(), "b": .down(100), "c": stalled], writer: "a")
+        #expect(world.agents() == .act([.join(host: "b", donors: ["a"])]))
+    }
+
     @Test func `what somebody stopped is started by apply alone`() {
         var held = HostDatabase.down(100)
         held.isHeld = true

@@ -145,9 +145,12 @@ package struct GaleraFormation: Sendable {
         goal.members.compactMap { seen.hosts[$0.host] }.flatMap(\.forks)
     }
 
-    /// The writer is never asked while another can give the data.
+    /// The writer is never asked while another can give the data. A member that stalls the cluster would never respond.
     package func donors(for joiner: String, _ seen: GaleraSeen) -> [String] {
-        let synced = goal.members.map(\.host).filter { $0 != joiner && seen.hosts[$0]?.isSynced == true }
+        let synced = goal.members.map(\.host).filter { name in
+            guard name != joiner, let host = seen.hosts[name] else { return false }
+            return host.isSynced && host.trouble == nil
+        }
         let writer = seen.writer ?? goal.members.first { seen.hosts[$0.host]?.isSynced == true }?.host
         return synced.reversed().filter { $0 != writer } + synced.filter { $0 == writer }
     }
