@@ -73,13 +73,14 @@ databases() {
         SELECT table_schema, 'key', table_name, (SELECT MAX(column_name) FROM $i.columns c WHERE c.table_schema = t.table_schema AND c.table_name = t.table_name
                 AND extra LIKE '%auto_increment%') FROM $i.tables t WHERE table_type = 'BASE TABLE' AND table_schema $own
             AND (table_schema, table_name) NOT IN (SELECT table_schema, table_name FROM $i.columns WHERE column_key = 'PRI');
+        SELECT table_schema, 'sequence', table_name, engine FROM $i.tables WHERE table_type = 'SEQUENCE' AND table_schema $own;
         SELECT table_schema, 'collation', table_name, table_collation FROM $i.tables WHERE table_collation LIKE '%0900%' AND table_schema $own;
         SELECT table_schema, 'definer', table_name, definer FROM $i.views WHERE table_schema $own;
         SELECT routine_schema, 'definer', routine_name, definer FROM $i.routines WHERE routine_schema $own;
         SELECT trigger_schema, 'definer', trigger_name, definer FROM $i.triggers WHERE trigger_schema $own;
         SELECT event_schema, 'event', event_name, status FROM $i.events WHERE event_schema $own" || return
     quote() { echo "CHAR(96), REPLACE($1, CHAR(96), CHAR(96, 96)), CHAR(96)"; }
-    sql "DO 0; $(sql "SELECT CONCAT('SELECT ', QUOTE(table_schema), ', ''sequence'', ', QUOTE(table_name), ', cache_size FROM ', $(quote table_schema), '.',
+    sql "DO 0; $(sql "SELECT CONCAT('SELECT ', QUOTE(table_schema), ', ''cached-sequence'', ', QUOTE(table_name), ', cache_size FROM ', $(quote table_schema), '.',
         $(quote table_name), ' WHERE cache_size > 0 AND increment <> 0;') FROM $i.tables WHERE table_type = 'SEQUENCE'")"
 }
 

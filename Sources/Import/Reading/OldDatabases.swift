@@ -7,7 +7,10 @@ internal import Planning
 package struct OldDatabases: Sendable {
     /// One fact about the server. The meaning of `object` and `detail` depends on its kind.
     private struct Row {
-        enum Kind: String { case server, size, user, engine, key, sequence, collation, definer, event, setting }
+        enum Kind: String {
+            case server, size, user, engine, key, sequence, collation, definer, event, setting
+            case cachedSequence = "cached-sequence"
+        }
 
         var database: String
         var kind: Kind
@@ -57,6 +60,10 @@ package struct OldDatabases: Sendable {
         rows.filter { $0.kind == .size }.reduce(into: [:]) { sizes, row in
             sizes[row.database] = min(Self.maximumBytes, max(0, Int(row.detail) ?? 0))
         }
+    }
+
+    package func sequences(in database: String) -> [String] {
+        rows.filter { $0.kind == .sequence && $0.database == database }.map(\.object)
     }
 
     /// Finds the database logins in an application's settings.
@@ -121,7 +128,8 @@ package struct OldDatabases: Sendable {
                     ? "trivet_id BIGINT AUTO_INCREMENT PRIMARY KEY INVISIBLE"
                     : "PRIMARY KEY (\(Quote.sqlName(row.detail)))"
                 return finding("Galera needs a primary key", "ALTER TABLE \(name) ADD \(key);")
-            case .sequence: return finding("Galera refuses a sequence with a cache", "ALTER SEQUENCE \(name) NOCACHE;")
+            case .cachedSequence:
+                return finding("Galera refuses a sequence with a cache", "ALTER SEQUENCE \(name) NOCACHE;")
             case .collation:
                 return finding(
                     "MariaDB before 11.4 lacks \(row.detail)",
@@ -133,7 +141,7 @@ package struct OldDatabases: Sendable {
                 )
             case .event: return finding("no events run here: write it below `jobs:`")
             case .setting: return finding("it is `\(row.detail)` there, and MariaDB's default here")
-            case .server, .size, .user: return nil
+            case .server, .size, .user, .sequence: return nil
             }
         }
     }

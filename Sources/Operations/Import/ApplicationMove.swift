@@ -30,6 +30,7 @@ package struct ApplicationMove: Workflow {
         guard try await link.perform("look").last != "place: \(back ? "there" : "here")" else {
             return say("\(app) runs \(target).")
         }
+        try await link.checkSequences()
         let data = (link.plan.folders.map(\.path) + link.plan.databases).joined(separator: ", ")
         if back {
             try dialogue.agree(

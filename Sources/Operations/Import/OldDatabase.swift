@@ -61,6 +61,7 @@ package struct OldDatabase: Workflow {
         link.app = "db_\(name)"
         link.plan.databases = [name]
         link.isBack = back
+        if !stop { try await link.checkSequences() }
         try dialogue.agree(
             "Replace all of \(name) \(back ? "at \(login)" : "here")?",
             otherwise: "nothing was changed",
