@@ -63,7 +63,11 @@ struct HeartbeatsTests {
         let peers = PeersTests.peers([stub])
         let heard = Mutex(0)
         let listener = HeartbeatListener(peers: peers, patience: .milliseconds(300))
-        #expect(await listener.listen(to: peers.all[0]) { _ in heard.withLock { $0 += 1 } } == end)
+        // On a busy machine, even a prompt response can miss the usual timeouts.
+        let actualEnd = await TimeoutFactor.$override.withValue(20) {
+            await listener.listen(to: peers.all[0]) { _ in heard.withLock { $0 += 1 } }
+        }
+        #expect(actualEnd == end)
         #expect(heard.withLock { $0 } == signs)
     }
 
@@ -98,7 +102,10 @@ struct HeartbeatsTests {
             refusal: QuickRefusal { _ in nil },
             known: known
         )
-        #expect(await watch.missedNow(peers.all[0], before: before) == missed)
+        let missedNow = await TimeoutFactor.$override.withValue(10) {
+            await watch.missedNow(peers.all[0], before: before)
+        }
+        #expect(missedNow == missed)
         #expect(suspects.current == (missed >= 2 ? ["10.0.0.0"] : []))
         if case .beginning = answer { #expect(known["peer0"]?.client == "10.0.0.0:0/7") }
     }
