@@ -5,7 +5,7 @@ import Systems
 /// Refuses to follow a database with sequences where that would stop all of the estate's databases.
 /// See docs/design/database.md, "Following a database with sequences".
 struct FollowedSequences {
-    /// The versions of MariaDB that apply a followed sequence correctly. Versions before and after them have the fault.
+    /// The versions of MariaDB that are known to apply a followed sequence correctly. 10.11.18 and 11.8.10 do not.
     static let safeVersions = ["10.11.19", "11.8.9"]
 
     let database: String
