@@ -189,12 +189,17 @@ follow() {
         SET default_master_connection = '$name'; SET GLOBAL replicate_wild_do_table = '$name.%'; START SLAVE '$name'"
 }
 
-# catch_up DATABASE SECONDS
+# catch_up DATABASE SECONDS [extend]: with `extend`, it waits again as long as the replica has advanced.
 catch_up() {
-    local file position
+    local file position result reached before=
     read -r file position _ < <("$FROM" sql -e 'SELECT 1 FROM mysql.db LIMIT 0; SHOW MASTER STATUS')
     [[ $file$position =~ ^[-._a-zA-Z0-9]+$ ]]
-    [[ $("$TO" sql -e "SELECT MASTER_POS_WAIT('$file', $position, $2, '$1')") =~ ^[0-9] ]] ||
+    while result=$("$TO" sql -e "SELECT MASTER_POS_WAIT('$file', $position, $2, '$1')") && [[ $result = -1 && ${3:-} = extend ]]; do
+        reached=$(slave "$TO" "$1" Exec_Master_Log_Pos)
+        [ "$reached" != "$before" ] || break
+        before=$reached
+    done
+    [[ $result =~ ^[0-9] ]] ||
         fail "the database $1 does not catch up: $(slave "$TO" "$1" 'Last_[A-Z]*_Error')" 'fix that, then run the same command again'
 }
 
@@ -400,7 +405,7 @@ warm() {
     begin
     there hook
     folders first_pass
-    for name in $DATABASES; do step "$name: loaded" follow "$name"; catch_up "$name" 3600; done
+    for name in $DATABASES; do step "$name: loaded" follow "$name"; catch_up "$name" 3600 extend; done
     say 'The outage is the stop, the start, and:'
     step 'last pass over the files' folders rehearse
     for name in $DATABASES; do step "$name: last rows, comparison" differing "$name" | tail -n 1; done
@@ -443,7 +448,7 @@ cut_over() {
     for name in $DATABASES; do "$FROM" sql -e "DROP USER IF EXISTS 'follow_$name'@localhost"; done
 }
 
-follow_alone() { lock; step "$DATABASES: loaded" follow "$DATABASES"; step "$DATABASES: caught up" catch_up "$DATABASES" 3600; }
+follow_alone() { lock; step "$DATABASES: loaded" follow "$DATABASES"; step "$DATABASES: caught up" catch_up "$DATABASES" 3600 extend; }
 stop_following() {
     lock
     [ -n "$(slave "$TO" "$DATABASES" Master_Host)" ] || fail "$DATABASES follows nothing in this direction" 'add --back, or leave it out'
