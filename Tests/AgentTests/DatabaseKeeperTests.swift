@@ -25,6 +25,8 @@ final class MemberWorld: Sendable {
         var now = 1000
         var room: Int?
         var holdsUp = false
+        var statement: SlowStatement?
+        var isRecovering = false
     }
 
     static let cluster = DatabaseCluster(
@@ -60,7 +62,9 @@ final class MemberWorld: Sendable {
                 others: { self.state.withLock { $0.others } },
                 ask: { host, _ in self.ask(host) },
                 room: { self.state.withLock { $0.room } },
-                holdsUp: { self.state.withLock { $0.holdsUp } }
+                holdsUp: { self.state.withLock { $0.holdsUp } },
+                statement: { self.state.withLock { $0.statement } },
+                isRecovering: { self.state.withLock { $0.isRecovering } }
             ),
             journal: journal,
             now: { self.state.withLock { $0.now } }
@@ -237,6 +241,8 @@ final class MemberWorld: Sendable {
             $0.holdsUp = true
         }
         let keeper = world.keeper()
+        await keeper.pass()
+        world.change { $0.now += HostDatabase.blockingIdleLimit }
         for _ in 0..<3 { await keeper.pass() }
         #expect(world.state.withLock { $0.done } == ["leave"])
         world.change { $0.now += 600 }

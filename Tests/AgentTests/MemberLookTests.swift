@@ -20,6 +20,7 @@ import Testing
                     guard let status else { throw CancellationError() }
                     return status
                 },
+                threads: { ServerThreads(rows: []) },
                 run: { _ in said }
             ).read()
         }
@@ -82,6 +83,11 @@ import Testing
         #expect(host.position == .init("abc", 41) && host.wasLast && host.words == "one\ntwo")
         #expect(host.view == .init(number: 7, members: ["u1", "u2"], own: "u1"))
         #expect(host.forks == [.init(from: .init("abc", 9), without: ["c"])])
+    }
+
+    @Test func `data that another process is recovering is taken neither for empty nor for unreadable`() async throws {
+        let busy = CommandResult(status: DatabaseCommands.recoveryInProgress)
+        #expect(try await Self.read("failed", files: Self.state(-1), said: busy) == .recovering(forks: []))
     }
 
     @Test func `after a crash the data tells its position, and one that cannot be understood is not taken for none`()

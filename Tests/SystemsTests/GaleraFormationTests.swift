@@ -42,7 +42,7 @@ typealias Action = GaleraFormation.Action
             world.apply()
                 == .act([
                     .setAside(host: "c", reason: "it holds shop, which never was in the cluster"),
-                    .join(host: "c", donors: ["b", "a"]),
+                    .join(host: "c", donors: ["b"]),
                 ])
         )
     }
@@ -92,10 +92,10 @@ typealias Action = GaleraFormation.Action
     }
 
     @Test(arguments: [HostDatabase.down(100), .down(40, .failed), .down(100, .failed), .down(nil)])
-    func `a returning member joins, and the writer is asked last`(member: HostDatabase) {
+    func `a returning member joins, and the writer is not named as its donor`(member: HostDatabase) {
         let world = GaleraWorld(hosts: ["a": .synced(), "b": .synced(), "c": member], writer: "b")
-        #expect(world.agents() == .act([.join(host: "c", donors: ["a", "b"])]))
-        #expect(world.apply() == .act([.join(host: "c", donors: ["a", "b"])]))
+        #expect(world.agents() == .act([.join(host: "c", donors: ["a"])]))
+        #expect(world.apply() == .act([.join(host: "c", donors: ["a"])]))
     }
 
     @Test func `a member that stalls the cluster is not asked for its data`() {
@@ -110,7 +110,7 @@ typealias Action = GaleraFormation.Action
         held.isHeld = true
         let world = GaleraWorld(hosts: ["a": .synced(), "b": .synced(), "c": held])
         #expect(world.agents() == .act([]))
-        #expect(world.apply() == .act([.join(host: "c", donors: ["b", "a"])]))
+        #expect(world.apply() == .act([.join(host: "c", donors: ["b"])]))
     }
 
     @Test func `one after the other gets all the data, and who lacks little need not wait`() {
@@ -130,13 +130,13 @@ typealias Action = GaleraFormation.Action
     @Test(arguments: surplus)
     func `what only a returning member has is set aside, never overwritten`(member: HostDatabase, reason: String) {
         let world = GaleraWorld(hosts: ["a": .synced(), "b": .synced(), "c": member])
-        let expected: [Action] = [.setAside(host: "c", reason: reason), .join(host: "c", donors: ["b", "a"])]
+        let expected: [Action] = [.setAside(host: "c", reason: reason), .join(host: "c", donors: ["b"])]
         #expect(world.agents() == .act(expected))
     }
 
     @Test func `that others still write what it has is no reason`() {
         let world = GaleraWorld(hosts: ["a": .synced(queue: 3), "b": .synced(queue: 3), "c": .down(101)])
-        #expect(world.agents() == .act([.join(host: "c", donors: ["b", "a"])]))
+        #expect(world.agents() == .act([.join(host: "c", donors: ["b"])]))
     }
 
     /// The others went on from change 90 and have passed what the member had.
@@ -150,7 +150,7 @@ typealias Action = GaleraFormation.Action
             return
         }
         #expect(actions.contains { if case .setAside = $0 { true } else { false } } == isAside)
-        #expect(actions.last == .join(host: "c", donors: ["b", "a"]))
+        #expect(actions.last == .join(host: "c", donors: ["b"]))
     }
 
     @Test func `a fork is forgotten when who was gone on without is synced again`() {

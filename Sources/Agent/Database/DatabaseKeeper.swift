@@ -11,26 +11,6 @@ internal import Systems
 /// cluster back when all of it was down. Every agent looks at all members and decides by the same rules
 /// (``GaleraFormation``); each does only what is its own host's to do.
 actor DatabaseKeeper: Service {
-    /// What it touches.
-    struct Dependencies: Sendable {
-        var run: @Sendable (Command) async throws -> CommandResult = { try await Shell.run($0) }
-        var look: @Sendable () async -> HostDatabase? = { try? await MemberLook().read() }
-        /// The server's process; nil when there is none. Asked every second, so it must cost nothing.
-        var pulse: @Sendable () -> Int? = { ServerPulse.read() }
-        /// What the other members say of themselves; who does not answer is absent.
-        var others: @Sendable () async -> [String: HostDatabase]
-        /// Asks a member for its vote; nil when it does not answer.
-        var ask: @Sendable (String, DatabaseVoteRequest) async -> DatabaseVote?
-        /// The member that the routers write to, where that is known.
-        var writer: @Sendable () async -> String? = { nil }
-        /// Has them write to another.
-        var makeWay: @Sendable () async -> Void = {}
-        /// Bytes that are free where the data lies; asked every second.
-        var room: @Sendable () -> Int? = { nil }
-        /// Whether the host's router finds that its member holds up the others.
-        var holdsUp: @Sendable () -> Bool = { false }
-    }
-
     private let host: String
     private let config: @Sendable () -> DatabaseCluster?
     private let dependencies: Dependencies
@@ -38,6 +18,7 @@ actor DatabaseKeeper: Service {
     private let now: @Sendable () -> Int
 
     private var own: HostDatabase?
+    private var progress = MemberProgress()
     private var lookedAt = Int.min
     private var isLooking = false
     private var pulse: Int?
@@ -80,7 +61,7 @@ actor DatabaseKeeper: Service {
     /// Soon while something is to be done, or when the server came or went; else now and then.
     private func pause() async -> Bool {
         let isMember = config()?.members.contains { $0.host == host } ?? false
-        let isCalm = !isMember || own?.isSynced == true && own?.trouble == nil
+        let isCalm = !isMember || own?.isSynced == true && own?.trouble == nil && own?.hasWork == false
         let next = now() + (isCalm ? 60 : 1)
         repeat {
             guard (try? await Beat.wait(for: wake)) != nil else { return false }
@@ -159,7 +140,7 @@ actor DatabaseKeeper: Service {
         let member = await dependencies.look()
         // Both at once: until then what is known is of the server before.
         pulse = found
-        own = member.map(present)
+        own = member.map(present).map { progress.measure($0, now: now()) }
     }
 
     private func watch(_ cluster: DatabaseCluster) async {
@@ -340,8 +321,13 @@ extension DatabaseKeeper {
 extension DatabaseKeeper {
     /// This host's member as it was last seen, at rest a minute ago at most; nil where it has none, or does not know
     /// yet. Who asks does not wait: a server that hangs must not make its host look dead. But it is looked at again.
-    func state() -> HostDatabase? {
+    /// Only the slow statement is read afresh, within a short deadline.
+    func state() async -> HostDatabase? {
+        if dependencies.isRecovering() { return .recovering(forks: own?.forks ?? []) }
+        let isAtRest = own?.isSynced == true && own?.hasWork == false && now() - lookedAt > 1
+        let statement = isAtRest ? await dependencies.statement() : nil
         guard var state = own.map(present) else { return nil }
+        state.statement = state.statement ?? statement
         let isOther = dependencies.pulse() != pulse
         if !isLooking, !isActing, isOther || now() - lookedAt > 3 { want() }
         // What was seen of a server that is no more is no news of the one that follows: it must not be joined.

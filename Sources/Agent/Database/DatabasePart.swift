@@ -1,5 +1,6 @@
 internal import AsyncHTTPClient
 internal import EngineTypes
+internal import Estate
 internal import FoundationEssentials
 internal import Hosts
 internal import Hummingbird
@@ -18,21 +19,15 @@ struct DatabasePart: AgentPart {
     let writer: WriterKeeper
     private let link: RouterLink
     private let router: RouterClient
+    private let keylessTables: KeylessTableWatch
+    private let config: @Sendable () -> DatabaseCluster?
     private let isWanted: @Sendable () -> Bool
 
     init(_ context: AgentContext) {
         let settings = context.settings
         let peers = context.peers
         let table = context.table
-        let memo = FileMemo<DatabaseCluster?>()
-        let path = context.paths.databaseConfig
-        let config: @Sendable () -> DatabaseCluster? = {
-            memo.value(of: path) {
-                FileManager.default.contents(atPath: path).flatMap {
-                    try? JSONDecoder().decode(DatabaseCluster.self, from: $0)
-                }
-            }
-        }
+        let config = Self.config(at: context.paths.databaseConfig)
         let router = RouterClient(http: context.http, socket: context.paths.router)
         let writer = WriterKeeper(
             host: settings.host,
@@ -54,10 +49,16 @@ struct DatabasePart: AgentPart {
                 room: { HostFacts.disk(DatabaseNames.data).map { $0.total - $0.used } },
                 holdsUp: {
                     writer.news.value.router?.members.first { $0.name == settings.host }?.holdsUp ?? false
-                }
+                },
+                statement: { try? await ServerThreads.read(within: .milliseconds(150)).statement },
+                isRecovering: { MemberLook().isRecovering }
             ),
             journal: context.journal
         )
+        keylessTables = KeylessTableWatch {
+            config()?.engine == .galera && writer.news.value.router?.writer == settings.host
+        }
+        self.config = config
         isWanted = { config() != nil }
         link = RouterLink(client: router, keeper: writer, isWanted: isWanted)
         self.router = router
@@ -65,14 +66,31 @@ struct DatabasePart: AgentPart {
         api = DatabaseHandlers(host: settings.host, keeper: keeper, writer: writer, router: router, peers: peers)
     }
 
-    var services: [any Service] { [keeper, writer, link] }
+    var services: [any Service] { [keeper, writer, link, keylessTables] }
     var peerOrders: Set<String> { [DatabaseAPI.claim.path] }
 
     func addRoutes(to router: Router<BasicRequestContext>) { api.add(to: router) }
 
+    func health() async -> SystemHealth? {
+        let isSingle = config()?.engine == .mariadb
+        let note = isSingle ? await keeper.state().flatMap(DatabaseStatus.note(onSingleServer:)) : keylessTables.warning
+        return note.map { SystemHealth(notes: [$0]) }
+    }
+
     /// The router's own, which Prometheus does not reach.
     func metrics(_ page: inout MetricsPage) async {
         if isWanted(), let text = await router.metrics() { page.add(text) }
+    }
+
+    private static func config(at path: String) -> @Sendable () -> DatabaseCluster? {
+        let memo = FileMemo<DatabaseCluster?>()
+        return {
+            memo.value(of: path) {
+                FileManager.default.contents(atPath: path).flatMap {
+                    try? JSONDecoder().decode(DatabaseCluster.self, from: $0)
+                }
+            }
+        }
     }
 
     /// Nil where this host's Docker does not lead the Swarm.

@@ -18,6 +18,7 @@ struct MemberLook: Sendable {
     var status: @Sendable () async throws -> [String: String] = {
         try await LocalServer.values(of: MemberLook.questions, socket: DatabaseNames.socket)
     }
+    var threads: @Sendable () async throws -> ServerThreads = { try await ServerThreads.read(within: .seconds(3)) }
     var run: @Sendable (Command) async throws -> CommandResult = { try await Shell.run($0) }
 
     private var data: String { root + DatabaseNames.data }
@@ -45,16 +46,36 @@ struct MemberLook: Sendable {
         host.view = view()
         host.room = HostFacts.disk(data).map { $0.total - $0.used }
         if !HostFile.exists("\(data)/grastate.dat") { host.loose = try looseDatabases() }
+        let probe = ActivityProbe(root: root, server: unit[.process].flatMap { Int($0) } ?? 0)
         if host.unit == .running {
             noteRun()
             host.stale = staleFiles(since: unit[.start].flatMap { Double($0) } ?? 0)
             host.live = (try? await status()).map(Self.live)
-        } else if host.isDown {
+            if host.live != nil, let threads = try? await threads() {
+                host.statement = threads.statement
+                host.activity = probe.appliers(threads)
+            }
+        } else if !host.isDown {
+            host.activity = probe.wholeServer()
+        } else if isRecovering {
+            return .recovering(forks: host.forks)
+        } else {
             if host.unit == .failed { host.words = await lastWords() }
             try await findPosition(of: &host, cluster: state["uuid"]?.last?.first, change: state["seqno"]?.last?.first)
         }
         return host
     }
+
+    /// Whether `find_position` has been at work for a while. A look simply waits for a shorter recovery.
+    var isRecovering: Bool {
+        let marker = root + DatabaseNames.recovering
+        guard let start = FileStamp(marker)?.modified, Date().timeIntervalSince1970 - start > Self.shortRecoverySeconds,
+            let process = HostFile.text(marker).flatMap({ Int($0) })
+        else { return false }
+        return has("/proc/\(process)")
+    }
+
+    private static let shortRecoverySeconds = 10.0
 
     private static let states: [UnitState: HostDatabase.Unit] = [
         .active: .running, .reloading: .running, .activating: .starting, .deactivating: .stopping,
@@ -118,6 +139,7 @@ struct MemberLook: Sendable {
         // It did not stop of its own will: the data says how far it goes, to a server that has room to start.
         guard host.room ?? 0 >= HostDatabase.enoughRoom else { return }
         let result = try await run(DatabaseCommands.findPosition)
+        if result.status == DatabaseCommands.recoveryInProgress { return host = .recovering(forks: host.forks) }
         guard result.succeeded else { return host.unreadable = Failure.tail(result.errors, lines: 6) }
         guard let line = result.lines.first else { return }
         let words = line.split(separator: ":").map(String.init)

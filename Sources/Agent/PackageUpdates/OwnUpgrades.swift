@@ -85,6 +85,7 @@ struct OwnUpgrades: Service {
         seen.isAlone = estate.hosts.count == 1
         // Ceph makes the copies of a host's disks again after ten minutes only, and then it should.
         return HostReboot.next(seen, hasCeph: false, followsServices: estate.hosts.count > 1, upgrades: true)
+            .deferred(for: estate.database?.awaitedWork(beforeStopping: settings.host))
     }
 
     /// - Returns: whether there is more to do right now.

@@ -38,7 +38,12 @@ enum DatabaseText {
         let status = report.status
         let line = line(status)
         var parts = ["\(report.estate): \(report.problems.isEmpty ? Paint.green(line) : Paint.red(line))"]
-        parts += report.problems.map { "  \(Paint.red("✗")) \($0)" }
+        parts += report.problems.map { "  \(Paint.red("✗")) \(Terminal.visible($0))" }
+        if status.engine == .mariadb,
+            let note = status.members.first?.state.flatMap(DatabaseStatus.note(onSingleServer:))
+        {
+            parts.append("  \(Paint.yellow("!")) \(Terminal.visible(note))")
+        }
         if let decision = status.decision {
             parts += ["", "Manual action required:"] + decision.split(separator: "\n").map { "  \($0)" }
         } else if let waiting = status.waiting {
@@ -60,7 +65,22 @@ enum DatabaseText {
             ]
             parts += report.alone.map { "  \(Paint.yellow("!")) \($0)" }
         }
-        return parts.joined(separator: "\n")
+        return (parts + keyless(report.withoutPrimaryKey)).joined(separator: "\n")
+    }
+
+    private static func keyless(_ tables: [KeylessTable]) -> [String] {
+        guard !tables.isEmpty else { return [] }
+        let heading = [
+            "", "These tables have no primary key. Changing many of their rows holds up the writes of all databases.",
+            "Add a key in `trivet db shell DATABASE`. Writes wait for that too, so choose a quiet time for a large table.",
+        ]
+        return heading
+            + tables.flatMap { table -> [String] in
+                [
+                    "  \(Paint.yellow("!")) \(Terminal.visible(table.name)), about \(table.rows) rows",
+                    "    \(Terminal.visible(table.remedy))",
+                ]
+            }
     }
 
     private static func kept(_ report: DatabaseReport) -> [String] {

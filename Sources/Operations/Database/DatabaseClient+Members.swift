@@ -36,7 +36,7 @@ extension DatabaseClient {
         try await drive("trivet db restart") { driver in
             for host in chosen {
                 say("\(host.name)  restarts")
-                try await driver.restart(host.name)
+                try await driver.restart(host.name) { say("\(host.name)  \($0)") }
                 say("\(host.name)  is synced again")
             }
         }

@@ -68,6 +68,14 @@ package struct DatabaseClient: Workflow {
             onExpiry: late
         )
         report.alone = alone.lines
+        // The search opens every table. It gets the time for that unless the operator is here for a fault.
+        let patience: Double = report.problems.isEmpty ? KeylessTable.list.timeout : 5
+        let keyless = try await withDeadline(
+            seconds: patience,
+            { try await self.run(KeylessTable.list, on: server) },
+            onExpiry: { Failure(.timeout, "the search for tables without a primary key took too long") }
+        )
+        report.withoutPrimaryKey = try KeylessTable.parse(keyless)
     }
 
     func run(_ command: Command, on host: Host) async throws -> CommandResult {

@@ -23,7 +23,8 @@ package struct DatabaseRemoval: Workflow {
         let contents = try await client.contents(on: server)
         let statements = try isUser ? dropUser(client, contents) : dropDatabase(client, contents)
         try ask()
-        let result = try await client.run(DatabaseCommands.run(Secret(statements)), on: server)
+        let command = DatabaseCommands.run(within: DatabaseCommands.longWork, Secret(statements))
+        let result = try await client.run(command, on: server)
         guard result.succeeded else {
             throw Failure(.refused, "MariaDB refused it", host: server.name, words: Failure.tail(result.errors))
         }

@@ -10,6 +10,8 @@ package struct DatabaseReport: Sendable, Encodable {
     package var keptUsers: [String] = []
     /// Tables that are not replicated.
     package var alone: [String] = []
+    /// The largest first, and 100 at most.
+    package var withoutPrimaryKey: [KeylessTable] = []
     /// Why nothing is known of these.
     package var unlisted: String?
 

@@ -15,11 +15,15 @@ package struct HostRebooter: Sendable {
         /// The last step was asked for, and its answer was lost.
         var isEnding = false
         var hasDownloaded = false
+        /// Since when the database has been busy without a break.
+        var databaseBusySince: Duration?
     }
     /// Runs one look with all hosts that answer now, the host itself by a new connection.
     package typealias Connect = @Sendable (@Sendable (any HostAccess) async throws -> Turn) async throws -> Turn
 
     private static let noManager = "a Swarm manager with a quorum"
+    /// A server that fails to start again and again is busy for moments only, and must not extend the timeout.
+    private static let steadyWork = Duration.seconds(30)
 
     private let host: String
     private let hasCeph: Bool
@@ -62,7 +66,8 @@ package struct HostRebooter: Sendable {
             }
             return switch last.step {
             case .finish: .done(())
-            case .wait(let what): .waiting(what)
+            case .wait(let what):
+                .waiting(what, isMoving: last.databaseBusySince.map { time.now() - $0 >= Self.steadyWork } ?? false)
             // Each step has its own time.
             default: .again
             }
@@ -115,14 +120,11 @@ package struct HostRebooter: Sendable {
         var turn = last
         guard let observed = await look(hosts, after: last) else {
             turn.step = .wait(Self.noManager)
+            turn.databaseBusySince = nil
             return turn
         }
-        turn.step = HostReboot.next(
-            observed.seen,
-            hasCeph: hasCeph,
-            followsServices: followsServices,
-            upgrades: upgrades
-        )
+        turn.databaseBusySince = observed.databaseWork == nil ? nil : last.databaseBusySince ?? time.now()
+        turn.step = nextStep(observed, followsServices: followsServices)
         if last.isEnding, observed.seen.note == nil { turn.step = .finish(resuming: true) }
         switch turn.step {
         case .wait: break
@@ -152,6 +154,17 @@ package struct HostRebooter: Sendable {
             }
         }
         return turn
+    }
+
+    private func nextStep(_ observed: Observed, followsServices: Bool) -> HostReboot.Step {
+        let step = HostReboot.next(
+            observed.seen,
+            hasCeph: hasCeph,
+            followsServices: followsServices,
+            upgrades: upgrades
+        )
+        let isForced = !followsServices && !observed.seen.isAlone
+        return isForced ? step : step.deferred(for: observed.databaseWork)
     }
 
     private func drain(_ hosts: any HostAccess, _ observed: Observed, note: HostReboot.Note, report: Reporter)
@@ -210,6 +223,7 @@ package struct HostRebooter: Sendable {
         var seen: HostReboot.Seen
         var node: String
         var manager: String
+        var databaseWork: String?
     }
 
     /// Nil while nobody can speak for the Swarm.
@@ -227,24 +241,25 @@ package struct HostRebooter: Sendable {
             let node = listing.nodes.first(where: { $0.id == id })
         else { return nil }
         let boot = try? await hosts.run(HostReboot.boot, on: host)
+        let status = try? await hosts.ask(StatusAPI.estate, of: [manager])
         var seen = HostReboot.Seen(
             note: HostReboot.note(of: node),
             boot: boot?.lines.first,
             drain: HostDrain.read(node, in: listing),
             isReady: node.isReady,
-            lacks: await lacks(hosts, manager),
+            lacks: lacks(in: status),
             ceph: hasCeph ? await CephMonitors.cluster(through: hosts).map { HostCephState(of: host, in: $0) } : nil,
             updates: last.updates
         )
         seen.needsDownload = !last.hasDownloaded
         seen.isAlone = listing.nodes.count == 1
-        return Observed(seen: seen, node: node.id, manager: manager)
+        let work = status?.database?.awaitedWork(beforeStopping: host)
+        return Observed(seen: seen, node: node.id, manager: manager, databaseWork: work)
     }
 
     /// What its agent says of it, or the others of a silent one.
-    private func lacks(_ hosts: any HostAccess, _ manager: String) async -> [String] {
-        guard let status = try? await hosts.ask(StatusAPI.estate, of: [manager]),
-            let own = status.hosts.first(where: { $0.name == host }), own.answered
+    private func lacks(in status: EstateStatus?) -> [String] {
+        guard let own = status?.hosts.first(where: { $0.name == host }), own.answered
         else { return ["its agent"] }
         return (own.docker == nil ? ["its Docker"] : [])
             + (own.files.map { $0.state == .working } ?? true ? [] : ["its files"])

@@ -1,19 +1,11 @@
+internal import NIOCore
 internal import NIOPosix
 
 /// The MariaDB of this host, asked by its root on its Unix socket.
 package enum LocalServer {
     /// The rows of all statements, each of a name and a value.
     package static func values(of statements: [String], socket: String) async throws -> [String: String] {
-        let group = MultiThreadedEventLoopGroup.singleton
-        let connection = try await QueryConnection.open(
-            user: "root",
-            password: "",
-            tls: nil,
-            deadline: .seconds(3),
-            on: group
-        ) {
-            $0.connect(unixDomainSocketPath: socket)
-        }
+        let connection = try await connect(to: socket, within: .seconds(3))
         defer { connection.quit() }
         var values: [String: String] = [:]
         for statement in statements {
@@ -22,5 +14,23 @@ package enum LocalServer {
             }
         }
         return values
+    }
+
+    package static func rows(of statement: String, socket: String, within deadline: Duration) async throws
+        -> [[String?]]
+    {
+        let connection = try await connect(to: socket, within: deadline)
+        defer { connection.quit() }
+        return try await connection.ask(statement, within: deadline)
+    }
+
+    /// A statement as it may be shown, with `?` in the place of each value.
+    package static func withoutValues(_ statement: String) -> String { Digest.of(ByteBuffer(string: statement)) }
+
+    private static func connect(to socket: String, within deadline: Duration) async throws -> QueryConnection {
+        let group = MultiThreadedEventLoopGroup.singleton
+        return try await QueryConnection.open(user: "root", password: "", tls: nil, deadline: deadline, on: group) {
+            $0.connect(unixDomainSocketPath: socket)
+        }
     }
 }

@@ -1,6 +1,6 @@
 /// Whether a member holds up the writes of all: it makes the others wait, and writes nothing itself. Pure.
 ///
-/// One large transaction may take a while too; the others wait for it, and it is soon done.
+/// A large transaction looks the same from here, so the member's agent checks for progress before it acts.
 struct Standstill: Sendable {
     private var committed: String?
     private var since: ContinuousClock.Instant?

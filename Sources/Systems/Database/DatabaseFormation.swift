@@ -48,8 +48,8 @@ package struct DatabaseFormation: Sendable {
         case .decide(let failure): decision.failure = failure
         case .wait(let words):
             decision.waiting = words
-            // A member that gets all the data takes as long as there is data.
-            decision.isMoving = seen.members.hosts.values.contains { $0.unit == .starting }
+            // A member takes as long to catch up as there is data.
+            decision.isMoving = seen.members.hosts.values.contains(where: \.isBusy)
             if !seen.members.hosts.values.contains(where: \.isPrimary) {
                 let what = "the databases are unavailable: they wait for \(words)"
                 decision.refusals = [Failure(.refused, what, next: "trivet db status")]

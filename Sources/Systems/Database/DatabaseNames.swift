@@ -26,6 +26,8 @@ package enum DatabaseNames {
     package static let forks = "/var/lib/trivet/database-forks.json"
     /// A position that was found, until the server has run again.
     package static let position = "/run/trivet/database.position"
+    /// The ID of the process that is finding the position.
+    package static let recovering = "/run/trivet/database.recovering"
     /// The server has run since the host started.
     package static let ran = "/run/trivet/database.ran"
     /// Trivet stopped the server, so it is started again.

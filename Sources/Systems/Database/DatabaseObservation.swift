@@ -11,7 +11,14 @@ package enum DatabaseObservation {
 
     static func member(on host: String, of hosts: any HostAccess) async throws -> HostDatabase {
         let answer = try await hosts.agent(AgentRequest("GET", "", to: .database), on: host, within: 630)
-        return try JSONDecoder().decode(HostDatabase.self, from: Data(answer.utf8))
+        var member = try JSONDecoder().decode(HostDatabase.self, from: Data(answer.utf8))
+        // One look cannot show progress. The agent has been watching, if it runs yet.
+        if member.hasWork, let watched = try? await hosts.ask(DatabaseAPI.member, of: [host], within: 5),
+            watched.unit == member.unit
+        {
+            member.idleSeconds = watched.idleSeconds
+        }
+        return member
     }
 
     /// Nil when the server did not answer.

@@ -60,6 +60,11 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
     /// The member that all routers write to.
     package var writer: String? { Set(writers.values).count == 1 ? writers.values.first : nil }
 
+    /// A single server's schema change is no problem of the estate, because it blocks one table at most.
+    package static func note(onSingleServer member: HostDatabase) -> String? {
+        member.statement.map { "MariaDB is running \($0.summaryWithTime). Writes to that table may wait." }
+    }
+
     private var disagreement: String? {
         let hosts = Dictionary(grouping: writers.keys.sorted()) { writers[$0] ?? "" }
         guard hosts.count > 1 else { return nil }
@@ -74,7 +79,8 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
         waiting: String?
     ) -> [String] {
         let canWrite = members.contains { $0.state?.isPrimary == true }
-        var problems = members.compactMap(problem)
+        var problems = members.compactMap { problem($0, canWrite: canWrite) }
+        if engine == .galera, let delay = delayedWrites(members) { problems.insert(delay, at: 0) }
         // A server that runs and is late proves nothing, unless another one says that the majority is lost.
         let isUnknown =
             engine == .galera && members.contains { $0.state?.unit == .running && $0.state?.live == nil }
@@ -93,7 +99,24 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
         return problems
     }
 
-    private static func problem(_ member: Member) -> String? {
+    /// Names the statement that holds up the writes, once for all members that run it.
+    private static func delayedWrites(_ members: [Member]) -> String? {
+        let synced = members.filter { $0.state?.isSynced == true }
+        guard let statement = SlowStatement.culprit(among: synced.compactMap { $0.state?.statement }) else {
+            let slow = synced.filter { $0.state?.holdsUp == true && $0.state?.trouble == nil }.map(\.host)
+            return slow.isEmpty ? nil : "database writes wait for \(slow.joined(separator: " and ")) to apply a change"
+        }
+        let hosts = synced.filter { $0.state?.statement?.text == statement.text }.map(\.host)
+        return "database writes wait for \(statement.summaryWithTime), which runs on \(hosts.joined(separator: ", "))"
+    }
+
+    private static func catchingUp(_ state: HostDatabase, on host: String) -> String {
+        let statement = state.statement.map { ", and applies \($0.summaryWithTime)" } ?? ""
+        let stall = state.isBusy ? "" : ", but has made no progress for \(Age.text(state.idleSeconds ?? 0))"
+        return "MariaDB on \(host) is catching up\(statement)\(stall)"
+    }
+
+    private static func problem(_ member: Member, canWrite: Bool) -> String? {
         guard let state = member.state else { return nil }
         if let trouble = state.trouble, state.unit != .absent {
             return state.isDown
@@ -106,6 +129,8 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
             return "MariaDB on \(member.host) was stopped; `trivet db restart \(member.host)` starts it"
         case .stopped: return "MariaDB on \(member.host) does not run"
         case .failed: return "MariaDB on \(member.host) has failed"
+        case .starting where state.isRecovering == true: return "MariaDB on \(member.host) is recovering from a crash"
+        case .starting where canWrite, .running where state.isCatchingUp: return catchingUp(state, on: member.host)
         case .starting: return "MariaDB on \(member.host) starts"
         case .stopping: return "MariaDB on \(member.host) stops"
         case .running:
@@ -131,16 +156,16 @@ extension HostDatabase {
         case .absent: return "not installed"
         case .stopped: return isHeld ? "stopped by hand" : "stopped"
         case .failed: return "failed"
+        case .starting where isRecovering == true: return "crash recovery"
         case .starting: return isBootstrapping ? "starts the cluster" : "starting"
         case .stopping: return "stopping"
         case .running:
             guard let live else { return "no answer" }
+            if isCatchingUp { return "catching up" }
             guard live.isPrimary else { return "lost the majority" }
             guard live.isReady else { return "not ready" }
             return switch live.state {
-            case 1: "receives the data"
             case 2: live.isDesynced ? "desynced" : "donor"
-            case 3: "catches up"
             case 4: engine == .galera ? (live.isDesynced ? "desynced" : "synced") : "running"
             default: "state \(live.state)"
             }

@@ -21,7 +21,16 @@ package struct DatabaseStep: ClusterStep {
     }
 
     package func perform(_ action: DatabaseAction, _ seen: DatabaseSeen, _ work: StepWork) async throws {
-        try await DatabaseWork(goal, work.hosts, time: work.time).perform(action, seen)
+        let database = DatabaseWork(goal, work.hosts, time: work.time)
+        switch action {
+        case .member(.restart(let host, _)) where seen.members.hosts.values.contains(where: \.isBusy):
+            try await database.awaitWork(of: { _ in true }, isStopping: work.isStopping, report: work.report)
+            try await database.refuseUnlessOthersAreSynced(host, "restarted")
+        case .content where goal.cluster.engine == .galera && seen.members.hosts.values.contains(where: \.delaysWrites):
+            try await database.awaitWork(of: { $0.delaysWrites }, isStopping: work.isStopping, report: work.report)
+        default: break
+        }
+        try await database.perform(action, seen)
     }
 
     package func expecting(_ steps: [Plan.Step], in state: DatabaseSeen) -> DatabaseSeen {
@@ -105,16 +114,39 @@ extension DatabaseWork {
 
     /// Has a host's agent recover the cluster from its data.
     package static func recover(_ order: DatabaseOrder, _ host: String, of hosts: any HostAccess) async throws {
-        let reply = try await hosts.ask(DatabaseAPI.recover, order, of: [host], within: 900)
+        let reply = try await hosts.ask(
+            DatabaseAPI.recover,
+            order,
+            of: [host],
+            within: Double(DatabaseCommands.longWork)
+        )
         if let failure = reply.failure { throw failure }
     }
 
     /// Restarts one member, or starts it, and waits until it is synced.
     ///
     /// - Throws: ``Failure`` when another member is not synced, or when this one does not come back.
-    package func restart(_ host: String) async throws {
+    package func restart(_ host: String, report: Reporter) async throws {
+        if try await refuseUnlessOthersAreSynced(host, "restarted").hosts.values.contains(where: \.isBusy) {
+            try await awaitWork(of: { _ in true }, report: report)
+        }
         let seen = try await refuseUnlessOthersAreSynced(host, "restarted")
         try await start(host, seen, writer: try await makeWay(host, seen))
+    }
+
+    /// Waits until the chosen members have finished their work, or make no more progress with it.
+    func awaitWork(of isChosen: (HostDatabase) -> Bool, isStopping: () -> Bool = { false }, report: Reporter)
+        async throws
+    {
+        var reported: String?
+        while !isStopping() {
+            let chosen = await see().members.hosts.filter { isChosen($0.value) }
+            guard let work = chosen.compactMap({ $0.value.awaitedWork(on: $0.key) }).min() else { return }
+            if work != reported { await report("waiting for \(work)") }
+            reported = work
+            try await time.sleep(.seconds(1))
+        }
+        throw Failure(.interrupted, "stopped while the database was busy", next: "run `trivet apply` again")
     }
 
     /// Has the routers write to another member before this one stops.
@@ -136,9 +168,16 @@ extension DatabaseWork {
             try await on(host, DatabaseCommands.restartAlone, "restarting MariaDB failed")
         }
         try await time.poll(within: .seconds(600), every: .milliseconds(400)) {
-            await see().members.hosts[host]?.isSynced == true ? .done(()) : .waiting(nil)
+            let members = await see().members.hosts
+            if members[host]?.isSynced == true { return .done(()) }
+            return .waiting(nil, isMoving: members.values.contains { $0.unit == .running && $0.isBusy })
         } late: { _ in
-            throw Failure(.timeout, "MariaDB runs and is not synced after 600 s", host: host, next: "trivet db status")
+            throw Failure(
+                .timeout,
+                "MariaDB is not synced, and has made no progress for 10 minutes",
+                host: host,
+                next: "trivet db status"
+            )
         }
     }
 

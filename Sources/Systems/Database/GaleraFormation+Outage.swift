@@ -7,6 +7,9 @@ extension GaleraFormation {
 
     func leaderless(_ seen: GaleraSeen) -> Decision {
         let known = goal.members.filter { seen.hosts[$0.host] != nil }
+        // Such a member may turn out to have the newest data.
+        let recovering = known.map(\.host).filter { seen.hosts[$0]?.isRecovering == true }
+        if !recovering.isEmpty { return .wait("\(Self.list(recovering)) to recover from a crash") }
         let busy = known.filter { member in
             let host = seen.hosts[member.host]
             return host?.unit == .stopping || (host?.unit == .starting && host?.isBootstrapping == true)
@@ -15,7 +18,9 @@ extension GaleraFormation {
         let vain = known.filter { seen.hosts[$0.host]?.unit == .starting }.map(\.host)
         if !vain.isEmpty {
             guard seen.leaderless >= Self.grace else { return .wait("\(Self.list(vain)) to find the others") }
-            return .act(vain.map { .stop(host: $0, reason: "it waits for members of which none can write") })
+            let idle = vain.filter { seen.hosts[$0]?.hasJustProgressed == false }
+            guard !idle.isEmpty else { return .wait("\(Self.list(vain)) to start") }
+            return .act(idle.map { .stop(host: $0, reason: "it waits for members of which none can write") })
         }
         let holders = known.compactMap { member in
             seen.hosts[member.host]?.reached.map { Candidate(host: member.host, position: $0) }

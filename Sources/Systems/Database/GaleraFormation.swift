@@ -85,11 +85,20 @@ package struct GaleraFormation: Sendable {
     /// and one at a time.
     private func leaves(_ seen: GaleraSeen) -> [Action] {
         let running = goal.members.map(\.host).filter { seen.hosts[$0]?.isPrimary == true }
-        guard !isApply, let name = running.first(where: { seen.hosts[$0]?.trouble != nil }),
+        guard !isApply, let name = running.first(where: { mustLeave($0, seen) }),
             let host = seen.hosts[name],
             let reason = host.trouble, let size = host.live?.size, (size - 1) * 2 > size, running.count > size / 2 + 1
         else { return [] }
-        return [.leave(host: name, reason: reason)]
+        return [
+            .leave(host: name, reason: [reason, host.statement?.summary].compactMap(\.self).joined(separator: ": "))
+        ]
+    }
+
+    /// Removing a member gains nothing while another one waits at the same change.
+    private func mustLeave(_ name: String, _ seen: GaleraSeen) -> Bool {
+        guard let host = seen.hosts[name] else { return false }
+        if host.lackOfRoom != nil { return true }
+        return host.isFrozen && !seen.hosts.contains { $0.key != name && $0.value.waitsAtSameChange(as: host) }
     }
 
     /// One that runs and cannot write while others can must be started again to join them, unless it finds them by itself: who
@@ -98,7 +107,12 @@ package struct GaleraFormation: Sendable {
         guard !isApply else { return [] }
         return goal.members.map(\.host).compactMap { name in
             guard let host = seen.hosts[name], host.unit == .running, host.live?.isPrimary == false else { return nil }
-            return .stop(host: name, reason: "it runs outside the cluster, and does not find its way back")
+            guard host.isCatchingUp else {
+                return .stop(host: name, reason: "it runs outside the cluster, and does not find its way back")
+            }
+            // It may be waiting for a donor that is busy with a long statement, or with another joining member.
+            if seen.hosts.values.contains(where: \.isBusy) { return nil }
+            return .stop(host: name, reason: "it has stopped making progress while catching up")
         }
     }
 
@@ -106,7 +120,7 @@ package struct GaleraFormation: Sendable {
     private func joins(_ seen: GaleraSeen, _ lead: HostDatabase.Live) -> [Action] {
         var isBusy = goal.members.contains { member in
             guard let host = seen.hosts[member.host] else { return false }
-            return host.unit == .starting && !host.isBootstrapping
+            return host.unit == .starting && !host.isBootstrapping && host.isRecovering != true
         }
         var actions: [Action] = []
         for member in goal.members {
@@ -145,14 +159,16 @@ package struct GaleraFormation: Sendable {
         goal.members.compactMap { seen.hosts[$0.host] }.flatMap(\.forks)
     }
 
-    /// The writer is never asked while another can give the data. A member that stalls the cluster would never respond.
+    /// For an incremental transfer Galera ignores the order of the names, so the writer is named only when no other member is healthy.
+    /// A member that stalls the cluster would not respond. Galera may still choose any member if none of those named can serve.
     package func donors(for joiner: String, _ seen: GaleraSeen) -> [String] {
         let synced = goal.members.map(\.host).filter { name in
             guard name != joiner, let host = seen.hosts[name] else { return false }
-            return host.isSynced && host.trouble == nil
+            return host.isSynced && host.trouble == nil && host.holdsUp != true
         }
         let writer = seen.writer ?? goal.members.first { seen.hosts[$0.host]?.isSynced == true }?.host
-        return synced.reversed().filter { $0 != writer } + synced.filter { $0 == writer }
+        let readers = synced.reversed().filter { $0 != writer }
+        return readers.isEmpty ? synced : readers
     }
 
     private func joining(_ seen: GaleraSeen) -> String? {

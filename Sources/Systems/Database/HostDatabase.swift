@@ -129,6 +129,13 @@ package struct HostDatabase: Sendable, Equatable, Codable {
     package var room: Int?
     /// The others wait for it, and it writes nothing.
     package var holdsUp: Bool?
+    package var statement: SlowStatement?
+    /// Whether InnoDB is recovering the data after a crash, which Trivet has it do before the unit starts.
+    package var isRecovering: Bool?
+    /// The counters from which the agent derives ``idleSeconds``.
+    package var activity: MemberActivity?
+    /// For how long it has made no progress. It is nil without work to do, and where no agent has measured it.
+    package var idleSeconds: Int?
 
     package init(
         unit: Unit,
@@ -168,20 +175,26 @@ package struct HostDatabase: Sendable, Equatable, Codable {
     package static let enoughRoom = 256 << 20
 
     /// Why it cannot be part of the cluster now, though it could run; nil when it can.
-    package var trouble: String? {
-        if let room, room < (isDown ? Self.enoughRoom : Self.leastRoom) {
-            return "only \(ByteCount.text(room)) are free in \(DatabaseNames.data)"
-        }
-        return holdsUp == true && unit == .running ? "the others wait for it, and it writes nothing" : nil
+    package var trouble: String? { lackOfRoom ?? (isFrozen ? "the others wait for it, and it writes nothing" : nil) }
+
+    var lackOfRoom: String? {
+        guard let room, room < (isDown ? Self.enoughRoom : Self.leastRoom) else { return nil }
+        return "only \(ByteCount.text(room)) are free in \(DatabaseNames.data)"
     }
 
+    var isFrozen: Bool { holdsUp == true && unit == .running && !hasJustProgressed }
+
     /// A server that runs, and is in no cluster: as good as one that is down, since it must be restarted to join one.
-    package var isLoose: Bool { unit == .running && live?.position.cluster.isEmpty == true }
+    package var isLoose: Bool { isPrimary && live?.position.cluster.isEmpty == true }
 
     package var isPrimary: Bool { unit == .running && live?.isPrimary == true }
     package var isSynced: Bool { unit == .running && live?.isSynced == true }
     package var isDown: Bool { unit == .stopped || unit == .failed }
 
     /// How far it is, running or not.
-    package var reached: Position? { unit == .running ? live?.position : position }
+    package var reached: Position? {
+        guard unit == .running else { return position }
+        // A joining member may not know its cluster yet.
+        return isPrimary || live?.position.cluster.isEmpty == false ? live?.position : nil
+    }
 }

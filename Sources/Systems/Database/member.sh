@@ -1,11 +1,74 @@
 # shellcheck shell=sh
 # What is done on a host for its MariaDB, as root. Each function may be cut off anywhere and run again. DatabaseNames explains the files.
-: "${data:?}" "${socket:?}" "${forks:?}" "${position:?}" "${wanted:?}" "${new_cluster:?}" "${options:?}" "${client:?}"
+: "${data:?}" "${socket:?}" "${forks:?}" "${position:?}" "${wanted:?}" "${new_cluster:?}" "${options:?}" "${recovering:?}" "${client:?}"
 
 # One at a time finds out how far the data goes, or starts the server.
 lock=/run/trivet/database.lock
 
-await_turn() { mkdir -p /run/trivet && flock -w 300 $lock true; }
+await_turn() { mkdir -p /run/trivet && flock $lock true; }
+
+unit_state() { systemctl is-active mariadb.service || true; }
+
+# process_tree PROCESS: prints its ID and those of its descendants.
+process_tree() {
+    echo "$1"
+    # shellcheck disable=SC2013 # the IDs are words
+    for child in $(cat /proc/"$1"/task/*/children 2> /dev/null); do process_tree "$child"; done
+}
+
+# work_done PROCESS: prints the work of its tree so far. 100 ms of CPU time count as 100, and so do 128 KiB of disk I/O.
+work_done() {
+    for process in $(process_tree "$1"); do cat "/proc/$process/stat" "/proc/$process/io" 2> /dev/null || true; done |
+        awk '/^(read|write)_bytes:/ { work += $2 / 1311 } sub(/^[0-9]+ \(.*\) /, "") { work += ($12 + $13) * 10 } END { printf "%.0f\n", work }'
+}
+
+# await_job JOB SECONDS [PROCESS]: waits for a background job. Fails once PROCESS, by default the server, has done no work for SECONDS.
+await_job() {
+    idle=0 before=0
+    while [ $idle -lt "$2" ]; do
+        for _ in 1 2 3 4 5 6 7 8 9 10; do
+            kill -0 "$1" 2> /dev/null || return 0
+            sleep 0.1
+        done
+        after=$(work_done "${3:-$(systemctl show --property=MainPID --value mariadb.service)}")
+        if [ $((after - before)) -ge 100 ]; then idle=0; else idle=$((idle + 1)); fi
+        before=$after
+    done
+    return 1
+}
+
+# await_start JOB: only the waiting is given up. The server may be waiting for a donor.
+await_start() {
+    await_job "$1" 900 || {
+        kill "$1"
+        echo 'MariaDB is still starting, but has made no progress for 15 minutes' >&2
+        exit 1
+    }
+    wait "$1"
+}
+
+# stop_server SECONDS: a server finishes the change that it is applying first. It is killed after SECONDS without progress.
+stop_server() {
+    systemctl stop mariadb.service &
+    await_job $! "$1" && wait $! && return
+    systemctl kill --signal=KILL mariadb.service
+    systemctl stop mariadb.service
+}
+
+restart_server() {
+    systemctl restart mariadb.service &
+    await_job $! 300 || [ "$(unit_state)" != deactivating ] || systemctl kill --signal=KILL mariadb.service
+    await_start $!
+}
+
+# The agent and `apply` may both have seen the server down, and the other one was faster. A server without Galera does not count.
+is_member_started() {
+    case $(unit_state) in
+        activating) true ;;
+        active) [ "$($client -e "SHOW GLOBAL VARIABLES LIKE 'wsrep_on'" | cut -f 2)" != OFF ] ;;
+        *) false ;;
+    esac
+}
 
 # The agent starts a member, when it knows from whom the member gets what it lacks.
 calm() {
@@ -19,7 +82,8 @@ start_cluster() {
     trap 'rm -f "$new_cluster"' EXIT
     echo "_WSREP_NEW_CLUSTER='--wsrep-new-cluster'" > "$new_cluster"
     await_turn
-    systemctl start mariadb.service
+    systemctl start mariadb.service &
+    await_start $!
 }
 
 name_donors() { printf 'MYSQLD_OPTS=%s\n' "${1:+--wsrep-sst-donor=$1,}" > "$options"; }
@@ -37,7 +101,7 @@ note_forks() {
 
 bootstrap() {
     calm
-    systemctl stop mariadb.service
+    stop_server 300
     start_cluster
 }
 
@@ -68,25 +132,23 @@ join_cluster() {
     calm
     name_donors "$1"
     await_turn
-    # One that runs is in no cluster yet, and one that starts is left alone.
-    [ "$(systemctl is-active mariadb.service)" = activating ] || systemctl restart --no-block mariadb.service
+    is_member_started || systemctl restart --no-block mariadb.service
 }
 
 # restart DONORS
 restart() {
     calm
     name_donors "$1"
-    systemctl restart mariadb.service
+    await_turn
+    restart_server
 }
 
 stop() {
     mkdir -p /run/trivet
     patience=30
-    [ "$(systemctl is-active mariadb.service)" != activating ] || patience=5
-    timeout $patience systemctl stop mariadb.service || {
-        systemctl kill --signal=KILL mariadb.service
-        systemctl stop mariadb.service
-    }
+    # A server that waits for other members ignores the signal.
+    [ "$(unit_state)" != activating ] || patience=5
+    stop_server $patience
     touch "$wanted"
 }
 
@@ -105,8 +167,9 @@ end_connections() {
 
 # set_aside STAMP
 set_aside() {
-    mkdir -p /run/trivet
-    systemctl stop mariadb.service
+    await_turn
+    if is_member_started; then return; fi
+    stop_server 300
     touch "$wanted"
     # The place itself goes and comes with the mode and the owner it had.
     mv -T "$data" "$data.aside-$1"
@@ -125,17 +188,32 @@ upgrade_tables() {
     upgrade
 }
 
+# Runs InnoDB's crash recovery for as long as it makes progress.
+recover_data() {
+    trap 'rm -f "$recovering"' EXIT
+    printf %s $$ > "$recovering"
+    galera_recovery &
+    await_job $! 300 $! || {
+        process_tree $! | xargs sh -c 'kill -KILL "$@"' sh || true
+        echo 'the crash recovery made no progress for 5 minutes' >&2
+        exit 1
+    }
+    wait $!
+}
+
 # Prints CLUSTER:CHANGE of data whose server did not stop of its own will; nothing when a server has been started meanwhile.
+# Ends with status 75 while another process is at it.
 find_position() {
     umask 077
     mkdir -p /run/trivet
     exec 9> $lock
-    flock -w 300 9 || exit 0
-    case $(systemctl is-active mariadb.service) in inactive | failed) ;; *) exit 0 ;; esac
+    flock -w 15 9 || exit 75
+    case $(unit_state) in inactive | failed) ;; *) exit 0 ;; esac
     # Recovering writes into both, running too.
     mark() { stat -c %.Y "$data/ib_logfile0" "$data/grastate.dat" | paste -sd ,; }
     if [ "$(cut -f 1 "$position" 2> /dev/null)" != "$(mark)" ]; then
-        found=$(galera_recovery)
+        recover_data > "$position.new"
+        found=$(cat "$position.new")
         printf '%s\t%s\n' "$(mark)" "$found" > "$position.new"
         mv "$position.new" "$position"
     fi
@@ -148,6 +226,21 @@ list_unreplicated() {
     $client -e "SELECT CONCAT(table_schema, '.', table_name, ' (', engine, ')') FROM information_schema.tables
         WHERE engine NOT IN ('InnoDB', 'MyISAM', 'Aria')
         AND table_schema NOT IN ('information_schema', 'performance_schema', 'mysql', 'sys') LIMIT 100"
+}
+
+# Prints tables without a primary key, each as a line of JSON. A unique key on columns that cannot be NULL counts as one.
+list_keyless() {
+    chosen="table_schema NOT IN ('information_schema', 'performance_schema', 'mysql', 'sys')"
+    $client --default-character-set=utf8mb4 -e "
+        SELECT JSON_OBJECT('database', table_schema, 'table', table_name, 'rows', IFNULL(table_rows, 0),
+            'autoIncrement', counter, 'columns', JSON_EXTRACT(CONCAT('[', names, ']'), '$'))
+        FROM information_schema.tables JOIN (
+            SELECT BINARY table_schema AS owner, BINARY table_name AS name, MAX(IF(extra LIKE '%auto_increment%', column_name, NULL)) AS counter,
+                GROUP_CONCAT(JSON_QUOTE(column_name) ORDER BY ordinal_position) AS names
+            FROM information_schema.columns WHERE $chosen GROUP BY 1, 2 HAVING NOT MAX(column_key = 'PRI')
+        ) AS keyless ON owner = BINARY table_schema AND name = BINARY table_name
+        WHERE $chosen AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND engine IN ('InnoDB', 'MyISAM', 'Aria')
+        ORDER BY table_rows DESC, table_schema, table_name LIMIT 100"
 }
 
 # Prints databases, accounts and their rights.

@@ -1,0 +1,38 @@
+internal import Hosts
+internal import Logging
+internal import Planning
+internal import ServiceLifecycle
+internal import Systems
+
+/// Looks for large tables without a primary key in the background, so that `trivet status` never waits for the search.
+struct KeylessTableWatch: Service {
+    private static let shortestPause = Duration.seconds(60)
+    /// With thousands of tables a search takes seconds. The pause after it is so many times as long.
+    private static let pauseFactor = 200
+
+    /// Only the writer of a Galera cluster searches, so that the estate has one warning.
+    let isWriter: @Sendable () -> Bool
+    private let found = NewsBoard<String?>(nil)
+
+    init(isWriter: @escaping @Sendable () -> Bool) { self.isWriter = isWriter }
+
+    var warning: String? { isWriter() ? found.value : nil }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            var pause = Self.shortestPause
+            while (try? await Task.sleep(for: pause)) != nil {
+                let start = ContinuousClock.now
+                await search()
+                pause = max(Self.shortestPause, (ContinuousClock.now - start) * Self.pauseFactor)
+            }
+        }
+    }
+
+    private func search() async {
+        guard isWriter() else { return found.put(nil) }
+        await Logger.agent.attempt("looking for tables without a primary key") {
+            found.put(KeylessTable.warning(about: try KeylessTable.parse(await Shell.run(KeylessTable.list))))
+        }
+    }
+}

@@ -1,0 +1,60 @@
+import Hosts
+import Planning
+import Systems
+import Testing
+
+/// `member.sh` with shell functions in the place of systemd and MariaDB.
+@Suite struct `Starting and stopping a member` {
+    /// - Returns: the lines that the command printed, after the definitions of `standIns`.
+    private static func run(_ command: Command, with standIns: String) async throws -> [String] {
+        try await withHostTree(["/run/trivet/seconds": ""]) { root in
+            var lines = try #require(command.arguments.last).split(separator: "\n").map(String.init)
+            lines.insert("cd /run/trivet\n\(standIns)", at: lines.count - 1)
+            let script = lines.joined(separator: "\n").replacing("/run/", with: "\(root)/run/")
+                .replacing(DatabaseNames.data, with: "\(root)/data")
+            return try await Shell.check(Command("sh", ["-euc", script])).lines
+        }
+    }
+
+    private static func server(_ state: String, galera: String) -> String {
+        """
+        systemctl() { case $1 in is-active) echo \(state) ;; restart | stop | kill) echo $1 ;; esac; }
+        answer() { printf 'wsrep_on\\t\(galera)\\n'; }
+        client=answer
+        """
+    }
+
+    @Test(arguments: [
+        ("active", "ON", false), ("active", "", false), ("activating", "", false), ("active", "OFF", true),
+        ("failed", "", true),
+    ])
+    func `joining restarts only a server that is down or runs without Galera`(
+        state: String,
+        galera: String,
+        restarts: Bool
+    ) async throws {
+        let done = try await Self.run(DatabaseCommands.join(donors: []), with: Self.server(state, galera: galera))
+        #expect(done == (restarts ? ["restart"] : []))
+    }
+
+    @Test func `the data of a member that has begun to join is not set aside`() async throws {
+        #expect(try await Self.run(DatabaseCommands.setAside("1"), with: Self.server("activating", galera: "")) == [])
+    }
+
+    /// The stop takes 60 of the script's seconds, which pass without any waiting.
+    @Test(arguments: [(900, []), (10, ["kill"])])
+    func `a stopping server is killed only if it makes no progress`(workPerSecond: Int, expected: [String]) async throws
+    {
+        let standIns = """
+            sleep() { :; }
+            work_done() { echo >> seconds; echo $(($(wc -l < seconds) * \(workPerSecond))); }
+            systemctl() {
+                case $1 in
+                    stop) until [ -e killed ] || [ $(wc -l < seconds) -ge 60 ]; do :; done ;;
+                    kill) echo kill; touch killed ;;
+                esac
+            }
+            """
+        #expect(try await Self.run(DatabaseCommands.stop, with: standIns) == expected)
+    }
+}
