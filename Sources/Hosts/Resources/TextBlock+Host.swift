@@ -12,6 +12,8 @@ extension TextBlock: HostResource {
     /// Replaces our lines, or takes them out when `text` is nil; every other line stays.
     static func rewrite(_ path: String, with text: String?) throws {
         let status = FileStatus(path)
+        // The file may have been removed with its package. An empty one must not take its place.
+        if status == nil, text == nil { return }
         let outside = without(HostFile.text(path) ?? "")
         var content = outside
         if let text {

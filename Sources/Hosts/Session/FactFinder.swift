@@ -4,6 +4,8 @@ import Planning
 
 /// Reads what is so on this host whatever the estate says.
 enum FactFinder {
+    private static let hostsTemplate = "/etc/cloud/templates/hosts.debian.tmpl"
+
     static func facts() async throws -> Facts {
         let release = HostFile.text("/etc/os-release") ?? ""
         async let architecture = Shell.run(Command("dpkg", ["--print-architecture"])).lines.first
@@ -29,6 +31,7 @@ enum FactFinder {
         facts.hasOldServerLink = try FileSystem.names(in: "/etc/systemd/system").contains {
             $0.hasPrefix("trivet-moving-")
         }
+        facts.hostsTemplate = HostFile.exists(hostsTemplate) ? hostsTemplate : nil
         // A container's kernel belongs to the machine around it.
         if !HostFile.exists("/run/systemd/container") {
             facts.kernelHasAppArmor = HostFile.exists("/sys/kernel/security/apparmor/profiles")

@@ -47,6 +47,8 @@ package struct Facts: Sendable, Equatable, Codable {
     package var kernelHasAppArmor = false
     /// Whether `trivet move` keeps an SSH link from it to an old server.
     package var hasOldServerLink = false
+    /// The template from which cloud-init may rewrite `/etc/hosts` at each boot, or nil if the host has none.
+    package var hostsTemplate: String?
 
     package init(
         hostname: String,

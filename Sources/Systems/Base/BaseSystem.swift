@@ -26,7 +26,14 @@ package enum BaseSystem: System {
             .modules(KernelModules("base", ["overlay", "br_netfilter"])),
             .sysctl(Sysctl("base", kernel)),
             .address(ServiceAddress(design.estate.network.service)),
-        ] + Weights.resources
+        ] + cloudInitNames(on: host, in: design) + Weights.resources
+    }
+
+    /// With `manage_etc_hosts`, cloud-init rewrites `/etc/hosts` from a template at each boot. A drop-in cannot turn that off, because
+    /// user data takes precedence. The template therefore gets the same lines.
+    private static func cloudInitNames(on host: Host, in design: Design) -> [Resource] {
+        guard let template = design.facts[host.name]?.hostsTemplate else { return [] }
+        return [.block(TextBlock(template, hostNames(of: design.estate)))]
     }
 
     private static func hostNames(of estate: Estate) -> String {
