@@ -3,7 +3,7 @@ enum NetworkReader {
         guard
             let mapping = cursor.mapping(
                 "`network: { private: 10.0.0.0/24 }`",
-                known: ["private", "admin", "open", "service"]
+                known: ["private", "admin", "open", "vpn", "service"]
             )
         else { return Network() }
         let admin = (mapping["admin"]?.list("a list of outside addresses, such as `admin: [203.0.113.7/32]`") ?? [])
@@ -14,8 +14,17 @@ enum NetworkReader {
             admin: admin.compactMap(AddressRange.init),
             adminIPv6: admin.compactMap(IPv6Range.init),
             open: open.compactMap(self.open),
+            vpn: mapping["vpn"]?.list("a list of ports, such as `vpn: [1194/udp]`")?.compactMap(vpnTraffic),
             service: mapping["service"]?.address("one address, such as `service: 10.77.255.1`") ?? Network().service
         )
+    }
+
+    private static func vpnTraffic(_ cursor: Cursor) -> VPNTraffic? {
+        cursor.text(
+            "a port with its transport, such as `1194/udp` or `1194/tcp`, or one of `esp`, `gre`, `ipip` and `sit`",
+            where: { text in VPNTraffic(text) != nil },
+            { text in "`\(text)` is not a valid port or protocol of a VPN" }
+        ).flatMap(VPNTraffic.init)
     }
 
     private static func adminRange(_ cursor: Cursor) -> String? {

@@ -12,6 +12,7 @@ struct Semantics {
         routes()
         ports()
         openPorts()
+        vpnPorts()
         storage()
         database()
         edge()
@@ -128,6 +129,14 @@ struct Semantics {
         for (key, port) in [("edge", estate.edge.port), ("registry", estate.registry?.port ?? 0)] {
             guard let engine = estate.engine(on: port) else { continue }
             root[key]?.fault("port \(port) belongs to \(engine)", "choose another port")
+        }
+    }
+
+    private func vpnPorts() {
+        for item in root["network"]?.mappingValue("vpn")?.items ?? [] {
+            guard case .ports(let ports)? = item.node.text.flatMap(VPNTraffic.init), let owner = estate.owner(of: ports)
+            else { continue }
+            item.fault("port \(ports) belongs to \(owner)", "let the VPN listen on another port")
         }
     }
 

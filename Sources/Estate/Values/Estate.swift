@@ -100,6 +100,8 @@ package struct Network: Sendable, Equatable {
     package var adminIPv6: [IPv6Range]
     /// What the firewall lets visitors reach besides the edge.
     package var open: [OpenPorts]
+    /// The traffic of VPNs that end on the hosts. It is nil if the file has no such key, and empty if the VPNs need no open port.
+    package var vpn: [VPNTraffic]?
     /// The address that every host has on its loopback.
     package var service: String
 
@@ -108,12 +110,14 @@ package struct Network: Sendable, Equatable {
         admin: [AddressRange] = [],
         adminIPv6: [IPv6Range] = [],
         open: [OpenPorts] = [],
+        vpn: [VPNTraffic]? = nil,
         service: String = "10.77.255.1"
     ) {
         self.privateRange = privateRange
         self.admin = admin
         self.adminIPv6 = adminIPv6
         self.open = open
+        self.vpn = vpn
         self.service = service
     }
 

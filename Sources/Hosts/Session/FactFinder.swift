@@ -10,6 +10,7 @@ enum FactFinder {
         let release = HostFile.text("/etc/os-release") ?? ""
         async let architecture = Shell.run(Command("dpkg", ["--print-architecture"])).lines.first
         async let configuredPorts = SSHServer.configuredPorts()
+        async let vpnInterfaces = VPNProbe.interfaces()
         let connection = SSHServer.connection()
         var facts = Facts(
             hostname: (HostFile.text("/proc/sys/kernel/hostname") ?? "").trimmingPrefix { $0 == " " }.filter {
@@ -28,6 +29,10 @@ enum FactFinder {
             kernelHasCeph: kernelHasCeph()
         )
         facts.otherSSHPorts = await configuredPorts.union([connection?.serverPort ?? 22]).subtracting([22]).sorted()
+        facts.vpnInterfaces = try await vpnInterfaces
+        if let client = facts.client, !facts.vpnInterfaces.isEmpty {
+            facts.clientInterface = await VPNProbe.interface(towards: client)
+        }
         facts.hasOldServerLink = try FileSystem.names(in: "/etc/systemd/system").contains {
             $0.hasPrefix("trivet-moving-")
         }

@@ -46,6 +46,7 @@ package struct Survey: Sendable {
         let planned = design.stacks.filter { design.selection.stack ?? $0.name == $0.name }
         let warnings =
             await NetworkMTUCheck.warnings(in: design, hosts) + planned.flatMap(\.outsideWarnings).map(\.visible)
+            + FirewallSystem.vpnWarnings(about: plan, in: design)
         plan.warnings = warnings.isEmpty ? nil : warnings
         return Survey(blueprint: blueprint, plan: plan)
     }

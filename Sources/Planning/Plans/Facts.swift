@@ -14,6 +14,25 @@ package struct Facts: Sendable, Equatable, Codable {
         }
     }
 
+    /// A network interface whose packets travel inside other packets, which must get through the firewall too.
+    package struct VPNInterface: Sendable, Equatable, Codable {
+        package enum Access: Sendable, Equatable, Codable {
+            /// WireGuard listens on this UDP port.
+            case wireGuard(port: Int)
+            /// The host opens the connection itself, so it needs no open port.
+            case outgoing
+            case unknown
+        }
+
+        package var name: String
+        package var access: Access
+
+        package init(name: String, access: Access) {
+            self.name = name
+            self.access = access
+        }
+    }
+
     package struct Record: Sendable, Hashable, Codable {
         package var system: SystemName
         package var resource: ResourceID
@@ -33,6 +52,9 @@ package struct Facts: Sendable, Equatable, Codable {
     package var outward: [String]
     /// The address from which the operator is logged in by SSH, or nil at the host's own console.
     package var client: String?
+    /// The interface through which the host reaches ``client``. It is looked up only on a host with a VPN.
+    package var clientInterface: String?
+    package var vpnInterfaces: [VPNInterface] = []
     /// The ports other than 22 on which the host's SSH server listens, sorted.
     package var otherSSHPorts: [Int] = []
     /// What Trivet has made here.

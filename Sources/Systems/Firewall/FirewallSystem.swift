@@ -7,16 +7,10 @@ package enum FirewallSystem: System {
     private static let table = "inet trivet"
     /// ICMP and ICMPv6, by number: a plain Debian 12 has no /etc/protocols to look their names up in.
     private static let ping = "1, 58"
-    private static let containers = #"{ "docker0", "docker_gwbridge", "br-*" }"#
+    static let containers = #"{ "docker0", "docker_gwbridge", "br-*" }"#
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {
-        let facts = design.facts[host.name]
-        let rules = ruleset(
-            for: host,
-            of: design.estate,
-            privateInterface: facts?.interface(with: host.address),
-            sshPorts: facts?.sshPorts ?? [22]
-        )
+        let rules = ruleset(for: host, of: design.estate, facts: design.facts[host.name])
         return [.packages(Packages("firewall", ["nftables"])), .firewall(Firewall(table: table, ruleset: rules))]
     }
 
@@ -24,14 +18,14 @@ package enum FirewallSystem: System {
     /// published ones neither. What another host sees of it has its own host's address, so its own host must stop it.
     ///
     /// Everything is dropped but what is named. A drop here is final: no other table, Docker's neither, can accept it again.
-    static func ruleset(for host: Host, of estate: Estate, privateInterface: String?, sshPorts: [Int] = [22]) -> String
-    {
+    static func ruleset(for host: Host, of estate: Estate, facts: Facts?) -> String {
+        let sshPorts = facts?.sshPorts ?? [22]
         let hosts = estate.hosts.map(\.address).joined(separator: ", ")
         let admin = estate.network.admin.map(\.description).joined(separator: ", ")
         let web = [estate.edge.port, estate.edge.securePort].compactMap(\.self)
         // Of every host, for containers.
         let ports = set(web + (estate.registry.flatMap { $0.takesFromContainers ? [$0.port] : nil } ?? []))
-        let inside = privateInterface.flatMap { $0 == "lo" ? nil : $0 }
+        let inside = facts?.interface(with: host.address).flatMap { $0 == "lo" ? nil : $0 }
         return """
             table \(table) {
             \tset hosts { type ipv4_addr; elements = { \(hosts) }; }
@@ -45,6 +39,7 @@ package enum FirewallSystem: System {
             \(inside.map { "\t\tiifname \"\($0)\" ip saddr @hosts accept\n" } ?? "")\
             \t\tmeta l4proto { \(ping) } accept
             \(dhcpAnswers)\
+            \(vpnRules(estate.network, interfaces: facts?.vpnInterfaces ?? []))\
             \(ssh(estate.network, ports: sshPorts))\
             \(estate.edge.acme == nil ? "" : "\t\ttcp dport \(set(web)) accept\n")\
             \(visitors(estate) { "\($0.transport) dport \($0.numbers)" })\
@@ -155,7 +150,9 @@ package enum FirewallSystem: System {
 
     package static func obstacle(to step: Plan.Step, on host: Host, in design: Design) -> Failure? {
         guard step.resource.kind == Firewall.kind, step.change.action != .remove else { return nil }
-        return design.facts[host.name].flatMap { obstacle(for: host, of: design.estate, facts: $0) }
+        guard let facts = design.facts[host.name] else { return nil }
+        return obstacle(for: host, of: design.estate, facts: facts)
+            ?? vpnObstacle(to: step.change, on: host, of: design.estate, facts: facts)
     }
 
     /// Why this estate's firewall must not be loaded on a host as things stand; nil when it may.

@@ -1,0 +1,61 @@
+import Escaping
+import FoundationEssentials
+import Planning
+
+/// Finds the VPNs that end on this host, so that the firewall does not close them.
+enum VPNProbe {
+    /// The kinds of tunnels, as `ip -details link` names them. `tun` includes TAP devices.
+    private static let tunnelKinds: Set<String> = [
+        "wireguard", "tun", "ovpn", "ovpn-dco", "xfrm", "vti", "vti6", "gre", "gretap", "ip6gre", "ip6gretap", "ipip",
+        "ip6tnl", "sit", "vxlan", "geneve",
+    ]
+    /// Tailscale and ZeroTier stay connected to their relays.
+    private static let outgoingPrefixes = ["tailscale", "zt"]
+
+    private struct Route: Decodable { var dev: String? }
+
+    static func interfaces() async throws -> [Facts.VPNInterface] {
+        let links = try await Shell.check(Command("ip", ["-oneline", "-details", "link", "show"]))
+        let names = tunnels(in: links.lines)
+        guard !names.isEmpty else { return [] }
+        // `wg` is missing on hosts without WireGuard, and may be missing where systemd-networkd sets it up.
+        let ports = try? await Shell.run(Command("wg", ["show", "all", "listen-port"], timeout: 10))
+        return names.map { name in
+            let settings = HostFile.text("/etc/wireguard/\(name).conf")
+            return Facts.VPNInterface(
+                name: name,
+                access: access(of: name, listenPorts: ports?.lines ?? [], settings: settings)
+            )
+        }
+    }
+
+    static func interface(towards address: String) async -> String? {
+        guard let routes = try? await Shell.run(Command("ip", ["-json", "route", "get", address])) else { return nil }
+        return try? JSONDecoder().decode([Route].self, from: Data(routes.output.utf8)).first?.dev
+    }
+
+    /// Reads lines such as `7: gre1@NONE: <UP> mtu 1476 \ link/gre … \ gre remote …`, in which a later section starts with the kind.
+    static func tunnels(in links: [String]) -> [String] {
+        links.compactMap { line -> String? in
+            let sections = line.splitBytes(at: "\\").map { $0.split(separator: " ") }
+            let isTunnel = sections.dropFirst().contains { tunnelKinds.contains(String($0.first ?? "")) }
+            guard isTunnel, let label = sections.first?.dropFirst().first else { return nil }
+            return String(label.prefix { $0 != "@" && $0 != ":" })
+        }.sorted()
+    }
+
+    /// - Parameters:
+    ///   - listenPorts: the lines of `wg show all listen-port`, such as `wg0 51820`.
+    ///   - settings: the interface's file for `wg-quick`, if it has one.
+    static func access(of name: String, listenPorts: [String], settings: String?) -> Facts.VPNInterface.Access {
+        let row = listenPorts.map { $0.split(whereSeparator: \.isWhitespace) }.first { $0.first == name[...] }
+        guard let port = row?.last.flatMap({ Int($0) }), port > 0 else {
+            return outgoingPrefixes.contains { name.hasPrefix($0) } ? .outgoing : .unknown
+        }
+        // Without `ListenPort`, WireGuard takes another port at each start. No peer can rely on it.
+        let hasFixedPort = settings?.lowercased().split(whereSeparator: \.isNewline).contains { line in
+            line.drop(while: \.isWhitespace).hasPrefix("listenport")
+        }
+        return hasFixedPort ?? true ? .wireGuard(port: port) : .outgoing
+    }
+}
