@@ -76,6 +76,7 @@ struct MonitoringFilesTests {
             well: ["node_filesystem_readonly{mountpoint=\"/\"} 0"]
         ),
         Case(alert: .mountStuck, firing: [mount(1)], well: [mount(0)]),
+        Case(alert: .fsyncGuardDown, firing: ["trivet_fsync_guard_active 0"], well: ["trivet_fsync_guard_active 1"]),
         Case(alert: .diskBroken, firing: [smart(1)], well: [smart(0)]),
         Case(alert: .raidDegraded, firing: raid(1), well: raid(2)),
         Case(alert: .memoryShort, firing: memory(5), well: memory(10)),

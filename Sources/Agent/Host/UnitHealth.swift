@@ -12,7 +12,7 @@ struct UnitHealth: Sendable {
     var isGone: @Sendable (_ table: String) -> Bool = { Netfilter.lacks($0) }
 
     /// Those that are told of elsewhere, in words of their own.
-    private static let known: Set<String> = ["docker.service", "caddy.service", DatabaseNames.unit]
+    private static let known: Set<String> = ["docker.service", "caddy.service", DatabaseNames.unit, FsyncGuard.unit]
 
     /// One clause each, such as `docker-registry.service is failed`; empty when nothing can be asked.
     func problems() async -> [String] {

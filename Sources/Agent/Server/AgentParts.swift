@@ -28,6 +28,7 @@ struct AgentParts {
             EdgePart(context),
             volumes,
             FencePart(fence, volumes: volumes.keeper, routing: writer.news),
+            FsyncGuardPart(host: context.settings.host, journal: context.journal),
             space,
             database,
             FailoverPart(context, fence: fence),

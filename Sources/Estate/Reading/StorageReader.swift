@@ -7,9 +7,19 @@ enum StorageReader {
             storage.engine = cursor.oneOf(StorageEngine.self) ?? storage.engine
             return storage
         }
-        let mapping = cursor.mapping("`storage: { engine: ceph }`", known: ["engine", "keep_removed"])
+        let mapping = cursor.mapping(
+            "`storage: { engine: ceph }`",
+            known: ["engine", "keep_removed", "client", "fsync_guard"]
+        )
         storage.engine = mapping?["engine"]?.oneOf(StorageEngine.self) ?? storage.engine
         storage.keepRemovedDays = mapping?["keep_removed"].flatMap(days) ?? storage.keepRemovedDays
+        storage.client = mapping?["client"]?.oneOf(CephFSClient.self) ?? storage.client
+        storage.hasFsyncGuard = mapping?["fsync_guard"]?.flag() ?? storage.hasFsyncGuard
+        if storage.engine == .ceph, storage.client != .fuse, !storage.hasFsyncGuard {
+            mapping?["fsync_guard"]?.note(
+                "without the guard, the kernel's CephFS client can acknowledge writes that are lost, unless the kernel is fixed. `client: fuse` is safe without it"
+            )
+        }
         return storage
     }
 

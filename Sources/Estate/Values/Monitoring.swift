@@ -203,6 +203,7 @@ package enum DefaultAlert: String, Sendable, CaseIterable {
     case diskFills = "DiskFills"
     case readOnly = "ReadOnly"
     case mountStuck = "MountStuck"
+    case fsyncGuardDown = "FsyncGuardDown"
     case diskBroken = "DiskBroken"
     case raidDegraded = "RaidDegraded"
     case memoryShort = "MemoryShort"

@@ -14,11 +14,22 @@ package enum StorageEngine: String, Sendable, Codable, CaseIterable {
     package static let fewestHosts = 3
 }
 
+/// The program with which hosts mount CephFS.
+package enum CephFSClient: String, Sendable, Codable, CaseIterable {
+    /// The kernel's client where the kernel supports the fsync guard, and `ceph-fuse` elsewhere.
+    case auto
+    case kernel
+    case fuse
+}
+
 /// How the estate keeps files.
 package struct StorageSpec: Sendable, Equatable, Codable {
     package var engine: StorageEngine
     /// How long a removed volume can be brought back.
     package var keepRemovedDays: Int
+    package var client = CephFSClient.auto
+    /// Whether the fsync guard runs beside the kernel's client.
+    package var hasFsyncGuard = true
 
     package init(engine: StorageEngine, keepRemovedDays: Int = 7) {
         self.engine = engine

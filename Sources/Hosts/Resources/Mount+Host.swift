@@ -24,6 +24,15 @@ extension Mount: OverviewedResource {
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
         let mounted = Self.mounted(at: path)
         if mounted == nil { try await seal(report: report) }
+        // Only the previous unit knows how to flush and end the previous client.
+        let changesClient = mounted != nil && mounted != type && HostFile.exists(Self.unitPath)
+        if changesClient {
+            await report("unmounting \(path)")
+            try await Shell.check(
+                Command("systemctl", ["stop", Self.unit], timeout: 420),
+                what: "unmounting \(path) failed"
+            )
+        }
         try HostFile.write(Self.unitPath, Array(text.utf8))
         try await Systemd.enableAndReload(Self.unit)
         switch (mounted, change.action) {

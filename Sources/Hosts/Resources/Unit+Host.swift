@@ -42,10 +42,10 @@ extension Unit: OverviewedResource {
             try await Systemd.act("reload-or-restart", name)
         case (.active, _, _):
             await report("restarting \(name)")
-            try await Systemd.act("restart", name)
+            try await Systemd.act("restart", name, alternative: alternative)
         default:
             await report("starting \(name)")
-            try await Systemd.act("start", name)
+            try await Systemd.act("start", name, alternative: alternative)
         }
         if let ready {
             await report("waiting for \(name)")
@@ -147,7 +147,7 @@ package enum Systemd {
     /// Starts, restarts or reloads a unit.
     ///
     /// - Throws: ``Failure`` with the unit's last log lines.
-    package static func act(_ verb: String, _ unit: String) async throws {
+    package static func act(_ verb: String, _ unit: String, alternative: String? = nil) async throws {
         var attempts = 0
         while true {
             let result = try await Shell.run(Command("systemctl", [verb, unit], timeout: 420))
@@ -164,6 +164,7 @@ package enum Systemd {
                 "\(verb)ing \(unit) failed",
                 words: Failure.tail(log.output.isEmpty ? result.errors : log.output),
                 next: "read `journalctl -u \(unit)` on the host, fix it, then run `trivet apply` again"
+                    + (alternative.map { ". If it cannot run there, \($0)" } ?? "")
             )
         }
     }

@@ -99,9 +99,6 @@ package struct Facts: Sendable, Equatable, Codable {
         client.map { $0 == "::1" || $0.hasPrefix("127.") || interface(with: $0) != nil } ?? false
     }
 
-    /// The kernel's CephFS client is safe only beside the fsync guard, which traces it. Other hosts use `ceph-fuse`.
-    package var usesKernelCephClient: Bool { kernelHasCeph && kernelAllowsTracing }
-
     /// The ports that the firewall keeps open for SSH. Port 22 is always among them.
     package var sshPorts: [Int] { [22] + otherSSHPorts }
 

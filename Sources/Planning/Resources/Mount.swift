@@ -57,7 +57,9 @@ package struct Mount: ResourceValue {
                 caution: found.isEmpty ? nil : "refused as long as something else lies there: \(found)"
             )
         }
-        if mounted != type { return Change(.change, "mount by \(type) in place of \(mounted)", caution: loss) }
+        if mounted != type {
+            return Change(.change, "mount by \(type) in place of \(mounted)", caution: loss, oneAtATime: true)
+        }
         if let problem = observed.problem { return Change(.restart, "mount again", details: [problem], caution: loss) }
         guard observed.saved == text else {
             let diff = Diff.lines(from: observed.saved ?? "", to: text)

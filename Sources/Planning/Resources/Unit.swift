@@ -48,6 +48,8 @@ package struct Unit: ResourceValue {
     package var whole: Command?
     /// Why a restart is felt, in words for the plan.
     package var caution: String?
+    /// Advice on how to do without the unit. It is shown when the unit fails to start.
+    package var alternative: String?
 
     package init(
         _ name: String,
@@ -56,7 +58,8 @@ package struct Unit: ResourceValue {
         ready: Command? = nil,
         rejoined: Command? = nil,
         whole: Command? = nil,
-        caution: String? = nil
+        caution: String? = nil,
+        alternative: String? = nil
     ) {
         self.name = name
         self.watches = watches
@@ -65,6 +68,7 @@ package struct Unit: ResourceValue {
         self.rejoined = rejoined
         self.whole = whole
         self.caution = caution
+        self.alternative = alternative
     }
 
     package var isRetirable: Bool { true }

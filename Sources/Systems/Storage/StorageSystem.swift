@@ -99,7 +99,7 @@ package enum StorageSystem: System {
             settings: CephSettings.stored + [
                 CephGoal.Setting("global", "ms_bind_port_max", "\(estate.cephPorts.upperBound)"),
                 CephSettings.reconnectTimeout(
-                    hasKernelClients: design.facts.values.contains(where: \.usesKernelCephClient)
+                    hasKernelClients: design.facts.values.contains(where: estate.storage.usesKernelClient)
                 ),
             ],
             ratios: CephSettings.ratios,

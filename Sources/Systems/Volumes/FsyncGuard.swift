@@ -1,10 +1,15 @@
 internal import Estate
-internal import Planning
+package import Planning
 
 /// Keeps the kernel's CephFS client from acknowledging a write that Ceph has refused.
 /// See docs/design/files.md, "The fsync guard".
-enum FsyncGuard {
-    private static let unit = "trivet-fsync-guard.service"
+package enum FsyncGuard {
+    package static let unit = "trivet-fsync-guard.service"
+    package static let unitID = ResourceID(kind: Unit.kind, name: unit)
+    /// The advice for a host on which the guard cannot run.
+    package static let alternatives =
+        "write `client: fuse` under `storage:` in the estate file, which is slower and needs no guard, or `fsync_guard: off`, which risks lost writes"
+
     private static let unitPath = "/etc/systemd/system/\(unit)"
     private static let programPath = "/etc/trivet/fsync-guard.bt"
     private static let program = String(decoding: PackageResources.fsync_guard_bt, as: UTF8.self)
@@ -14,18 +19,17 @@ enum FsyncGuard {
             .packages(Packages("fsync-guard", ["bpftrace"])),
             .file(File(programPath, SealedText(program))),
             .file(File(unitPath, SealedText(unitText(factor: factor)))),
-            .unit(Unit(unit, watches: [programPath, unitPath])),
+            .unit(Unit(unit, watches: [programPath, unitPath], alternative: alternatives)),
         ]
     }
 
-    /// The guard starts before the mount and stops after it. If it cannot start, the unit ends as failed, which raises an alert.
+    /// The guard starts before the mount and stops after it. A failed start does not hold up the mount, and is repeated without limit.
     private static func unitText(factor: Int) -> String {
         """
         [Unit]
         Description=Kills a process whose fsync on CephFS would hide a failed write
         Before=\(Mount.unit)
-        StartLimitIntervalSec=\(600 * factor)
-        StartLimitBurst=5
+        StartLimitIntervalSec=0
 
         [Service]
         Type=notify
@@ -34,6 +38,8 @@ enum FsyncGuard {
         # Sending a signal counts as unsafe.
         ExecStart=/usr/bin/bpftrace --unsafe -B line \(programPath)
         Restart=always
+        # Each start compiles the program, so a guard that cannot start must not retry at once.
+        RestartSec=5
         OOMScoreAdjust=-900
         TimeoutStartSec=\(30 * factor)
 

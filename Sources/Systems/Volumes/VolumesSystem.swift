@@ -17,6 +17,27 @@ package enum VolumesSystem: System {
         mount(on: host, in: design) + VolumeDriver.resources(for: host, in: design)
     }
 
+    /// Refuses `client: kernel` on a host that cannot run it, before its working mount is stopped.
+    package static func obstacle(to step: Plan.Step, on host: Host, in design: Design) -> Failure? {
+        guard design.estate.storage.client == .kernel, let facts = design.facts[host.name] else { return nil }
+        if step.resource.kind == Mount.kind, !facts.kernelHasCeph {
+            return Failure(
+                .refused,
+                "`storage.client` is `kernel`, but the host's kernel has no CephFS client",
+                host: host.name,
+                next: "remove `client` under `storage:` in the estate file, or boot Debian's standard kernel"
+            )
+        }
+        let startsGuard = step.resource == FsyncGuard.unitID
+        guard startsGuard, facts.kernelHasCeph, !facts.kernelAllowsTracing else { return nil }
+        return Failure(
+            .refused,
+            "the host's kernel cannot run the fsync guard",
+            host: host.name,
+            next: FsyncGuard.alternatives
+        )
+    }
+
     private static func mount(on host: Host, in design: Design) -> [Resource] {
         switch design.estate.storage.engine {
         case .directory:
@@ -27,10 +48,11 @@ package enum VolumesSystem: System {
             let facts = design.facts[host.name]
             let monitors = design.estate.hosts.prefix(StorageSystem.monitors(of: design.estate)).map(\.address)
             let factor = design.estate.timeoutFactor
-            let usesKernel = facts?.usesKernelCephClient ?? false
+            let usesKernel = facts.map(design.estate.storage.usesKernelClient) ?? false
             let client = usesKernel ? kernel(monitors) : fuse(on: facts?.release)
             let mounting = Mount(VolumeConfig.root, type: client.type, text: unit(client, factor: factor))
-            let guarding = usesKernel ? FsyncGuard.resources(factor: factor) : []
+            let isGuarded = usesKernel && design.estate.storage.hasFsyncGuard
+            let guarding = isGuarded ? FsyncGuard.resources(factor: factor) : []
             // chattr, which makes an unmounted place refuse writes.
             return guarding + [.packages(Packages("mount", ["e2fsprogs"])), .mount(mounting)]
         }

@@ -44,6 +44,14 @@ groups:
     annotations:
       summary: "{{ $labels.mountpoint }} on {{ $labels.instance }} hangs"
       next: "trivet storage"
+  - alert: FsyncGuardDown
+    expr: trivet_fsync_guard_active == 0
+    for: 2m
+    keep_firing_for: 1m
+    labels: { severity: critical }
+    annotations:
+      summary: "the fsync guard on {{ $labels.instance }} is not running, so its volumes can lose acknowledged writes"
+      next: "trivet host shell {{ $labels.instance }} -- journalctl -u trivet-fsync-guard -n50"
   - alert: DiskBroken
     expr: trivet_disk_health_problem == 1
     labels: { severity: critical }

@@ -1,0 +1,50 @@
+internal import FoundationEssentials
+internal import Planning
+internal import Systems
+
+/// Reads what the fsync guard has written to systemd's journal.
+enum FsyncGuardLog {
+    struct Entry {
+        /// Microseconds since 1970.
+        var time: Int
+        var message: String
+
+        var date: Date { Date(timeIntervalSince1970: Double(time) / 1e6) }
+
+        /// The process that this entry reports as killed, such as `postgres (process 71)`.
+        var killedProcess: String? {
+            guard let reason = message.ranges(of: ": Ceph refused its data").last else { return nil }
+            // A process chooses its own name, which may contain control characters.
+            return message[..<reason.lowerBound].trimmingPrefix("killed ").visible
+        }
+    }
+
+    /// Lists the entries from the second of `time` on, or all entries of this boot.
+    static func command(since time: Int?) -> Command {
+        let start = time.map { "--since=@\($0 / 1_000_000)" } ?? "--boot"
+        let format = ["--quiet", "--output=json", "--output-fields=MESSAGE"]
+        return Command("journalctl", format + [start, "_SYSTEMD_UNIT=\(FsyncGuard.unit)"], timeout: 60)
+    }
+
+    static func entries(in lines: [String]) -> [Entry] {
+        lines.compactMap { try? JSONDecoder().decode(Entry.self, from: Data($0.utf8)) }
+    }
+}
+
+extension FsyncGuardLog.Entry: Decodable {
+    private enum CodingKeys: String, CodingKey {
+        case time = "__REALTIME_TIMESTAMP"
+        case message = "MESSAGE"
+    }
+
+    init(from decoder: any Decoder) throws {
+        let fields = try decoder.container(keyedBy: CodingKeys.self)
+        time = Int(try fields.decode(String.self, forKey: .time)) ?? 0
+        // journalctl writes a message with unprintable characters as a list of bytes.
+        if let bytes = try? fields.decode([UInt8].self, forKey: .message) {
+            message = String(decoding: bytes, as: UTF8.self)
+        } else {
+            message = try fields.decode(String.self, forKey: .message)
+        }
+    }
+}

@@ -1,0 +1,78 @@
+internal import EngineTypes
+internal import FoundationEssentials
+internal import Hosts
+internal import Logging
+internal import Planning
+internal import ServiceLifecycle
+internal import Systems
+
+/// Reports whether the fsync guard runs, and records each process that it kills as an event.
+struct FsyncGuardPart: AgentPart, Service {
+    let system = SystemName("fsync-guard")
+    let host: String
+    let journal: Journal
+    /// Stores the time of the last log entry that was read, so that a restarted agent neither repeats nor misses a kill.
+    var positionPath = "/var/lib/trivet/fsync-guard.position"
+    var isInstalled: @Sendable () -> Bool = { HostManifest.records().contains { $0.resource == FsyncGuard.unitID } }
+    var state: @Sendable () async -> UnitState? = {
+        let units = await SystemBus.read([.active], of: [FsyncGuard.unit], within: .seconds(1))
+        return units?[FsyncGuard.unit]?[.active].map(UnitState.init(name:))
+    }
+    var runCommand: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
+
+    var services: [any Service] { [self] }
+
+    func health() async -> SystemHealth? {
+        guard await isActive() == false else { return nil }
+        return SystemHealth(
+            problems: ["the fsync guard on \(host) is not running, so its volumes can lose acknowledged writes"],
+            next: "trivet host shell \(host) -- journalctl -u trivet-fsync-guard -n50"
+        )
+    }
+
+    func metrics(_ page: inout MetricsPage) async {
+        guard let isActive = await isActive() else { return }
+        page.family("trivet_fsync_guard_active", "gauge", "Whether the fsync guard runs on a host that should have it.")
+        page.sample([], isActive ? 1 : 0)
+    }
+
+    /// A guard that fails again and again is `activating`, never `failed`.
+    ///
+    /// - Returns: nil if the host should have no guard, or systemd does not respond.
+    private func isActive() async -> Bool? {
+        guard isInstalled(), let state = await state() else { return nil }
+        return state == .active
+    }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            var position = storedPosition
+            repeat { position = await recordKills(after: position) } while (try? await Beat.wait(.seconds(30))) != nil
+        }
+    }
+
+    var storedPosition: Int? { HostFile.text(positionPath).flatMap { Int($0) } }
+
+    /// - Returns: the position from which to continue.
+    func recordKills(after position: Int?) async -> Int? {
+        guard isInstalled(), let log = await runCommand(FsyncGuardLog.command(since: position)) else { return position }
+        let entries = FsyncGuardLog.entries(in: log.lines).filter { $0.time > position ?? 0 }
+        guard let newest = entries.map(\.time).max() else { return position }
+        for entry in entries {
+            guard let process = entry.killedProcess else { continue }
+            await journal.note(
+                what: JournalEntry.What.killedByFsyncGuard,
+                subject: process,
+                detail: "Ceph refused its data at \(entry.date.ISO8601Format()). See `trivet storage`"
+            )
+        }
+        Logger.agent.attempt("saving the position in the fsync guard's log") {
+            try HostFile.write(positionPath, Array("\(newest)".utf8), owner: nil, group: nil)
+        }
+        return newest
+    }
+}
+
+extension JournalEntry.What {
+    static let killedByFsyncGuard = "fsync guard killed a process"
+}
