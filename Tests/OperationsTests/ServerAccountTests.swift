@@ -119,6 +119,29 @@ struct ServerAccountTests {
         #expect(try await fixture.counts() == [1, 1, 1, 1])
     }
 
+    @Test(arguments: [true, false])
+    func `a renamed host gets no second server, and its own is not called unused`(hasPrivateNetwork: Bool) async throws
+    {
+        let fixture = try await Fixture()
+        #expect(await fixture.apply() == "")
+        var estate = fixture.account.estate
+        estate.hosts[0].name = "falcon"
+        var servers = try await fixture.account.servers()
+        if !hasPrivateNetwork { servers[0].privateAddress = nil }
+        let catalogue = try await fixture.account.cloud.catalogue()
+        let renamed = ServerPlan(
+            estate,
+            fixture.account.spec,
+            hosts: estate.hosts,
+            servers: servers,
+            catalogue: catalogue,
+            known: ["h1"]
+        )
+        #expect(renamed.plan.obstacles == [.renamed(host: "falcon", from: "h1", words: "its server is h1.tern")])
+        #expect(renamed.orders.isEmpty)
+        #expect(renamed.notes.isEmpty)
+    }
+
     @Test func `a write that meets a fault at Hetzner is repeated only after a pause`() async throws {
         let fixture = try await Fixture()
         try await fixture.post(#"{"faults":{"POST /primary_ips":["maintenance","maintenance","unauthorized"]}}"#)

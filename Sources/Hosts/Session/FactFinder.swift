@@ -36,6 +36,12 @@ enum FactFinder {
         facts.hasOldServerLink = try FileSystem.names(in: "/etc/systemd/system").contains {
             $0.hasPrefix("trivet-moving-")
         }
+        facts.identity = HostFile.read(Facts.Identity.path).flatMap {
+            try? JSONDecoder().decode(Facts.Identity.self, from: Data($0))
+        }
+        facts.cephMonitors = ((try? FileSystem.names(in: "/var/lib/ceph/mon")) ?? []).map {
+            String($0.trimmingPrefix("ceph-"))
+        }
         facts.hostsTemplate = HostFile.exists(hostsTemplate) ? hostsTemplate : nil
         // A container's kernel belongs to the machine around it.
         if !HostFile.exists("/run/systemd/container") {

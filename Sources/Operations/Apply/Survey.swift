@@ -23,6 +23,12 @@ package struct Survey: Sendable {
         let known = hosts.reachable.compactMap { host in hosts.facts(of: host).map { (host, $0) } }
         var seen = intent
         seen.facts = Dictionary(uniqueKeysWithValues: known)
+        let renames = HostRenames(seen).obstacles
+        guard renames.isEmpty else {
+            // Every step and all advice would be based on the wrong names.
+            let plan = Plan(estate: intent.estate.name, steps: [], unseen: hosts.failures, obstacles: renames)
+            return Survey(blueprint: Blueprint(stages: []), plan: plan)
+        }
         seen.configs = await configs(intent, hosts)
         let design = seen
         let full = AllSystems.blueprint(design)

@@ -33,6 +33,20 @@ package struct Facts: Sendable, Equatable, Codable {
         }
     }
 
+    /// The names in the settings of a host's agent, as the last apply wrote them.
+    package struct Identity: Sendable, Equatable, Codable {
+        package struct Peer: Sendable, Equatable, Codable {
+            package var name: String
+            package var address: String
+        }
+
+        package var estate: String
+        package var host: String
+        package var peers: [Peer]
+
+        package static let path = "/etc/trivet/agent.json"
+    }
+
     package struct Record: Sendable, Hashable, Codable {
         package var system: SystemName
         package var resource: ResourceID
@@ -44,6 +58,10 @@ package struct Facts: Sendable, Equatable, Codable {
     }
 
     package var hostname: String
+    /// Nil on a host that has never had an agent.
+    package var identity: Identity?
+    /// The names of the Ceph monitors that have data on the host.
+    package var cephMonitors: [String] = []
     /// Debian's code name, such as `trixie`.
     package var release: String
     package var architecture: String

@@ -54,6 +54,7 @@ extension Plan {
     /// Such as `Plan: 2 to create, 1 to restart.`
     package var summary: String {
         guard !isEmpty else {
+            guard obstacles.isEmpty else { return "No plan can be made." }
             return unseen.isEmpty
                 ? "Nothing to do: the hosts match the estate." : "Nothing to do, but a part could not be planned."
         }

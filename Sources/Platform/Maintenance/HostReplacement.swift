@@ -133,7 +133,7 @@ package struct HostReplacement: Sendable {
 extension HostReplacement {
     /// Whether the estate's plan has nothing to do for the host: then it is a whole part of the estate.
     package func isDone(_ plan: Plan) -> Bool {
-        !plan.steps.contains { $0.host == host || ($0.host == nil && $0.isOfCluster) }
+        plan.obstacles.isEmpty && !plan.steps.contains { $0.host == host || ($0.host == nil && $0.isOfCluster) }
     }
 
     package var isAlive: Failure {

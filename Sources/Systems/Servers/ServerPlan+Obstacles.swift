@@ -36,6 +36,16 @@ extension ServerPlan {
         return catalogue.lack(of: order.type, at: order.location).map { Failure(.refused, $0.what, next: $0.next) }
     }
 
+    /// The estate's server that a host without one would duplicate, because it was ordered under another name.
+    static func formerServer(of host: Host, in estate: Estate, among servers: [CloudServer]) -> CloudServer? {
+        let own = servers.filter { $0.isOwn && $0.host != nil }
+        guard !own.contains(where: { $0.host == host.name }) else { return nil }
+        return own.first { server in
+            // A single server has no private address to be recognised by.
+            server.privateAddress.map { $0 == host.address } ?? (estate.hosts.count == 1 && host.server != nil)
+        }
+    }
+
     /// Checks the memory in advance. Otherwise, the host would be refused only after it has been paid for.
     static func lowMemory(of offer: CloudCatalogue.Offer?, for host: Host, of estate: Estate) -> Failure? {
         let needed = StorageSystem.memoryNeeded(by: host, of: estate)

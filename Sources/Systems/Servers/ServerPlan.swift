@@ -30,6 +30,10 @@ package struct ServerPlan: Sendable {
         var monthlyPrice = 0.0
         for host in hosts {
             guard let spec = host.server else { continue }
+            if let server = Self.formerServer(of: host, in: estate, among: servers), let former = server.host {
+                plan.obstacles.append(.renamed(host: host.name, from: former, words: "its server is \(server.name)"))
+                continue
+            }
             var order = Self.order(for: host, spec, in: estate, cloud, catalogue)
             let offer = catalogue.offer(order.type, at: order.location)
             let server = servers.first { $0.isOwn && $0.host == host.name }
@@ -61,7 +65,8 @@ package struct ServerPlan: Sendable {
 
     private static func unusedServerNotes(_ servers: [CloudServer], in estate: Estate) -> [String] {
         let unused = servers.filter { server in server.isOwn && server.host.flatMap(estate.host(named:)) == nil }
-        return unused.map(\.name).map { name in
+        let renamed = estate.hosts.compactMap { formerServer(of: $0, in: estate, among: servers) }
+        return unused.filter { !renamed.contains($0) }.map(\.name).map { name in
             "the server \(name) is no host of the estate, and costs until `trivet server delete \(name)`"
         }
     }

@@ -125,6 +125,8 @@ extension CephFormation {
 
     /// Why nothing may be applied: the firewall would part Ceph from data that has not moved yet.
     package func obstacles(_ seen: CephSeen) -> [Failure] {
+        let renames = renames(seen)
+        guard renames.isEmpty else { return renames }
         guard let cluster = seen.cluster else { return [] }
         let strangers = cluster.osds.filter { $0.value.isUp && $0.value.host.map { goal.member($0) == nil } ?? false }
         return Dictionary(grouping: strangers) { $0.value.host ?? "" }.sorted { $0.key < $1.key }.map { host, osds in

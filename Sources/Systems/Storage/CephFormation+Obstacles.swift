@@ -10,7 +10,7 @@ extension CephFormation {
     }
 
     func obstacle(_ seen: CephSeen) -> Failure? {
-        if let failure = stranger(seen) { return failure }
+        if let failure = renames(seen).first ?? stranger(seen) { return failure }
         guard let cluster = seen.cluster else {
             return needsBootstrap(seen) ? bootstrapObstacle(seen) : noQuorum(seen)
         }
@@ -21,14 +21,14 @@ extension CephFormation {
     private func stranger(_ seen: CephSeen) -> Failure? {
         for member in goal.members {
             guard let host = seen.hosts[member.host] else { continue }
-            if let monitor = host.monitors.first(where: { $0.fsid != goal.fsid || $0.name != member.host }) {
+            if let monitor = host.monitors.first(where: { $0.fsid != goal.fsid }) {
                 return Failure(
                     .refused,
                     "there is data of a monitor that is not of this estate: \(monitor.name)",
                     host: member.host,
                     words: monitor.fsid.map { "it belongs to the cluster \($0)" },
                     next:
-                        "if nothing of that cluster is needed, remove /var/lib/ceph/mon on the host; then `trivet apply` again"
+                        "check that secrets.yaml.age is this estate's. If nothing of that cluster is needed, move /var/lib/ceph/mon/ceph-\(monitor.name) away on the host, then run `trivet apply` again"
                 )
             }
             if let osd = host.osds.first(where: { $0.fsid != goal.fsid }) { return otherCluster(member.host, osd.fsid) }
@@ -127,6 +127,15 @@ extension CephFormation {
     private func refusal(of path: String, on member: CephGoal.Member, _ host: HostCeph, _ seen: CephSeen) -> Failure? {
         guard case .refused(let reason) = state(of: path, on: member, seen) else { return nil }
         if let failure = renaming(of: path, on: member, host) { return failure }
+        if let advice = adviceForOwnDisk(path, on: member, host, seen.cluster) {
+            return Failure(
+                .refused,
+                "the disk \(path) is left as it is",
+                host: member.host,
+                words: reason,
+                next: advice
+            )
+        }
         if let disk = host.disks[path], disk.isEmpty, disk.bytes < Self.smallest {
             return Failure(
                 .refused,
@@ -162,6 +171,19 @@ extension CephFormation {
             next:
                 "plug it in again, or put an empty disk in its place, or take it out of hosts.\(member.host).disks; then `trivet apply` again"
         )
+    }
+
+    /// A refused disk may hold this estate's data, and then must not be wiped.
+    private func adviceForOwnDisk(_ path: String, on member: CephGoal.Member, _ host: HostCeph, _ cluster: CephCluster?)
+        -> String?
+    {
+        guard let disk = host.disks[path] else { return nil }
+        if member.disks.count(where: { host.disks[$0]?.device == disk.device }) > 1 {
+            return "name the disk only once in hosts.\(member.host).disks"
+        }
+        guard cluster == nil, disk.label?.fsid == goal.fsid else { return nil }
+        return
+            "it holds this estate's data. Start the monitors' hosts, or see \"The monitors' data is gone\" in docs/errors.md"
     }
 
     /// The kernel may have given the name of an OSD's disk to another one, which nobody should be advised to wipe.
