@@ -65,6 +65,7 @@ struct MonitoringFilesTests {
         Case(alert: .hostDown, firing: [up("node", 0), up("trivet", 0)], well: [up("node", 0), up("trivet", 1)]),
         Case(alert: .exporterDown, firing: [up("node", 0), up("trivet", 1)], well: [up("node", 1)]),
         Case(alert: .diskFull, firing: disk(used: 95), well: disk(used: 91)),
+        Case(alert: .inodesFull, firing: disk(used: 95, "inodes"), well: disk(used: 91, "inodes")),
         Case(
             alert: .diskFills,
             firing: ["trivet_disk_full_timestamp_seconds{path=\"/\"} 100000"],
@@ -269,8 +270,8 @@ struct MonitoringFilesTests {
     }
 
     private static func up(_ job: String, _ value: Int) -> String { "up{job=\"\(job)\",instance=\"osprey\"} \(value)" }
-    private static func disk(used: Int) -> [String] {
-        ["trivet_disk_used_bytes{path=\"/\"} \(used)", "trivet_disk_size_bytes{path=\"/\"} 100"]
+    private static func disk(used: Int, _ unit: String = "bytes") -> [String] {
+        ["trivet_disk_used_\(unit){path=\"/\"} \(used)", "trivet_disk_size_\(unit){path=\"/\"} 100"]
     }
     private static func mount(_ error: Int) -> String { "node_filesystem_device_error{fstype=\"ceph\"} \(error)" }
     private static func smart(_ value: Int) -> String {

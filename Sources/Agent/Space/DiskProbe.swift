@@ -8,10 +8,11 @@ internal import Systems
 struct WatchedDisk: Sendable, Equatable {
     var path: String
     var space: Amount
+    var inodes: Amount?
     var hasImages = false
     var hasLogs = false
 
-    var status: DiskStatus { DiskStatus(path: path, space: space) }
+    var status: DiskStatus { DiskStatus(path: path, space: space, inodes: inodes) }
 }
 
 protocol DiskProbe: Sendable {
@@ -33,7 +34,7 @@ struct HostDiskProbe: DiskProbe {
         for path in ["/", images, Self.logs] + Self.engines {
             guard let device = Self.device(of: path) else { continue }
             if !disks.contains(where: { $0.device == device }), let space = HostFacts.disk(path) {
-                disks.append((device, WatchedDisk(path: path, space: space)))
+                disks.append((device, WatchedDisk(path: path, space: space, inodes: HostFacts.inodes(path))))
             }
             guard let index = disks.firstIndex(where: { $0.device == device }) else { continue }
             if path == images { disks[index].disk.hasImages = true }

@@ -134,7 +134,7 @@ actor SpaceGuard: Service {
         await journal.note(
             what: what,
             subject: subject,
-            detail: "\(freed); \(disk.path) was \(disk.status.percent) % full"
+            detail: "\(freed); \(disk.path) was \(disk.status.fullnessText)"
         )
     }
 
@@ -143,7 +143,7 @@ actor SpaceGuard: Service {
         await journal.note(
             what: JournalEntry.What.diskStaysFull,
             subject: disk.path,
-            detail: "\(disk.status.percent) % full\(why)"
+            detail: "\(disk.status.fullnessText)\(why)"
         )
     }
 }
@@ -153,7 +153,12 @@ extension SpaceGuard {
     /// As full as the disks are this moment; the days from the samples of the last hour.
     func status() async -> SpaceStatus {
         let disks = await probe.disks().map { disk in
-            DiskStatus(path: disk.path, space: disk.space, fullAt: forecast(disk.path, disk.space, disk.space.total))
+            DiskStatus(
+                path: disk.path,
+                space: disk.space,
+                inodes: disk.inodes,
+                fullAt: forecast(disk.path, disk.space, disk.space.total)
+            )
         }
         return SpaceStatus(disks: disks, rules: rules, hindrance: hindrance)
     }

@@ -50,6 +50,10 @@ struct SpacePart: AgentPart {
         for disk in disks { page.sample([("path", disk.path)], disk.space.used) }
         page.family("trivet_disk_size_bytes", "gauge", "Size of a disk that is watched.")
         for disk in disks { page.sample([("path", disk.path)], disk.space.total) }
+        page.family("trivet_disk_used_inodes", "gauge", "Used inodes of a disk that is watched.")
+        for disk in disks { if let inodes = disk.inodes { page.sample([("path", disk.path)], inodes.used) } }
+        page.family("trivet_disk_size_inodes", "gauge", "All inodes of a disk that is watched.")
+        for disk in disks { if let inodes = disk.inodes { page.sample([("path", disk.path)], inodes.total) } }
         page.family("trivet_disk_full_timestamp_seconds", "gauge", "When a disk will be full as it fills now.")
         for disk in disks {
             if let day = disk.fullAt { page.sample([("path", disk.path)], Int(day.timeIntervalSince1970)) }

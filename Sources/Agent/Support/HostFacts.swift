@@ -43,6 +43,13 @@ struct HostFacts: Sendable {
         return Amount(used: total - available, total: total)
     }
 
+    /// Nil for a file system that reports no limit, such as Btrfs.
+    static func inodes(_ path: String) -> Amount? {
+        var facts = statvfs()
+        guard unsafe statvfs(path, &facts) == 0, facts.f_files > 0, facts.f_ffree <= facts.f_files else { return nil }
+        return Amount(used: Int(clamping: facts.f_files - facts.f_ffree), total: Int(clamping: facts.f_files))
+    }
+
     static func disk(_ path: String) -> Amount? {
         var facts = statvfs()
         guard unsafe statvfs(path, &facts) == 0 else { return nil }

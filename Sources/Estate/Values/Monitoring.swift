@@ -200,6 +200,7 @@ package enum DefaultAlert: String, Sendable, CaseIterable {
     case hostDown = "HostDown"
     case exporterDown = "ExporterDown"
     case diskFull = "DiskFull"
+    case inodesFull = "InodesFull"
     case diskFills = "DiskFills"
     case readOnly = "ReadOnly"
     case mountStuck = "MountStuck"
@@ -241,7 +242,7 @@ package enum DefaultAlert: String, Sendable, CaseIterable {
     /// The share from which on it fires, where the estate may choose another.
     package var share: Double? {
         switch self {
-        case .diskFull: 0.92
+        case .diskFull, .inodesFull: 0.92
         case .databaseConnections: 0.8
         case .storageFull: 0.7
         case .volumeFull: 0.9

@@ -23,6 +23,13 @@ groups:
     annotations:
       summary: "{{ $labels.path }} on {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
       next: "trivet host shell {{ $labels.instance }} -- du -xhd2 {{ $labels.path }}"
+  - alert: InodesFull
+    expr: max by (instance, path) (trivet_disk_used_inodes / trivet_disk_size_inodes) > SHARE
+    for: 5m
+    labels: { severity: critical }
+    annotations:
+      summary: "{{ $labels.path }} on {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its inodes"
+      next: "trivet host shell {{ $labels.instance }} -- du --inodes -xd2 {{ $labels.path }}"
   - alert: DiskFills
     expr: trivet_disk_full_timestamp_seconds - time() < 3 * 86400
     for: 1h
