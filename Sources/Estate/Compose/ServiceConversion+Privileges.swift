@@ -26,6 +26,17 @@ extension ServiceConversion {
         }
     }
 
+    /// Services usually ask for `SYS_ADMIN` in order to mount something.
+    func noteDeniedMounts(_ capabilities: Cursor?) {
+        for item in capabilities?.items ?? [] {
+            let name = (item.node.text ?? "").uppercased().trimmingBytePrefix("CAP_")
+            guard name == "SYS_ADMIN" || name == "ALL" else { continue }
+            item.note(
+                "on hosts with AppArmor, the container cannot mount file systems even with this capability. If it needs to, use a volume or mount them on the host"
+            )
+        }
+    }
+
     private func dockerName(_ key: String, in declarations: [String: YAMLValue]) -> String {
         declarations[key]?["name"]?.text ?? "\(stack.spec.name)_\(key)"
     }
