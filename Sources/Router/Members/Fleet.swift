@@ -34,6 +34,7 @@ final class Fleet: Sendable {
     private let state: Mutex<State>
     private let workers = Mutex<[NIOLoopBound<RouterWorker>]>([])
     let registry = SessionRegistry()
+    let waitingReads = WaitingReads()
 
     init(_ settings: RouterSettings) {
         state = Mutex(State(view: FleetView(), hung: .seconds(settings.deadlines.hung)))
@@ -77,6 +78,18 @@ final class Fleet: Sendable {
         for bell in state.withLock({ Array($0.bells.values) }) { bell.ring() }
     }
 
+    /// Asks the members that answer for a new report.
+    func refreshReports() {
+        let bells = state.withLock { state in state.reports.keys.compactMap { state.bells[$0] } }
+        for bell in bells { bell.ring() }
+    }
+
+    func isReadableInCluster(_ index: Int) -> Bool {
+        state.withLock { $0.view.isReadable(index) && $0.reports[index]?.report.isClustered == true }
+    }
+
+    func note(_ index: Int, isLagging: Bool) { change { $0.view.set(isLagging: isLagging, of: index) } }
+
     /// Rung when a member is to be asked now; nil once it is no member any more.
     func bell(of index: Int) -> Bell? { state.withLock { $0.bells[index] } }
 
@@ -99,6 +112,7 @@ final class Fleet: Sendable {
             Self.judge(&state)
             if let version { state.view.version = version }
         }
+        waitingReads.note(report, of: index, asked: asked)
     }
 
     /// The member did not answer, or cannot be reached.

@@ -11,6 +11,8 @@ struct FleetView: Sendable, Equatable {
         var departures = 0
         /// The others wait for it, and it writes nothing.
         var holdsUp = false
+        /// `wsrep_sync_wait` takes long on it, because it is behind the others or busy with a schema change.
+        var isLagging = false
 
         func isAt(_ place: RouterSettings.Member) -> Bool {
             name == place.name && address == place.address && port == place.port
@@ -52,6 +54,8 @@ struct FleetView: Sendable, Equatable {
     }
 
     mutating func set(holdsUp: Bool, of index: Int) { members[index].holdsUp = holdsUp }
+
+    mutating func set(isLagging: Bool, of index: Int) { members[index].isLagging = isLagging }
 
     mutating func depart(_ index: Int) { members[index].departures += 1 }
 

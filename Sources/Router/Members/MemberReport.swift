@@ -2,10 +2,16 @@
 struct MemberReport: Sendable, Equatable {
     var values: [String: String]
 
-    static let question = """
+    /// The part of ``question`` that changes with each write. It costs the member much less than the rest.
+    static let statusQuestion = """
         SELECT LOWER(VARIABLE_NAME),VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME IN \
         ('WSREP_READY','WSREP_CLUSTER_STATUS','WSREP_LOCAL_STATE','WSREP_CLUSTER_STATE_UUID','WSREP_CLUSTER_CONF_ID',\
-        'WSREP_CLUSTER_SIZE','WSREP_LOCAL_STATE_COMMENT','WSREP_FLOW_CONTROL_REQUESTED','WSREP_LAST_COMMITTED') UNION ALL SELECT 'read_only',@@global.read_only UNION ALL \
+        'WSREP_CLUSTER_SIZE','WSREP_LOCAL_STATE_COMMENT','WSREP_FLOW_CONTROL_REQUESTED','WSREP_LAST_COMMITTED',\
+        'WSREP_REPLICATED','WSREP_LOCAL_COMMITS','WSREP_OPEN_CONNECTIONS')
+        """
+
+    static let question = """
+        \(statusQuestion) UNION ALL SELECT 'read_only',@@global.read_only UNION ALL \
         SELECT LOWER(VARIABLE_NAME),VARIABLE_VALUE FROM information_schema.GLOBAL_VARIABLES WHERE VARIABLE_NAME IN \
         ('WSREP_DESYNC','WSREP_REJECT_QUERIES','WSREP_ON','WSREP_SST_DONOR_REJECTS_QUERIES')
         """

@@ -30,6 +30,7 @@ struct MembersWatch: Service {
                             logger: logger
                         )
                         tasks.addTask { await watch.run() }
+                        tasks.addTask { await LagWatch(watch: watch).run() }
                     }
                 }
                 tasks.cancelAll()
@@ -47,29 +48,39 @@ struct MemberWatch: Sendable {
     let group: any EventLoopGroup
     let logger: Logger
 
+    private struct FullReport {
+        var report: MemberReport
+        var received: ContinuousClock.Instant
+    }
+
+    /// Limits the load on a member while many reads wait for its reports.
+    private static let shortestPause = Duration.milliseconds(5)
+
     func run() async {
         var connection: QueryConnection?
         var last: MemberCondition?
+        var full: FullReport?
         while !Task.isCancelled, let bell = fleet.bell(of: index) {
-            let now = await look(&connection)
+            let now = await look(&connection, &full)
             if now != last {
                 logger.info("member", metadata: ["name": "\(member.name)", "condition": "\(now.words)"])
             }
             last = now
+            if !fleet.waitingReads.isEmpty { try? await Task.sleep(for: Self.shortestPause) }
             // Until it is time again, or somebody had trouble with the member.
             await bell.wait(upTo: .seconds(config.rules.settings.watch.every), on: group.next())
         }
         connection?.close()
     }
 
-    private func look(_ connection: inout QueryConnection?) async -> MemberCondition {
+    private func look(_ connection: inout QueryConnection?, _ full: inout FullReport?) async -> MemberCondition {
         let deadline = Duration.seconds(config.rules.settings.watch.deadline)
         do {
             let open: QueryConnection
             if let connection { open = connection } else { open = try await self.open(deadline) }
             connection = open
             let asked = ContinuousClock.now
-            let report = MemberReport(rows: try await open.ask(MemberReport.question, within: deadline))
+            let report = try await report(from: open, within: deadline, &full)
             fleet.note(index, report, asked: asked, version: try await open.version())
         } catch {
             connection?.close()
@@ -79,7 +90,21 @@ struct MemberWatch: Sendable {
         return fleet.view.members[index].condition
     }
 
-    private func open(_ deadline: Duration) async throws -> QueryConnection {
+    /// While reads wait for reports, the member's variables are read no more often than usual.
+    private func report(from connection: QueryConnection, within deadline: Duration, _ full: inout FullReport?)
+        async throws -> MemberReport
+    {
+        let interval = Duration.seconds(config.rules.settings.watch.every)
+        if let full, !fleet.waitingReads.isEmpty, full.received.duration(to: .now) < interval {
+            let status = MemberReport(rows: try await connection.ask(MemberReport.statusQuestion, within: deadline))
+            return MemberReport(values: full.report.values.merging(status.values) { $1 })
+        }
+        let report = MemberReport(rows: try await connection.ask(MemberReport.question, within: deadline))
+        full = FullReport(report: report, received: .now)
+        return report
+    }
+
+    func open(_ deadline: Duration) async throws -> QueryConnection {
         let rules = config.rules
         return try await QueryConnection.open(
             member,

@@ -8,7 +8,7 @@ struct Counts: Sendable, Equatable {
     var statements = Tally(Histogram())
     /// Of these, reads that a reader answered.
     var reads = Tally(0)
-    /// Reads that the writer answered because the reader had not the session's own write yet.
+    /// Reads that the writer answered because the reader did not have the earlier writes yet.
     var ahead = 0
     /// Times that a member was asked whether it has all that was written.
     var probes = 0

@@ -15,7 +15,7 @@ struct MetricsPage {
         counter("refused_total", "Logins refused.", counts.refused)
         counter(
             "reads_ahead_total",
-            "Reads the writer answered because the reader lagged behind the session.",
+            "Reads the writer answered because the reader lagged behind.",
             counts.ahead
         )
         counter("sync_checks_total", "Times a member was asked whether it has all that was written.", counts.probes)

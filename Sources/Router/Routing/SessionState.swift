@@ -49,6 +49,12 @@ struct SessionState: Sendable, Equatable {
     /// As if the client had asked for it, so that every connection is told before it is used.
     mutating func waitForAll() { set("wsrep_sync_wait", "1") }
 
+    /// The statement that sets the session's `wsrep_sync_wait` on a connection, with or without the bit for reads.
+    func syncWaitSetting(skippingReads: Bool) -> String {
+        let bits = variables.last { $0.name == "wsrep_sync_wait" }.flatMap { Int($0.value) } ?? 0
+        return "SET wsrep_sync_wait=\(skippingReads ? bits & ~1 : bits)"
+    }
+
     /// The collation that a statement named.
     mutating func collate(_ collation: String) { set("collation_connection", collation) }
 

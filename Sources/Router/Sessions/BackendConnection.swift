@@ -42,6 +42,8 @@ final class BackendConnection: ChannelDuplexHandler {
     var status: StatusFlags = [.autocommit]
     /// It was put back to what a new one is, which makes the server ignore `wsrep_sync_wait` (``SyncProbe``).
     var wasReset = false
+    /// The router has turned `wsrep_sync_wait` off for reads, because the member lags.
+    var skipsSyncWait = false
     /// When it had answered last.
     var lastUse = NIODeadline.now()
 
@@ -129,6 +131,7 @@ final class BackendConnection: ChannelDuplexHandler {
         hasArrived = false
         stateVersion = -1
         wasReset = true
+        skipsSyncWait = false
         send(Self.reset, form: .results, for: .reset)
         send(Command.text(.query, SessionState.greeting), form: .results, for: .nothing)
         flush()

@@ -37,8 +37,16 @@ final class Job {
     var upload: Upload?
     /// The client's number of the prepared statement it is about.
     var number: UInt32?
-    /// Its member has said that it has all that was written before.
-    var isCurrent = false
+    /// The member that is known to have all that was written before.
+    var currentMember: Int?
+    /// The member that did not catch up in time when it was last asked to.
+    var lateMember: Int?
+    /// The reader could not take it, so it stays on the main connection.
+    private(set) var hasFailedOnReader = false
+    /// It is among the ``WaitingReads``.
+    var comparesPositions = false
+    /// The member and the cause of the last connection that failed.
+    var connectionFailure: String?
     /// Nothing more of the request can be had again.
     var isLong = false
     /// No member can take it yet, and its time to wait runs.
@@ -76,6 +84,13 @@ final class Job {
     }
 
     var command: Command? { if case .command(let command) = kind { command } else { nil } }
+
+    func leaveReader() {
+        route = .main
+        hasFailedOnReader = true
+    }
+
+    var hasStatement: Bool { command == .query || command == .execute || command == .prepare }
 
     /// A transaction that the client must not notice is around it.
     var isInOurTransaction: Bool { marked.map { $0.kind == .alone && !$0.isBare } ?? false }

@@ -18,17 +18,25 @@ final class RouterWorker {
     private var writer: Int?
     private var localMain: Int?
     private var localReader: Int?
+    private(set) var isAnyLagging = false
 
     private func settleTargets() {
         writer = view.writer
         localMain = view.main(.local)
         localReader = view.reader(.split, seed: 0)
+        isAnyLagging = view.order.contains { view.members[$0].isLagging }
     }
+
+    func isLagging(_ member: Int) -> Bool { isAnyLagging && view.members[member].isLagging }
 
     func main(_ policy: RouterSettings.Policy) -> Int? { policy == .local ? localMain : writer }
 
     func reader(_ policy: RouterSettings.Policy, seed: Int) -> Int? {
-        policy == .any ? view.reader(policy, seed: seed) : localReader
+        switch policy {
+        case .any: view.reader(policy, seed: seed)
+        case .local: writer == localMain ? nil : writer
+        case .split, .writer: localReader
+        }
     }
 
     var counts = Counts()
@@ -115,6 +123,13 @@ final class RouterWorker {
             probe(member).ask { [unowned self] isReached in watermark.end(member, isReached: isReached) }
         }
         return false
+    }
+
+    /// Calls back on this loop if the member turns out to have every write that was acknowledged before now.
+    func awaitAcknowledgedWrites(on member: Int, then proceed: @escaping @Sendable (RouterWorker) -> Void) {
+        let worker = NIOLoopBound(self, eventLoop: loop)
+        fleet.waitingReads.add(for: member) { worker.eventLoop.execute { proceed(worker.value) } }
+        fleet.refreshReports()
     }
 
     func probe(_ member: Int) -> SyncProbe {

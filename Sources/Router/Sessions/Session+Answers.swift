@@ -100,6 +100,7 @@ extension Session: BackendOwner {
             main?.cursors = []
             main?.stateVersion = state.version
             main?.wasReset = true
+            main?.skipsSyncWait = false
             if user?.causal == .estate { state.waitForAll() }
             if let main { main.send(Command.text(.query, SessionState.greeting), form: .results, for: .nothing) }
             release(reader, isClean: false)
@@ -131,7 +132,10 @@ extension Session: BackendOwner {
     {
         guard let error = ErrorAnswer(payload: payload) else { return .pass }
         let wasOpen = state.isInTransaction
-        if error.code == 1213, backend === main { state.status.remove(.inTransaction) }
+        if error.code == 1213, backend === main {
+            state.status.remove(.inTransaction)
+            backend.status.remove(.inTransaction)
+        }
         guard isFirst, job?.hasAnswered == false, job?.isLong == false else {
             job?.marked?.isRefused = true
             return .pass
@@ -174,7 +178,7 @@ extension Session: BackendOwner {
         case 1053: return isAlone && state.isMovable && (job.isHarmless || job.statement.kind == .change)
         // Rolled back whole, because it was one statement.
         case 1213: return isAlone && job.statement.kind == .change
-        default: return false
+        default: return timedOutBehindLag(error, on: backend)
         }
     }
 
@@ -231,9 +235,9 @@ extension Session: BackendOwner {
         worker.counts.retries += 1
         job?.marked = nil
         job?.phase = .looking
-        job?.isCurrent = false
+        job?.currentMember = nil
         job?.backend = nil
-        job?.route = .main
+        if backend === reader { job?.leaveReader() } else { job?.route = .main }
         if case .error(let error) = outcome, error.code == 1047 || error.code == 1053 {
             worker.fleet.suspect(backend.memberName)
             if backend === main { main = nil } else { reader = nil }
@@ -287,11 +291,16 @@ extension Session: BackendOwner {
             backend.statements[number] = there
             if job?.isPreparing(on: backend) == true { job?.phase = .looking }
             run()
+        // The job has gone on to another connection meanwhile.
+        case _ where job?.backend !== backend || job?.isSent == true: run()
+        case .error(let error) where timedOutBehindLag(error, on: backend):
+            if job?.isPreparing(on: backend) == true { job?.phase = .looking }
+            run()
         case .error(let error) where backend === main:
             answer(error)
             finish()
         default:
-            job?.route = .main
+            job?.leaveReader()
             run()
         }
     }

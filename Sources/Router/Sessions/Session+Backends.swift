@@ -7,13 +7,26 @@ extension Session {
     func backend(for job: Job) -> BackendConnection? {
         if let bound = bound(job) { return bound }
         guard let policy else { return nil }
-        if job.route == .reader, let reader = reader(policy) {
-            // Where the session's own write has not come yet, the writer answers instead of anybody waiting.
-            if state.waits || user?.causal == .off || worker.hasReached(reader.member, written) { return reader }
+        if job.route == .reader || readsPastLaggingMember(job, policy), let reader = reader(policy) {
+            // Where earlier writes have not come yet, the writer answers instead of anybody waiting.
+            if canAnswerNow(reader) { return reader }
             worker.counts.ahead += 1
         }
         if job.route == .previous, let reader, reader.isReady, last == ObjectIdentifier(reader) { return reader }
         return main(policy)
+    }
+
+    /// With `routing: local`, the writer answers plain reads while the host's own member lags.
+    private func readsPastLaggingMember(_ job: Job, _ policy: RouterSettings.Policy) -> Bool {
+        guard policy == .local, state.waits, job.hasStatement, !job.hasFailedOnReader, let local = worker.main(.local),
+            worker.isLagging(local)
+        else { return false }
+        return Route.decide(job.statement, state: state.routing, policy: .split).route == .reader
+    }
+
+    private func canAnswerNow(_ reader: BackendConnection) -> Bool {
+        if state.waits { return !worker.isLagging(reader.member) }
+        return user?.causal == .off || worker.hasReached(reader.member, written)
     }
 
     /// Where something is open that the job belongs to.

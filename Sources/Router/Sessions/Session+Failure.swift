@@ -6,7 +6,7 @@ extension Session {
     func backendFailed(_ backend: BackendConnection, _ error: ErrorAnswer) {
         if backend === reader {
             reader = nil
-            job?.route = .main
+            job?.leaveReader()
             return run()
         }
         guard backend === main else { return }
@@ -17,7 +17,8 @@ extension Session {
             if case .enter(let sequence) = job.kind { return fail(error, sequence: sequence) }
             return fail(error)
         }
-        self.job?.backend = nil
+        job.backend = nil
+        job.connectionFailure = "\(backend.memberName) failed: \(error.message)"
         retrySoon()
     }
 
@@ -27,7 +28,8 @@ extension Session {
         if job?.isWaiting == false {
             // The deadline of waiting runs from here.
             later(in: .milliseconds(Int64(worker.rules.settings.limits.queue * 1000))) { session in
-                guard let job = session.job, !job.isSent, job.started == started else { return }
+                // A job that has its connection by now may wait there as long as it takes, for example for a table's lock.
+                guard let job = session.job, job.isWaiting, !job.isSent, job.started == started else { return }
                 session.giveUpWaiting()
             }
             job?.isWaiting = true
@@ -124,7 +126,7 @@ extension Session {
     /// The job looks for a member again.
     func goElsewhere() {
         job?.phase = .looking
-        job?.isCurrent = false
+        job?.currentMember = nil
         job?.backend = nil
         job?.isWaiting = false
         job?.route = .main

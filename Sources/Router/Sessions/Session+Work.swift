@@ -22,7 +22,7 @@ extension Session {
         self.job?.backend = backend
         guard !waits(job, for: backend) else { return }
         self.job?.isWaiting = false
-        switch bring(backend) {
+        switch bring(backend, for: job) {
         case .pending: return
         case .ready: break
         }
@@ -54,16 +54,28 @@ extension Session {
                 "User '\(user.name)' has exceeded the 'max_user_connections' resource (current value: \(user.connections))"
             return fail(ErrorAnswer(1226, "42000", words), sequence: sequence)
         }
-        if let user, let wanted = worker.view.main(user.policy),
-            !worker.hasRoom(wanted)
-        {
-            let name = worker.view.members[wanted].name
+        guard let user, let wanted = worker.view.main(user.policy) else {
+            return giveUp("no member can take it: \(worker.view.states)")
+        }
+        let name = worker.view.members[wanted].name
+        let next = "`trivet db status` shows the cause."
+        if let backend = job?.backend, job?.lateMember == backend.member || job?.isProbing(backend) == true {
+            let cause =
+                worker.isLagging(backend.member)
+                ? "is still busy with an earlier change, such as a long ALTER TABLE"
+                : "did not confirm that it is up to date"
             return giveUp(
-                "all connections to \(name) that limits.backends allows are in use",
-                code: 1040,
-                state: "08004"
+                "\(backend.memberName) \(cause), and may lack writes that this statement must see. \(next)",
+                code: 1205,
+                state: "HY000"
             )
         }
+        if !worker.hasRoom(wanted) {
+            let cause = worker.isAnyLagging ? ", and writes are waiting for a slow change. \(next)" : ""
+            let words = "all connections to \(name) that limits.backends allows are in use\(cause)"
+            return giveUp(words, code: 1040, state: "08004")
+        }
+        if let failure = job?.connectionFailure { return giveUp("connecting to \(failure)") }
         giveUp("no member can take it: \(worker.view.states)")
     }
 
@@ -80,41 +92,10 @@ extension Session {
 
     // MARK: Bringing a connection up to date
 
-    /// Whether the job waits until the member has what was written before, because its connection cannot wait itself.
-    private func waits(_ job: Job, for backend: BackendConnection) -> Bool {
-        if backend === main, !backend.hasArrived {
-            backend.hasArrived =
-                job.isCurrent || written == 0 || backend.member == home || worker.hasReached(backend.member, written)
-            if !backend.hasArrived { return probe(job, backend) }
-        }
-        guard state.waits, backend.wasReset, !job.isCurrent, !state.isInTransaction else { return false }
-        switch job.statement.kind {
-        case .read, .begin, .beginReadOnly: return probe(job, backend)
-        default: return false
-        }
-    }
-
-    private func probe(_ job: Job, _ backend: BackendConnection) -> Bool {
-        guard !job.isProbing(backend) else { return true }
-        job.phase = .probing(ObjectIdentifier(backend))
-        worker.probe(backend.member).ask { [worker, id] in worker.sessions[id]?.probed(job, backend, $0) }
-        return true
-    }
-
-    private func probed(_ job: Job, _ backend: BackendConnection, _ isReached: Bool) {
-        guard self.job === job, job.isProbing(backend) else { return }
-        job.phase = .looking
-        job.isCurrent = isReached
-        guard isReached || backend === reader else { return retrySoon() }
-        if !isReached { job.route = .main }
-        run()
-        flush()
-    }
-
     private enum Progress { case ready, pending }
 
     /// The main connection is waited for, because what runs there changes things; a reader is sent all at once.
-    private func bring(_ backend: BackendConnection) -> Progress {
+    private func bring(_ backend: BackendConnection, for job: Job) -> Progress {
         let isMain = backend === main
         if backend.owes > 0, isMain { return .pending }
         var isPending = false
@@ -131,9 +112,10 @@ extension Session {
                 backend.stateVersion = state.version
             }
         }
-        if let number = job?.number, let statement = prepared[number], backend.statements[number] == nil {
-            guard job?.isPreparing(on: backend) == false else { return .pending }
-            job?.phase = .preparing(ObjectIdentifier(backend))
+        if backend.skipsSyncWait || job.currentMember != nil, adjustSyncWait(of: backend, for: job) { isPending = true }
+        if let number = job.number, let statement = prepared[number], backend.statements[number] == nil {
+            guard !job.isPreparing(on: backend) else { return .pending }
+            job.phase = .preparing(ObjectIdentifier(backend))
             backend.send(statement.request, form: .prepared, for: .statement(number))
             backend.flush()
             return .pending

@@ -15,7 +15,8 @@ final class SyncProbe: BackendOwner {
     private var waiting: [(Bool) -> Void] = []
     private var isOver = false
 
-    private static let question = Command.text(.query, "SET STATEMENT wsrep_sync_wait=1 FOR SELECT 1")
+    static let statement = "SET STATEMENT wsrep_sync_wait=1 FOR SELECT 1"
+    private static let question = Command.text(.query, statement)
 
     init(worker: RouterWorker, member: Int) {
         self.worker = worker

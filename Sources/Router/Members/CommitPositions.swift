@@ -1,0 +1,71 @@
+/// Decides from the members' status whether one of them has every write that any member has acknowledged. Pure.
+///
+/// `wsrep_sync_wait` waits for more than that: for every change in the cluster's order, including an `ALTER` that is still running.
+/// No client has been told of such a change, so a read need not see it.
+struct CommitPositions: Sendable {
+    /// A member may acknowledge a commit a moment before `wsrep_last_committed` includes it.
+    static let settlingTime = Duration.milliseconds(200)
+
+    /// The counters of the changes that began on one member.
+    private struct OwnWrites: Equatable {
+        var replicated: UInt64
+        var committed: UInt64
+        /// Schema changes and MyISAM writes that are running. They never count as `committed`.
+        var runningInIsolation: UInt64
+    }
+
+    private struct Sample {
+        var view: MemberReport.ClusterView
+        var position: UInt64
+        var own: OwnWrites
+        var asked: ContinuousClock.Instant
+        /// When `own.committed` was first seen at its present value.
+        var quietSince: ContinuousClock.Instant
+        /// An earlier position, since which the member has only applied the changes of others.
+        var positionAfterOwnWrites: UInt64?
+
+        var isSettled: Bool { asked - quietSince >= CommitPositions.settlingTime }
+
+        init?(_ report: MemberReport, asked: ContinuousClock.Instant) {
+            func number(_ name: String) -> UInt64? { report.values[name].flatMap { UInt64($0) } }
+            guard let view = report.view, let position = number("wsrep_last_committed"),
+                let replicated = number("wsrep_replicated"), let committed = number("wsrep_local_commits"),
+                let running = number("wsrep_open_connections")
+            else { return nil }
+            self.view = view
+            self.position = position
+            self.asked = asked
+            own = OwnWrites(replicated: replicated, committed: committed, runningInIsolation: running)
+            quietSince = asked
+        }
+
+        func hasAcknowledgedNothing(beyond other: UInt64) -> Bool {
+            isSettled && (positionAfterOwnWrites ?? position) <= other
+        }
+    }
+
+    private var samples: [Int: Sample] = [:]
+
+    mutating func note(_ report: MemberReport, of member: Int, asked: ContinuousClock.Instant) {
+        let previous = samples.removeValue(forKey: member)
+        guard var sample = Sample(report, asked: asked) else { return }
+        // A member that restarts counts from zero again, and joins in a new view.
+        if let previous, previous.view.number == sample.view.number, previous.own.committed == sample.own.committed {
+            sample.quietSince = previous.quietSince
+            if sample.isSettled, sample.own == previous.own, sample.own.runningInIsolation == 0 {
+                sample.positionAfterOwnWrites = previous.positionAfterOwnWrites ?? sample.position
+            }
+        }
+        samples[member] = sample
+    }
+
+    /// The member has every write that was acknowledged before the returned instant. Nil if that cannot be shown.
+    func completeUntil(_ member: Int) -> ContinuousClock.Instant? {
+        guard let own = samples[member] else { return nil }
+        let cluster = samples.filter { $0.value.view.number == own.view.number }
+        guard cluster.count == own.view.size,
+            cluster.allSatisfy({ $0.key == member || $0.value.hasAcknowledgedNothing(beyond: own.position) })
+        else { return nil }
+        return cluster.values.map(\.asked).min()
+    }
+}
