@@ -51,8 +51,17 @@ package enum DatabaseSystem: System {
                 )
             ),
         ]
-        return spec.engine == .galera ? resources : resources + [.unit(single)]
+        return resources + [spec.engine == .galera ? stopTimeout : .unit(single)]
     }
+
+    /// After Debian's 15 minutes systemd would call a member stopped while it still writes its data. `member.sh` kills one that hangs.
+    /// The file is not among ``DatabaseNames/startFiles``, because it needs no restart.
+    private static let stopTimeout = Resource.file(
+        File(
+            "/etc/systemd/system/mariadb.service.d/trivet-stop.conf",
+            SealedText("[Service]\nTimeoutStopSec=infinity\n")
+        )
+    )
 
     package static func scrapeTargets(in estate: Estate) -> [ScrapeTarget] {
         guard let spec = estate.database else { return [] }
