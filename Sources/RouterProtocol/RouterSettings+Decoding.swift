@@ -93,10 +93,11 @@ extension RouterSettings.User: Decodable {
     package init(from decoder: any Decoder) throws {
         let keys = try Keyed(
             decoder,
-            ["name", "password", "policy", "causal", "connections", "pool", "exactly_once"]
+            ["name", "password", "previous_passwords", "policy", "causal", "connections", "pool", "exactly_once"]
         )
         name = try keys.required("name")
         password = try keys.required("password")
+        previousPasswords = try keys.optional("previous_passwords")
         policy = try keys.choice("policy", .split)
         causal = try keys.choice("causal", .session)
         connections = try keys.bounded("connections", 0...100_000, 0)

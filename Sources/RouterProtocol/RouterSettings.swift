@@ -84,15 +84,21 @@ package struct RouterSettings: Sendable, Equatable, Encodable {
         enum CodingKeys: String, CodingKey {
             case name, password, policy, causal, connections, pool
             case exactlyOnce = "exactly_once"
+            case previousPasswords = "previous_passwords"
         }
         package var name: String
         package var password: String
+        /// Still accepted while the stacks change to `password`. Nil otherwise, because older routers reject the key.
+        package var previousPasswords: [String]?
         package var policy = Policy.split
         package var causal = Causal.session
         package var connections = 0
         package var pool = true
         /// The database with the marks of writes, of one whose writes shall be certain.
         package var exactlyOnce: String?
+
+        /// The current password first.
+        package var passwords: [String] { [password] + (previousPasswords ?? []) }
 
         package init(name: String, password: String) {
             self.name = name

@@ -79,6 +79,8 @@ package struct Design: Sendable {
     package var selection: Selection
     /// Runs a script on a host, with a directory of the operator's as a tar archive on its input.
     package var send: (@Sendable (_ directory: String, _ script: String, Host) async throws -> CommandResult)?
+    /// The passwords that the database routers accept now, by host and then by user. A host without a router is absent.
+    package var routerPasswords: [String: [String: [Secret]]] = [:]
     /// What the systems let Prometheus read; the blueprint asks each for it.
     package var scrapeTargets: [ScrapeTarget] = []
 

@@ -1,6 +1,7 @@
 import Estate
 import Planning
 import Synchronization
+import Systems
 import Testing
 
 @testable import Operations
@@ -143,6 +144,28 @@ struct JoiningStep: ClusterStep {
         stopping: @escaping @Sendable () -> Bool = { false }
     ) async -> [Failure] {
         await Execution(survey, hosts: hosts, time: stopwatch(), stopping: stopping) { _ in }.run()
+    }
+
+    private struct Cleanup: CleanupStep {
+        let joining = JoiningStep(members: ["a"])
+        let subject = "the cleanup"
+        let hint = "look there"
+
+        func observe(_ hosts: any HostAccess) async -> [String] { await joining.observe(hosts) }
+        func decide(_ state: [String]) -> Decision<JoiningStep.Join> { joining.decide(state) }
+        func perform(_ action: JoiningStep.Join, _ state: [String], _ work: StepWork) async throws {
+            try await joining.perform(action, state, work)
+        }
+    }
+
+    @Test func `a cleanup step is left until after the rest of the plan`() async {
+        let step = Cleanup()
+        let hosts = FakeHosts(["a"])
+        let execution = Execution(Self.survey([.step(system: RouterSystem.name, step)]), hosts: hosts) { _ in }
+        #expect(await execution.run().isEmpty)
+        #expect(await step.observe(hosts).isEmpty)
+        #expect(await execution.cleanUp().isEmpty)
+        #expect(await step.observe(hosts) == ["a"])
     }
 
     @Test func `a host that fails does not stop the others, and gets nothing more itself`() async {

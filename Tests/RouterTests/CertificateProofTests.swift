@@ -37,7 +37,7 @@ import Testing
         var login = ClientLogin(
             greeting: Greeting(version: "x", connection: 7, scramble: Self.scramble, capabilities: .offered),
             transport: .init(offersTLS: true, demandsTLS: false, isPrivate: false, client: "10.0.0.9")
-        ) { $0 }
+        ) { [$0] }
         if isSecured { login.secured(fingerprint: Self.fingerprint) }
         return login
     }

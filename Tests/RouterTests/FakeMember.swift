@@ -64,6 +64,9 @@ final class FakeMember: Sendable {
     /// Returns when all its connections are closed, so that nothing asked after it is answered.
     func die() async { for channel in log.channels.withLock({ $0 }) { try? await channel.close() } }
 
+    /// Lets the user `u` in only with this password from now on.
+    func demand(password: String) { log.password.withLock { $0 = password } }
+
     /// Connections that ever were.
     var opened: Int { log.channels.withLock { $0.count } - 1 }
 
@@ -73,6 +76,7 @@ final class FakeMember: Sendable {
 
 final class FakeLog: Sendable {
     let asked = Mutex<[String]>([])
+    let password = Mutex<String?>(nil)
     let channels = Mutex<[any Channel]>([])
 
     func die() {
@@ -112,7 +116,7 @@ private final class FakeMemberHandler: ChannelInboundHandler {
         while var payload = Packet.take(from: &pending)?.payload {
             guard isLoggedIn else {
                 isLoggedIn = true
-                reply(context, .ok(), sequence: 2)
+                reply(context, accepts(payload) ? .ok() : .error(1045, "Access denied"), sequence: 2)
                 continue
             }
             let isQuery = payload.readInteger(as: UInt8.self) == Command.query.rawValue
@@ -126,6 +130,13 @@ private final class FakeMemberHandler: ChannelInboundHandler {
             }
             reply(context, isQuery ? answer(text) : .ok(), sequence: 1)
         }
+    }
+
+    private func accepts(_ login: ByteBuffer) -> Bool {
+        guard let password = log.password.withLock({ $0 }), let request = LoginRequest(payload: login),
+            request.user == "u"
+        else { return true }
+        return Method.native.isProven(request.answer, password: password, scramble: Array(1...20))
     }
 
     private func reply(_ context: ChannelHandlerContext, _ answer: FakeMember.Answer, sequence: UInt8) {

@@ -11,7 +11,7 @@ import Testing
         return ClientLogin(
             greeting: greeting,
             transport: .init(offersTLS: tls, demandsTLS: demands, isPrivate: isPrivate, client: "10.0.0.9")
-        ) { $0 == "forum" ? "secret" : nil }
+        ) { $0 == "forum" ? ["secret"] : [] }
     }
 
     private func request(user: String?, password: String, method: Method?, plugin: String? = nil) -> ByteBuffer {

@@ -94,15 +94,15 @@ struct RouterStage {
     }
 
     /// At once, or not at all.
-    func client(as user: String) async throws -> Client {
-        Client(connection: try await open(user), place: place, fleet: fleet)
+    func client(as user: String, password: String = "p") async throws -> Client {
+        Client(connection: try await open(user, password: password), place: place, fleet: fleet)
     }
 
-    private func open(_ user: String) async throws -> QueryConnection {
+    private func open(_ user: String, password: String = "p") async throws -> QueryConnection {
         try await QueryConnection.open(
             place,
             user: user,
-            password: "p",
+            password: password,
             tls: nil,
             deadline: .seconds(10),
             on: Self.group

@@ -87,15 +87,16 @@ struct ApplyRun: Workflow {
         return await dialogue.showProgress(on: intent.estate.hosts.map(\.name)) { show in
             let lasting = needsOnlyOneHost ? ReachableHosts(hosts: sessions.reconnecting) : sessions.reconnecting
             let follower = await DeploymentFollower.begin(survey.plan, of: lasting)
-            let failures = await Execution(survey, hosts: hosts, stopping: { interrupts.stopping }) { await show($0) }
-                .run()
+            let execution = Execution(survey, hosts: hosts, stopping: { interrupts.stopping }) { await show($0) }
+            let failures = await execution.run()
             guard failures.isEmpty, !interrupts.stopping else { return failures }
             interrupts.watch()
-            return await follower.follow(
+            let failedRollOuts = await follower.follow(
                 intent.estate.stacks,
                 timeout: .seconds(timeout),
                 stopping: { interrupts.stopping }
             ) { line in await show(.note(host: nil, line)) }
+            return failedRollOuts.isEmpty ? await execution.cleanUp() : failedRollOuts
         }
     }
 

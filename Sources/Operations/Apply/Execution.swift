@@ -41,12 +41,23 @@ package struct Execution: Sendable {
                 let new = await perform(steps.filter { !lost.contains($0.host ?? "") }, items: items)
                 lost.formUnion(new.compactMap(\.host))
                 failures += new
+            case .step(_, let step) where step is any CleanupStep: continue
             case .step(let system, let step):
                 let new = await perform(step, of: system, stage: index, without: lost)
                 if !new.isEmpty { broken.insert(system) }
                 failures += new
             case .estate(let items): failures += await perform(steps, items: items)
             }
+        }
+        return failures
+    }
+
+    /// Performs the plan's ``CleanupStep``s, which ``run()`` leaves out.
+    package func cleanUp() async -> [Failure] {
+        var failures: [Failure] = []
+        for case (let index, .step(let system, let step)) in survey.blueprint.stages.enumerated() {
+            guard step is any CleanupStep, survey.plan.steps.contains(where: { $0.stage == index }) else { continue }
+            failures += await perform(step, of: system, stage: index, without: [])
         }
         return failures
     }

@@ -15,8 +15,8 @@ package enum AllSystems {
             MonitoringSystem.self, BackupsSystem.self, JobsSystem.self,
         ],
     ]
-    /// Whose cluster steps come after the stacks: a name must never lead to nothing.
-    private static let last: [any System.Type] = [TunnelSystem.self]
+    /// Whose cluster steps come after the stacks: a name must never lead to nothing, and old tasks need their old passwords.
+    private static let last: [any System.Type] = [TunnelSystem.self, RouterSystem.self]
 
     package static let all: [any System.Type] = [ServersSystem.self] + stages.flatMap(\.self) + [StacksSystem.self]
     package static var names: [SystemName] { all.map { $0.name } }
@@ -26,7 +26,7 @@ package enum AllSystems {
         plan.steps.compactMap { step in
             guard let host = step.host.flatMap(design.estate.host(named:)) else { return nil }
             return all.first { $0.name == step.system }?.obstacle(to: step, on: host, in: design)
-        }
+        } + PasswordChange(design).obstacles(to: plan)
     }
 
     /// Pure: the same design gives the same blueprint.

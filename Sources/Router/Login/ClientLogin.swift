@@ -24,13 +24,14 @@ struct ClientLogin: Sendable {
 
     let greeting: Greeting
     private var transport: Transport
-    private let passwords: @Sendable (String) -> String?
+    /// The passwords that a user may log in with. An unknown user has none.
+    var passwords: @Sendable (String) -> [String]
     private var state = State.request
     private var fingerprint: [UInt8]?
     /// The message of the answer that accepts the client.
     private(set) var certificateProof = ""
 
-    init(greeting: Greeting, transport: Transport, passwords: @escaping @Sendable (String) -> String?) {
+    init(greeting: Greeting, transport: Transport, passwords: @escaping @Sendable (String) -> [String]) {
         self.greeting = greeting
         self.transport = transport
         self.passwords = passwords
@@ -96,13 +97,12 @@ struct ClientLogin: Sendable {
     private mutating func verify(_ request: LoginRequest, _ method: Method, _ answer: [UInt8], _ next: UInt8) -> Action
     {
         // Somebody unknown is treated like somebody with another password.
-        let password = request.user.flatMap(passwords)
-        let isProven = method.isProven(
-            method == .sha2 && answer == [0] ? [] : answer,
-            password: password ?? "no password at all",
-            scramble: greeting.scramble
-        )
-        guard let password, isProven else { return deny(request, next) }
+        let known = request.user.map(passwords) ?? []
+        let proof = method == .sha2 && answer == [0] ? [] : answer
+        let proven = (known.isEmpty ? ["no password at all"] : known).filter {
+            method.isProven(proof, password: $0, scramble: greeting.scramble)
+        }
+        guard !known.isEmpty, let password = proven.first else { return deny(request, next) }
         certificateProof = method.certificateProof(
             password: password,
             scramble: greeting.scramble,

@@ -20,6 +20,8 @@ final class BackendConnection: ChannelDuplexHandler {
     let member: Int
     let memberName: String
     let key: BackendKey
+    /// The password of its login.
+    let password: String
     let logger: Logger
     var capabilities: Capabilities = []
     var greeting: Greeting?
@@ -73,6 +75,7 @@ final class BackendConnection: ChannelDuplexHandler {
         self.logger = logger
         memberName = name
         self.key = key
+        password = login.request.password
         phase = .login(login)
         self.tls = tls
         schema = login.request.database

@@ -30,6 +30,7 @@ final class Job {
     var route: Route
     let started = NIODeadline.now()
     var attempts = 0
+    var refusedLogins = 0
     var backend: BackendConnection?
     /// A transaction was open when it began.
     var wasOpen = false

@@ -42,6 +42,7 @@ final class RouterWorker {
     var counts = Counts()
     let pool = BackendPool()
     var marks = MarkRows()
+    var memberPasswords = MemberPasswords()
     let fleet: Fleet
     let logger: Logger
     private(set) var sessions: [UInt32: Session] = [:]

@@ -85,7 +85,7 @@ extension Session {
     }
 
     private func open(_ member: Int) -> BackendConnection? {
-        guard let request else { return nil }
+        guard let request = request(for: member) else { return nil }
         let key = BackendKey(
             member: member,
             user: request.user,

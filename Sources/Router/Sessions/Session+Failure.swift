@@ -4,6 +4,11 @@ internal import RouterProtocol
 /// What becomes of a session when a member is lost.
 extension Session {
     func backendFailed(_ backend: BackendConnection, _ error: ErrorAnswer) {
+        if triesAnotherPassword(after: error, on: backend) {
+            main = nil
+            run()
+            return flush()
+        }
         if backend === reader {
             reader = nil
             job?.leaveReader()

@@ -39,7 +39,7 @@ extension RouterWorker {
         let backend = session.job?.backend
         let order = backend.map { "KILL \(isQuery ? "QUERY " : "")\($0.connection)" }
         let member = backend.map { view.members[$0.member] }
-        let password = session.user?.password ?? ""
+        let passwords = session.currentUser?.passwords ?? []
         if !isQuery { session.drop() }
         guard let order, let member, session.job?.isSent == true || !isQuery else {
             return loop.makeSucceededFuture(nil)
@@ -48,14 +48,16 @@ extension RouterWorker {
         let loop = loop
         let tls = rules.memberTLS
         return loop.makeFutureWithTask {
-            let connection = try await QueryConnection.open(
-                place,
-                user: user,
-                password: password,
-                tls: tls,
-                deadline: .seconds(2),
-                on: loop
-            )
+            let connection = try await MemberPasswords.tryEach(passwords) {
+                try await QueryConnection.open(
+                    place,
+                    user: user,
+                    password: $0,
+                    tls: tls,
+                    deadline: .seconds(2),
+                    on: loop
+                )
+            }
             defer { connection.close() }
             do {
                 _ = try await connection.ask(order, within: .seconds(2))

@@ -73,6 +73,7 @@ extension Session {
         prepared = [:]
         phase = .login
         expectLogin()
+        login.passwords = worker.rules.passwords
         obey(login.change(change))
     }
 
@@ -97,12 +98,25 @@ extension Session {
         finish()
     }
 
+    /// The user with the passwords of the present settings, which may have changed since the login.
+    var currentUser: RouterSettings.User? { user.map { worker.rules.users[$0.name] ?? $0 } }
+
+    /// Whether a login that a member refused is worth repeating with another of the user's passwords.
+    func triesAnotherPassword(after error: ErrorAnswer, on backend: BackendConnection) -> Bool {
+        guard error.isAccessDenied, let user = currentUser, user.passwords != [backend.password] else { return false }
+        worker.memberPasswords.noteRefusal(of: backend.password, for: user, on: backend.member)
+        guard let job, backend === main else { return false }
+        job.refusedLogins += 1
+        // Twice round, because the member's password may change between two attempts.
+        return job.refusedLogins < 2 * user.passwords.count
+    }
+
     /// How the session logs in to a member.
-    var request: MemberLogin.Request? {
-        guard let user else { return nil }
+    func request(for member: Int) -> MemberLogin.Request? {
+        guard let user = currentUser else { return nil }
         return MemberLogin.Request(
             user: user.name,
-            password: user.password,
+            password: worker.memberPasswords.password(for: user, on: member),
             database: state.schema,
             collation: collation,
             capabilities: capabilities,

@@ -83,14 +83,13 @@ final class Session: ChannelDuplexHandler {
         self.id = id
         self.worker = worker
         self.client = client
-        let users = worker.rules.users
         let greeting = Greeting(
             version: worker.view.version,
             connection: id,
             scramble: Method.scramble(using: &worker.generator),
             capabilities: transport.offersTLS ? Capabilities.offered.union(.tls) : .offered
         )
-        login = ClientLogin(greeting: greeting, transport: transport) { users[$0]?.password }
+        login = ClientLogin(greeting: greeting, transport: transport, passwords: worker.rules.passwords)
     }
 
     // MARK: The client's channel

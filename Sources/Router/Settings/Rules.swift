@@ -23,6 +23,8 @@ struct Rules: Sendable {
         memberTLS = try settings.tls.flatMap { $0.members == .off ? nil : try Self.client($0) }
     }
 
+    var passwords: @Sendable (_ user: String) -> [String] { { [users] in users[$0]?.passwords ?? [] } }
+
     private static func server(_ tls: RouterSettings.TLS) throws -> ClientTLS {
         let certificates = try NIOSSLCertificate.fromPEMFile(tls.certificate)
         // Connector/C 3.4.1 refuses a certificate whose authority it is not shown, whatever proves it.

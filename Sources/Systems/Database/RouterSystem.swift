@@ -10,7 +10,7 @@ package enum RouterSystem: System {
     package static let name = SystemName("router")
     private static let user = "trivet-router"
     private static let directory = "/etc/trivet/router"
-    private static let path = "/etc/trivet/router.json"
+    static let path = "/etc/trivet/router.json"
     private static let authority = "\(directory)/ca.pem"
     private static let certificate = "\(directory)/router.pem"
     private static let key = "\(directory)/router.key"
@@ -23,10 +23,15 @@ package enum RouterSystem: System {
     package static let control = "/run/trivet-router/control.sock"
     package static let port = 3306
     private static let units = "/etc/systemd/system"
+    private static let service = "\(units)/trivet-router.service"
+    static let unit = Unit(
+        "trivet-router.service",
+        watches: [service, HostPaths.binary],
+        reloads: [path, authority, certificate]
+    )
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {
         guard let spec = design.estate.database else { return [] }
-        let service = "\(units)/trivet-router.service"
         let sockets = "\(units)/trivet-router.socket"
         let own: [Resource] = [
             .user(User(user)),
@@ -34,18 +39,18 @@ package enum RouterSystem: System {
             .file(File(authority, SealedText(design.certificates.authority))),
         ]
         return own + self.certificate(on: host, in: design) + clients(design, spec) + [
-            .file(File(path, settings(for: host, in: design, spec), mode: "0640", group: user)),
+            .file(settingsFile(for: host, in: design, spec)),
             .file(File(sockets, SealedText(socketUnit(design.estate)))),
             .file(File(service, SealedText(serviceUnit))),
             .unit(Unit("trivet-router.socket", watches: [sockets])),
-            .unit(
-                Unit(
-                    "trivet-router.service",
-                    watches: [service, HostPaths.binary],
-                    reloads: [path, authority, certificate]
-                )
-            ),
+            .unit(unit),
         ]
+    }
+
+    package static func clusterStep(in design: Design) -> (any ClusterStep)? { PasswordRetirement(design) }
+
+    static func settingsFile(for host: Host, in design: Design, _ spec: DatabaseSpec) -> File {
+        File(path, settings(for: host, in: design, spec), mode: "0640", group: user)
     }
 
     /// By it routers log in to members, and prove themselves to clients that ask for TLS.
@@ -81,7 +86,7 @@ extension RouterSystem {
         let memory = members.compactMap { design.facts[$0.name]?.memoryBytes }.min() ?? 0
         // Some connections are left for watching and for repairs.
         let share = (DatabaseSettings.connections(memory) - 30) / design.estate.hosts.count
-        let passwords =
+        var passwords =
             [NamedPassword(name: "of the watch", value: design.certificates.watch)]
             + spec.allUsers.map { NamedPassword(name: $0.password.name, value: design.password(of: $0)) }
         var settings = RouterSettings(
@@ -93,6 +98,12 @@ extension RouterSystem {
             watch: .init(user: DatabaseNames.watchUser, password: "?0?"),
             users: spec.allUsers.enumerated().map { user($1, password: "?\($0 + 1)?", spec) }
         )
+        for (index, user) in spec.allUsers.enumerated() {
+            let previous = PasswordChange(design).previousPasswords(of: user, on: host.name)
+            guard !previous.isEmpty else { continue }
+            settings.users[index].previousPasswords = previous.indices.map { "?\(passwords.count + $0)?" }
+            passwords += previous.map { NamedPassword(name: "previous \(user.password.name)", value: $0) }
+        }
         settings.control = control
         settings.tls = .init(authority: authority, certificate: certificate, key: key)
         settings.limits.backends = max(10, min(300, share))

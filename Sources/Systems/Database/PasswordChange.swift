@@ -1,0 +1,102 @@
+package import Estate
+import FoundationEssentials
+package import Planning
+
+/// Compares the estate's database passwords with those that the routers accept.
+///
+/// A router's settings keep every password that it has accepted until ``PasswordRetirement`` removes the old ones. They are the only
+/// record of a change under way, so an interrupted apply loses nothing.
+package struct PasswordChange: Sendable {
+    private let design: Design
+
+    package init(_ design: Design) { self.design = design }
+
+    private var users: [DatabaseUser] { design.estate.database?.allUsers ?? [] }
+
+    /// A new host takes them from the other hosts, because old tasks may move there.
+    func previousPasswords(of user: DatabaseUser, on host: String) -> [Secret] {
+        let all = design.routerPasswords
+        let routers = all[host].map { [$0] } ?? all.sorted { $0.key < $1.key }.map(\.value)
+        return routers.flatMap { $0[user.name] ?? [] }.reduce(into: []) { previous, password in
+            if password != design.password(of: user), !previous.contains(password) { previous.append(password) }
+        }
+    }
+
+    /// The users of whom some router accepts an old password.
+    var changingUsers: [DatabaseUser] {
+        users.filter { user in design.routerPasswords.keys.contains { !previousPasswords(of: user, on: $0).isEmpty } }
+    }
+
+    /// Refuses a partial plan that would give a stack or the members a password that a router does not know.
+    package func obstacles(to plan: Plan) -> [Failure] {
+        changingUsers.compactMap { user in
+            let password = design.password(of: user)
+            let unaware = design.routerPasswords.filter { host, accepted in
+                accepted[user.name]?.contains(password) == false
+                    && !plan.steps.contains { $0.host == host && $0.resource.name == RouterSystem.path }
+            }
+            let reachesStack = design.stacks.contains { plan.steps.deploys($0.name) && $0.uses(user.password) }
+            guard !unaware.isEmpty, reachesStack || plan.steps.changesAccount(user.name) else { return nil }
+            let hosts = unaware.keys.sorted().joined(separator: ", ")
+            return Failure(
+                .refused,
+                "the database user \(user.name) has a new password that the routers on \(hosts) do not know yet, so its logins would fail",
+                next: "run `trivet apply` for the whole estate"
+            )
+        }
+    }
+
+    package func warnings(about plan: Plan) -> [String] {
+        guard !plan.steps.contains(where: { $0.resource.name == PasswordRetirement.actionID }) else { return [] }
+        return changingUsers.map {
+            "The old password of the database user \($0.name) stays valid. "
+                + "`trivet apply` removes it once the database has the new one and every stack has finished its update."
+        }
+    }
+}
+
+extension PasswordChange {
+    /// The part of a router's settings that every release writes alike.
+    private struct Settings: Decodable {
+        struct User: Decodable {
+            enum CodingKeys: String, CodingKey {
+                case name, password
+                case previous = "previous_passwords"
+            }
+            var name: String
+            var password: String
+            var previous: [String]?
+        }
+        var users: [User]
+    }
+
+    /// Reads the value of ``Design/routerPasswords``.
+    package static func read(from hosts: any HostAccess, of estate: Estate) async -> [String: [String: [Secret]]] {
+        guard estate.database != nil else { return [:] }
+        return await hosts.each { host in
+            let text = try await hosts.run(Command("cat", [RouterSystem.path]), on: host).output
+            let users = try JSONDecoder().decode(Settings.self, from: Data(text.utf8)).users
+            return users.reduce(into: [String: [Secret]]()) { all, user in
+                all[user.name] = ([user.password] + (user.previous ?? [])).map { Secret($0) }
+            }
+        }.byHost
+    }
+}
+
+extension [Plan.Step] {
+    func deploys(_ stack: String) -> Bool { contains { $0.resource == ResourceID(kind: Stack.kind, name: stack) } }
+
+    func changesAccount(_ user: String) -> Bool {
+        let account = DatabaseGoal.Account(user, at: "%", login: .socket)
+        let id = DatabaseAction.content(.grant(account, reasons: [], resetsRights: false)).id
+        return contains { $0.system == DatabaseSystem.name && $0.resource.name == id }
+    }
+}
+
+extension Stack {
+    fileprivate func uses(_ secret: SecretReference) -> Bool {
+        ([text] + attachments.map(\.content)).flatMap(\.parts).contains { part in
+            if case .secret(secret.name, _) = part { true } else { false }
+        }
+    }
+}

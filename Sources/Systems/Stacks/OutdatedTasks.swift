@@ -1,0 +1,53 @@
+import EngineTypes
+import Estate
+import Planning
+
+/// The parts of the Swarm that may still run with earlier settings than the estate's.
+struct OutdatedTasks: Sendable, Equatable {
+    /// The stacks that stay outdated until they are deployed.
+    var stacks: [String] = []
+    /// The updates, tasks and jobs that end by themselves, each in words that follow "waiting for".
+    var ending: [String] = []
+}
+
+extension OutdatedTasks {
+    init(in swarm: SwarmListing, stacks wanted: [Stack], jobs: [Job]) {
+        self.init()
+        let deployed = Dictionary(swarm.services.map { ($0.spec.name, $0) }) { first, _ in first }
+        for stack in wanted {
+            let isOutdated = stack.services.contains { deployed["\(stack.name)_\($0.name)"]?.isBehind($0) == true }
+            if isOutdated { stacks.append(stack.name) }
+            let services = stack.services.compactMap { deployed["\(stack.name)_\($0.name)"] }
+            ending += services.filter { $0.isReplacingTasks(in: swarm) }.map { "the update of \($0.spec.name)" }
+        }
+        for job in jobs {
+            guard let run = swarm.services.first(where: { $0.spec.labels?[Labels.job] == job.name }) else { continue }
+            // A run has the settings that its service had when the run began.
+            let updated = deployed["\(job.stack)_\(job.service)"]?.updateStatus?.startedAt
+            if let updated, let started = run.created, started > updated { continue }
+            ending.append("the job \(job.name) to end")
+        }
+    }
+
+    /// Nil if no manager answers.
+    static func read(from hosts: any HostAccess, for design: Design) async -> OutdatedTasks? {
+        guard let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)),
+            let swarm = try? await SwarmListing(of: hosts.docker(on: manager))
+        else { return nil }
+        return OutdatedTasks(in: swarm, stacks: design.stacks, jobs: design.estate.jobs)
+    }
+}
+
+extension Docker.Service {
+    fileprivate func isBehind(_ wanted: Stack.Service) -> Bool {
+        spec.labels?[Labels.configuration] != wanted.configuration || updateStatus?.state == .paused
+    }
+
+    /// A task on a host that is down stays listed as running.
+    fileprivate func isReplacingTasks(in swarm: SwarmListing) -> Bool {
+        [.updating, .rollbackStarted].contains(updateStatus?.state)
+            || swarm.tasks(of: self).contains {
+                $0.state == .running && !$0.isServing && $0.node?.status?.state != .down
+            }
+    }
+}
