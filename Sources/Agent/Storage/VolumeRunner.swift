@@ -57,7 +57,9 @@ final class VolumeRunner: Service {
         let job = Job(command)
         queue.yield(job)
         // The child is ended at its own timeout; where that helps, its end is waited for.
-        try await job.done.wait(upTo: .seconds(command.timeout) + .milliseconds(300))
+        repeat {
+            try await job.done.wait(upTo: .seconds(command.timeout) + .milliseconds(300))
+        } while command.extendsOnProgress == true && job.result.withLock({ $0 == nil })
         if let result = job.result.withLock({ $0 }) { return try Self.answer(result, to: command) }
         stuck.withLock { $0[ObjectIdentifier(job)] = .now }
         // It may have ended in between: then nobody else takes it off.

@@ -4,17 +4,18 @@ internal import Synchronization
 /// Runs `body`, and throws what `onExpiry` says when it takes longer: even where it cannot be stopped, such as a child that
 /// waits in the kernel for a file system that is gone, out of the reach of signals. That is left to end by itself.
 ///
-/// - Parameter grace: for what was told to stop to do so.
+/// `grace` is the time that `body` gets to stop. `isExtended` is asked whenever `seconds` have passed, and may grant them again.
 func withHardDeadline<Value: Sendable>(
     seconds: Double,
     grace: Duration = .seconds(3),
     _ body: @escaping @Sendable () async throws -> Value,
-    onExpiry: @escaping @Sendable () -> Failure
+    onExpiry: @escaping @Sendable () -> Failure,
+    isExtended: @escaping @Sendable () async -> Bool = { false }
 ) async throws -> Value {
     let outcome = Outcome<Value>()
     let work = Task { try await body() }
     let timer = Task {
-        try await Task.sleep(for: .seconds(seconds))
+        repeat { try await Task.sleep(for: .seconds(seconds)) } while await isExtended()
         outcome.overrule(onExpiry())
         work.cancel()
         try await Task.sleep(for: grace)

@@ -33,14 +33,18 @@ package enum Shell {
     /// - Throws: ``Failure`` when it cannot be started or does not end within its timeout.
     package static func run(_ command: Command) async throws -> CommandResult {
         let seconds = TimeoutFactor.stretch(command.timeout)
+        let monitor = command.extendsOnProgress == true ? ActivityMonitor() : nil
+        let fault = monitor == nil ? "did not end within" : "made no progress for"
         return try await withHardDeadline(seconds: seconds) {
-            try await start(command)
+            try await start(command, monitor: monitor)
         } onExpiry: {
             Failure(
                 .timeout,
-                "`\(command)` did not end within \(Int(seconds)) s and was stopped",
+                "`\(command)` \(fault) \(Int(seconds)) s and was stopped",
                 next: "look at what it waits for, then run trivet again"
             )
+        } isExtended: {
+            await monitor?.hasProgressed(over: seconds) ?? false
         }
     }
 
@@ -57,7 +61,7 @@ package enum Shell {
         return result
     }
 
-    private static func start(_ command: Command) async throws -> CommandResult {
+    private static func start(_ command: Command, monitor: ActivityMonitor?) async throws -> CommandResult {
         var options = PlatformOptions()
         options.teardownSequence = [.gracefulShutDown(allowedDurationToNextStep: .seconds(2))]
         let environment = environment(of: command)
@@ -70,7 +74,9 @@ package enum Shell {
                 input: Text(text: command.input ?? ""),
                 output: .bytes(limit: limit),
                 error: .bytes(limit: limit)
-            )
+            ) { process -> Void in
+                monitor?.watch(process: process.processIdentifier.value)
+            }
             return CommandResult(
                 status: status(of: result.terminationStatus),
                 output: String(decoding: result.standardOutput, as: UTF8.self),

@@ -28,9 +28,14 @@ extension HostSession {
     }
 
     package func run(_ command: Command) async throws -> CommandResult {
-        guard case .ran(let result) = try await ask(.run(command), within: command.timeout + 10) else {
-            throw confused("run")
-        }
+        // Only the host can see a command's progress. SSH's keep-alive notices a host that is lost meanwhile.
+        let reply =
+            if command.extendsOnProgress == true {
+                try await receive(.run(command), report: { _ in }, chunk: { _ in })
+            } else {
+                try await ask(.run(command), within: command.timeout + 10)
+            }
+        guard case .ran(let result) = reply else { throw confused("run") }
         return result
     }
 

@@ -10,6 +10,8 @@ package struct Command: Sendable, Equatable, Codable {
     package var environment: [String: String]
     /// After so many seconds the program is killed.
     package var timeout: Double
+    /// Set by ``whileProgressing``.
+    package var extendsOnProgress: Bool?
 
     package init(
         _ executable: String,
@@ -23,6 +25,16 @@ package struct Command: Sendable, Equatable, Codable {
         self.input = input
         self.environment = environment
         self.timeout = timeout
+    }
+
+    /// The same command for work that grows with the data. It is killed only after a whole `timeout` without progress.
+    ///
+    /// Progress is the CPU time and the I/O of the program and its descendants. Work that a daemon does for it, such as
+    /// Docker or MariaDB, is not seen. A loop that polls looks like progress, and needs a limit of its own.
+    package var whileProgressing: Command {
+        var command = self
+        command.extendsOnProgress = true
+        return command
     }
 }
 
