@@ -1,0 +1,45 @@
+import Escaping
+
+extension BackupTarget {
+    /// The warning about a repository that is stored in the estate that it protects.
+    package static func insideWarning(_ target: String) -> String {
+        "the backups at \(target) are on the estate's own disks and would not survive the loss of the estate; "
+            + "set `backup:` to a place elsewhere, then run `trivet backup init`"
+    }
+
+    /// The name or address of the server, without a login or port.
+    fileprivate var serverName: String? {
+        switch self {
+        case .sftp(.remote(_, let host, _), _): return host
+        case .rest(let address), .s3(let address):
+            let authority = (address.bytes(after: "://") ?? address).bytes(before: "/")
+            let server = authority.bytes(after: "@") ?? authority
+            return server.bytes(after: "[")?.bytes(before: "]") ?? server.bytes(before: ":")
+        default: return nil
+        }
+    }
+}
+
+extension Estate {
+    private static let dataDirectories = ["/srv/trivet", "/var/lib/docker", "/var/lib/mysql", "/var/lib/trivet"]
+
+    /// Whether the estate file shows that the repository is in the estate's own storage, or on one of its hosts or routes.
+    /// Only the hosts can see where a symbolic link or a mount leads.
+    package var storesOwnBackups: Bool {
+        if case .directory(let path) = backup?.target {
+            let plain = "/" + Paths.components(of: path).filter { $0 != "." }.joined(separator: "/")
+            return Self.dataDirectories.contains { Paths.isWithin(plain, $0) }
+        }
+        guard let server = backup?.target.serverName?.lowercased() else { return false }
+        return ownServerNames.contains { $0.lowercased() == server }
+    }
+
+    private var ownServerNames: [String] {
+        var names = ["localhost", "127.0.0.1", "::1", network.service]
+        for host in hosts {
+            names += [host.name, host.address]
+            if case .remote(_, let server, _) = host.ssh { names.append(server) }
+        }
+        return names + stacks.flatMap(\.routes).map(\.hostName)
+    }
+}
