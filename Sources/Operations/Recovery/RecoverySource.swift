@@ -148,6 +148,7 @@ package struct RecoverySource: Sendable {
         try Self.write(access.script(login: login).reveal(), to: program, mode: 0o700)
         return try await body { words in
             Command(program, words, environment: ["RESTIC_CACHE_DIR": "\(directory)/cache"], timeout: 300)
+                .whileProgressing
         }
     }
 

@@ -18,7 +18,7 @@ extension RestorePoint {
             mv -T ".making/$3" "volumes/$3"
             """
         let arguments = [volume, snapshot, copy, CopiedFiles.handOver]
-        return Command("sh", ["-ec", script, "trivet-copy"] + arguments, timeout: 86_400)
+        return Command("sh", ["-ec", script, "trivet-copy"] + arguments, timeout: 3600).whileProgressing
     }
 
     package func changedFiles(of volume: String, since: Date) -> Command {
@@ -27,7 +27,7 @@ extension RestorePoint {
             "sh",
             ["-c", script, "\(VolumeConfig.root)/volumes/\(volume)", "\(Int(since.timeIntervalSince1970) - 1)"],
             timeout: 600
-        )
+        ).whileProgressing
     }
 
     /// MariaDB forgets the times of writes when it restarts.
