@@ -8,4 +8,6 @@ package enum BackupsAPI {
     package static let request = AgentRoute<[BackupItem], [HostBackups.Wish]>(.post, "/v1/estate/backups/wishes")
     /// Passes such requests on to a peer, because any agent may lead next.
     package static let shareRequests = AgentRoute<[HostBackups.Wish], NoContent>(.post, "/v1/backups/wishes")
+    /// Asks a peer to remove the repository locks of its dead processes.
+    package static let removeStaleLocks = AgentRoute<NoContent, NoContent>(.post, "/v1/backups/unlock")
 }

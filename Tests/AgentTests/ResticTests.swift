@@ -164,8 +164,8 @@ struct ResticTests {
         let repository = try Repository()
         defer { repository.remove() }
         try await repository.make()
-        let item = BackupItem(.database, UUID().uuidString)
-        #expect(try await repository.save(item, "seq 200000; pkill -KILL -f '^restic .*\(item)'") != 0)
+        let killSavingRestic = "kill -KILL $(pgrep -x restic -P $(ps -o ppid= -p $PPID))"
+        #expect(try await repository.save(Self.item, "seq 200000; \(killSavingRestic)") != 0)
         let locks = "\(repository.place)/locks"
         #expect(try FileManager.default.contentsOfDirectory(atPath: locks).count == 1)
         let settings = BackupSettings(BackupSpec(target: repository.access.target), estate: "tern")
@@ -229,7 +229,7 @@ struct ResticTests {
 }
 
 /// A repository in a directory of its own, and the hosts' commands against it.
-private struct Repository {
+struct Repository {
     static let isPossible =
         FileManager.default.isExecutableFile(atPath: "/usr/bin/restic")
         && FileManager.default.isWritableFile(atPath: "/run")

@@ -109,6 +109,18 @@ import Testing
         await #expect(throws: left) { _ = try await Self.follower(FakeEstate()) { true }.follow([wish]) }
     }
 
+    @Test func `a backup is not given up while an earlier job keeps a host busy`() async {
+        let item = BackupItem(.database, "forum")
+        let estate = FakeEstate {
+            $0.offers = [item]
+            $0.jobs["a"] = .init(job: .tidy, began: 1, looks: 100_000)
+        }
+        let wish = HostBackups.Wish(item: item, since: Date(timeIntervalSince1970: 100))
+        let follower = Self.follower(estate) { (estate.now.jobs["a"]?.looks ?? 0) < 99_000 }
+        let failure = await #expect(throws: Failure.self) { _ = try await follower.follow([wish]) }
+        #expect(failure?.kind == .interrupted)
+    }
+
     @Test func `a backup that nobody begins is given up after three minutes`() async {
         let item = BackupItem(.database, "forum")
         let estate = FakeEstate { $0.offers = [item] }

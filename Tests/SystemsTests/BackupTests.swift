@@ -81,11 +81,11 @@ import Testing
         #expect(schedule.next(left, now: Self.night) == [.init(host: "b", job: .save(Self.forum))])
     }
 
-    @Test func `what failed is tried again after a quarter of an hour, and at once when somebody wants it`() throws {
+    @Test func `what failed is tried again after two minutes, and at once when somebody wants it`() throws {
         let failed = try record(Self.forum, Self.night, "mariadb-dump: gone\nEND 1797560005 90")
         var estate = estate(saved: [Self.pages: Self.night], records: [failed])
-        #expect(schedule.next(estate, now: Self.night + 600).isEmpty)
-        #expect(schedule.next(estate, now: Self.night + 901).count == 1)
+        #expect(schedule.next(estate, now: Self.night + 124).isEmpty)
+        #expect(schedule.next(estate, now: Self.night + 125).count == 1)
         #expect(estate.problems(now: Self.night).first?.contains("saving db/forum failed on a") == true)
         estate.hosts[1].wishes = [.init(item: Self.forum, since: Self.night + 60)]
         #expect(schedule.next(estate, now: Self.night + 61).count == 1)

@@ -26,9 +26,14 @@ actor BackupKeeper: Service {
 
         var others: @Sendable () async -> [PeerBackups]
         var start: @Sendable (BackupJob, String) async -> Void
+        /// Asks every host to remove the locks of its dead processes.
+        var removeStaleLocks: @Sendable () async -> Void = {}
+        var repository = RepositoryReader()
+        var stores = AllStores.all
     }
 
     nonisolated let problems = NewsBoard<[String]>([])
+    nonisolated let warnings = NewsBoard<[String]>([])
     /// The newest of all that is to be saved, for the metrics.
     nonisolated let times = NewsBoard<[BackupItem: Date]>([:])
     private let runner: BackupRunner
@@ -36,6 +41,11 @@ actor BackupKeeper: Service {
     private let wake = WakeSignal()
     private var wishes: [BackupItem: Date] = [:]
     private var shelf: HostBackups.Shelf?
+    /// The operator has asked for a backup, so a failed reading of the repository is not reported until it was repeated.
+    private var retriesReading = false
+    /// The partial backups that hosts had reported when the repository was last read.
+    private var knownPartials: [BackupRecord] = []
+    private var lastLockRequest: ContinuousClock.Instant?
     private var place = ""
     private var offers: Timestamped<[BackupItem]>?
     private var inventories: [BackupItem.Kind: StoreInventory] = [:]
@@ -62,6 +72,7 @@ actor BackupKeeper: Service {
     private func forget() {
         shelf = nil
         problems.put([])
+        warnings.put([])
         times.put([:])
     }
 
@@ -69,7 +80,7 @@ actor BackupKeeper: Service {
         // With a time to come the item would be due again after each backup until then.
         for wish in new { wishes[wish.item] = min(wish.since, Date()) }
         offers?.at = .now - .seconds(3600)
-        if shelf?.problem != nil { shelf = nil }
+        if shelf?.problem != nil { retriesReading = true }
         wake.raise()
     }
 
@@ -81,7 +92,7 @@ actor BackupKeeper: Service {
             burden: (leads ? 1 : 0) + (await dependencies.isWriter() ? 2 : 0),
             records: await runner.records(),
             wishes: wishes.map { HostBackups.Wish(item: $0, since: $1) },
-            shelf: shelf,
+            shelf: retriesReading ? nil : shelf,
             changes: inventories[.database]?.changesSince
         )
     }
@@ -101,7 +112,7 @@ actor BackupKeeper: Service {
     }
 
     /// - Returns: whether something is under way, after which there may be more to do.
-    private func pass() async -> Bool {
+    func pass() async -> Bool {
         guard let settings = runner.settings() else {
             forget()
             return false
@@ -109,14 +120,21 @@ actor BackupKeeper: Service {
         if settings.target != place { shelf = nil }
         place = settings.target
         var estate = await estate()
-        if isOld {
-            shelf = await read()
+        remember(estate)
+        let partials = estate.records.filter(\.isPartial)
+        if isOld || retriesReading || !partials.allSatisfy(knownPartials.contains) {
+            shelf = await dependencies.repository.read(settings, records: estate.records, previous: shelf)
+            retriesReading = false
+            knownPartials = partials
             estate = await self.estate()
+            remember(estate)
         }
+        if estate.records.contains(where: { $0.lockWait != nil }) { await requestLockRemoval() }
         let now = Date()
         let orders = BackupSchedule(settings: settings, zone: LocalZone.offset(at: now)).next(estate, now: now)
         for order in orders { await dependencies.start(order.job, order.host) }
         problems.put(estate.problems(now: now))
+        warnings.put(estate.warnings)
         times.put(estate.items.reduce(into: [:]) { $0[$1] = estate.saved($1) })
         return !orders.isEmpty || estate.records.contains(where: \.isRunning)
     }
@@ -126,21 +144,16 @@ actor BackupKeeper: Service {
         shelf.map { Date().timeIntervalSince($0.at) > ($0.problem == nil ? 3600 : 120) } ?? true
     }
 
-    private func read() async -> HostBackups.Shelf {
-        let listing = Command(
-            BackupsSystem.program,
-            ["snapshots", "--json", "--latest", "1", "--no-lock"],
-            timeout: 120
-        )
-        // What hosts save meanwhile may be missing in the answer.
-        let begin = Date()
-        do {
-            let result = try await Shell.check(listing)
-            return HostBackups.Shelf(at: begin, snapshots: try Restic.Snapshot.list(result.output))
-        } catch {
-            let failure = Planning.Failure.of(error)
-            return HostBackups.Shelf(at: begin, snapshots: [], problem: failure.words.map(Restic.words) ?? failure.what)
-        }
+    /// A report without this host's shelf would also count backups in an earlier repository.
+    private func remember(_ estate: EstateBackups) {
+        guard estate.shelf == shelf else { return }
+        shelf?.savedSince = estate.reportedBackups
+    }
+
+    private func requestLockRemoval() async {
+        if let lastLockRequest, lastLockRequest.duration(to: .now) < .seconds(30) { return }
+        lastLockRequest = .now
+        await dependencies.removeStaleLocks()
     }
 
     /// What runs is known to managers alone. Hosts that are new have no certificates yet, or few: these must not pass for the newest
@@ -155,13 +168,13 @@ actor BackupKeeper: Service {
     private func offered() async -> [BackupItem] {
         guard let settings = runner.settings() else { return [] }
         if let offers, offers.age < .seconds(300) { return offers.value }
-        for store in AllStores.all {
+        for store in dependencies.stores {
             // Data that cannot be listed right now still exists, so the last inventory stays.
             if let inventory = await store.inventory(on: runner.storeHost, settings: settings) {
                 inventories[store.kind] = inventory
             }
         }
-        var items = AllStores.all.flatMap { inventories[$0.kind]?.items ?? [] }
+        var items = dependencies.stores.flatMap { inventories[$0.kind]?.items ?? [] }
         if hasRegistry() { items.append(BackupItem(.registry)) }
         offers = Timestamped(value: items)
         return items

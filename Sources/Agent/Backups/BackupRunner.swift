@@ -35,7 +35,7 @@ struct BackupRunner: Sendable {
         guard let settings = settings() else {
             throw Planning.Failure(.invalid, "the estate has no backups", next: "write `backup:` in the estate file")
         }
-        let command = try command(job, settings)
+        let command = BackupCommands.guarded(try command(job, settings), for: job, settings: settings)
         try FileManager.default.createDirectory(atPath: logs, withIntermediateDirectories: true)
         var words = ""
         // systemd knows the last job for a moment longer than it runs.

@@ -13,15 +13,17 @@ internal import Systems
 struct BackupsPart: AgentPart {
     let system = BackupsSystem.name
     let services: [any Service]
-    let peerOrders: Set<String> = [BackupsAPI.start.path, BackupsAPI.shareRequests.path]
+    let peerOrders: Set<String> = [
+        BackupsAPI.start.path, BackupsAPI.shareRequests.path, BackupsAPI.removeStaleLocks.path,
+    ]
     private let keeper: BackupKeeper
     private let runner: BackupRunner
+    private let lockRemover: StaleLockRemover
     private let peers: Peers
 
     init(_ context: AgentContext, volumes: VolumeFiles, isWriter: @escaping @Sendable () async -> Bool) {
         let settings = context.settings
         let peers = context.peers
-        let table = context.table
         let memo = FileMemo<BackupSettings?>()
         let runner = BackupRunner(
             host: settings.host,
@@ -33,13 +35,13 @@ struct BackupsPart: AgentPart {
             volumes: volumes,
             isAlone: peers.all.isEmpty
         )
+        let lockRemover = StaleLockRemover(runner: runner)
         let keeper = BackupKeeper(
             runner: runner,
             dependencies: BackupKeeper.Dependencies(
                 leader: context.leader,
                 isWriter: isWriter,
-                services: { await table.lastReading()?.services.count },
-
+                services: { await context.table.lastReading()?.services.count },
                 others: {
                     let answers = await peers.ask(BackupsAPI.host)
                     return answers.map { PeerBackups(name: $0.peer.name, answer: $0.value) }
@@ -52,13 +54,18 @@ struct BackupsPart: AgentPart {
                             throw failure
                         }
                     }
+                },
+                removeStaleLocks: {
+                    lockRemover.requests.raise()
+                    await peers.tell(BackupsAPI.removeStaleLocks, NoContent())
                 }
             )
         )
+        self.lockRemover = lockRemover
         self.peers = peers
         self.runner = runner
         self.keeper = keeper
-        services = [keeper]
+        services = [keeper, lockRemover]
     }
 
     func addRoutes(to router: Router<BasicRequestContext>, isForPeers: Bool) {
@@ -81,6 +88,7 @@ struct BackupsPart: AgentPart {
             }
         }
 
+        router.accept(BackupsAPI.removeStaleLocks) { [lockRemover] _ in lockRemover.requests.raise() }
         router.accept(BackupsAPI.shareRequests) { call in
             let wishes = try await call.body()
             await keeper.wish(wishes)
@@ -96,13 +104,16 @@ struct BackupsPart: AgentPart {
     }
 
     func health() async -> SystemHealth? {
-        keeper.problems.value.isEmpty ? nil : SystemHealth(problems: keeper.problems.value)
+        let problems = keeper.problems.value
+        let next = problems.isEmpty ? nil : "trivet backup    shows the state of each backup"
+        let health = SystemHealth(problems: problems, notes: keeper.warnings.value, next: next)
+        return health == SystemHealth() ? nil : health
     }
 
     func metrics(_ page: inout MetricsPage) async {
         let times = keeper.times.value.sorted { $0.key < $1.key }
-        guard !times.isEmpty else { return }
-        page.family("trivet_backup_saved_timestamp_seconds", "gauge", "When the newest backup was begun.")
+        guard !times.isEmpty || !keeper.problems.value.isEmpty else { return }
+        page.family("trivet_backup_saved_timestamp_seconds", "gauge", "When the newest complete backup was begun.")
         for (item, time) in times { page.sample([("what", "\(item)")], Int(time.timeIntervalSince1970)) }
         page.family("trivet_backup_problems", "gauge", "Backups that are late or fail.")
         page.sample([], keeper.problems.value.count)

@@ -69,7 +69,7 @@ struct UpdateStarter: Sendable {
             choice.gate = "a restore is under way"
         }
         choice.unsettled = status.unsettled
-        for item in backups?.items ?? [] {
+        for item in backups?.items ?? [] where backups?.shelf?.problem == nil {
             guard let saved = backups?.saved(item),
                 choice.now.timeIntervalSince(saved) < UpdateChoice.Timeouts.recentBackup,
                 item.store?.canReachLaterMoments(from: saved, on: backups?.hosts ?? []) == true

@@ -46,10 +46,30 @@ struct BackupStatusCommand: AsyncParsableCommand {
     func run() async throws {
         let backups = try await BackupClient(estate.context()).report()
         switch format {
-        case .json: try Listing.json(backups)
+        case .json: try Listing.json(BackupReport(backups, now: Date()))
         case .text: print(BackupText.render(backups, now: Date()))
         }
         if !backups.problems(now: Date()).isEmpty { throw EndedWith(status: ExitCode.failed.rawValue) }
+    }
+}
+
+/// The hosts' reports, and the conclusions that the text shows.
+private struct BackupReport: Encodable {
+    var hosts: [HostBackups]
+    var missing: [String: String]
+    var settings: BackupSettings?
+    var problems: [String]
+    var warnings: [String]
+    /// Item → the start of its last complete backup.
+    var saved: [String: Date]
+
+    init(_ backups: EstateBackups, now: Date) {
+        hosts = backups.hosts
+        missing = backups.missing
+        settings = backups.settings
+        problems = backups.problems(now: now)
+        warnings = backups.warnings
+        saved = backups.items.reduce(into: [:]) { $0[$1.rawValue] = backups.saved($1) }
     }
 }
 
@@ -61,7 +81,8 @@ enum BackupText {
         }
         let problems = backups.problems(now: now)
         let rows = backups.items.map { cells($0, backups, now) }
-        let lines = [first(backups, problems, now)] + problems.map { "  \(Paint.red("✗")) \(Terminal.visible($0))" }
+        var lines = [first(backups, problems, now)] + problems.map { "  \(Paint.red("✗")) \(Terminal.visible($0))" }
+        lines += backups.warnings.map { "  \(Paint.yellow("!")) \(Terminal.visible($0))" }
         let jobs = backups.records.filter { $0.isRunning && $0.job != $0.job.item.map(BackupJob.save) }
         return
             (lines + jobs.map { "  \($0.host) is \($0.job)" }
@@ -81,14 +102,21 @@ enum BackupText {
             : "\(missing) of \(times.count) are not saved yet"
     }
 
+    private static func state(of item: BackupItem, in backups: EstateBackups) -> String {
+        if let running = backups.attempts(at: item).last(where: \.isRunning) {
+            return running.lockWait == nil ? running.percent : "waiting"
+        }
+        if let failure = backups.failure(of: item) { return failure.isPartial ? "partial" : "failed" }
+        return backups.partials(of: item).isEmpty ? "" : "partial"
+    }
+
     private static func cells(_ item: BackupItem, _ backups: EstateBackups, _ now: Date) -> [String] {
         func age(_ time: Date) -> String { "\(Age.text(max(0, Int(now.timeIntervalSince(time))))) ago" }
         let proof = backups.proof(of: item)
-        let last = backups.records.filter { $0.job == .save(item) }.max { $0.began < $1.began }
-        let state = last?.isRunning == true ? last?.percent ?? "" : last?.problem == nil ? "" : "failed"
+        let last = backups.attempts(at: item).last
         return [
             "\(item)", backups.saved(item).map(age) ?? "never",
-            proof.map { $0.problem == nil ? age($0.began) : "failed" } ?? "", state,
+            proof.map { $0.problem == nil ? age($0.began) : "failed" } ?? "", state(of: item, in: backups),
             last?.read.map(ByteCount.text) ?? "", last?.added.map(ByteCount.text) ?? "",
             last?.host ?? "",
         ]
@@ -132,8 +160,9 @@ struct BackupListCommand: AsyncParsableCommand {
         var time: Date
         var what: String
         var id: String
+        var partial: Bool
         static let columns = ["BEGUN", "WHAT", "ID"]
-        var cells: [String] { [time.ISO8601Format(), what, id] }
+        var cells: [String] { [time.ISO8601Format(), what, partial ? "\(id) (partial)" : id] }
     }
 
     @OptionGroup var estate: EstateOption
@@ -141,11 +170,19 @@ struct BackupListCommand: AsyncParsableCommand {
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
     func run() async throws {
-        let snapshots = try await BackupClient(estate.context()).snapshots()
+        let catalog = try await BackupClient(estate.context()).catalog()
+        let snapshots = catalog.backups
         let items = Set(snapshots.flatMap(\.tags).compactMap(BackupItem.init)).sorted()
         let meant = try what.map { try BackupClient(estate.context()).find($0, among: items).map(\.rawValue) }
         let shown = snapshots.filter { snapshot in meant?.contains { snapshot.tags.contains($0) } ?? true }
-        let rows = shown.map { Row(time: $0.time, what: $0.tags.joined(separator: " "), id: String($0.id.prefix(8))) }
+        let rows = shown.map {
+            Row(
+                time: $0.time,
+                what: $0.tags.joined(separator: " "),
+                id: String($0.id.prefix(8)),
+                partial: catalog.isPartial($0)
+            )
+        }
         try Listing.print(rows, as: format)
     }
 }

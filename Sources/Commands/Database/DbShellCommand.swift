@@ -62,7 +62,8 @@ struct DbDumpCommand: AsyncParsableCommand {
         commandName: "dump",
         abstract: "Write a database as SQL to standard output, as it was at one moment.",
         discussion: """
-            Comes from a member that is not written to where there is one; nobody waits for it.
+            Comes from a member that is not written to where there is one; nobody waits for it. A view that no longer
+            works is left out, and a warning names it.
 
             EXAMPLES
               trivet db dump forum > forum.sql
@@ -80,8 +81,7 @@ struct DbDumpCommand: AsyncParsableCommand {
             // A server has more than the estate names, such as what was restored.
             if let refusal = Self.refusal(of: database, among: try await client.contents(on: host)) { throw refusal }
         }
-        let options = ["--no-defaults", "--socket=\(DatabaseNames.socket)"] + DatabaseLoad.dumping + [database]
-        let script = Command("mariadb-dump", options).description
+        let script = DatabaseDump.command(database).description
         try Successor.become(client.workspace.connector.command(for: host, script: "exec \(script)"))
     }
 }

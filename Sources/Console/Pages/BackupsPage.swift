@@ -15,7 +15,9 @@ struct BackupsPage: Page {
                 <p>Write <code>backup: sftp:box@backup.example:/trivet</code> in the estate file, then <code>trivet backup init</code>.</p>
                 """
         }
-        let problems = backups.problems(now: now).map { "<li>\(Words.bad($0))</li>" as HTML }
+        let problems =
+            backups.problems(now: now).map { "<li>\(Words.bad($0))</li>" as HTML }
+            + backups.warnings.map { "<li>\(Words.warning($0))</li>" as HTML }
         return """
             <h1>Backups</h1>
             \(problems.isEmpty ? "" : "<ul class=\"todo\">\(problems)</ul>" as HTML)

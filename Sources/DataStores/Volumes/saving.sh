@@ -21,10 +21,22 @@ need_room() {
     [ $((size + size / 10)) -lt "$(df --output=avail -B1 "$aside" | tail -n 1)" ] || exit 92
 }
 
+# back_up PLACE FOLDER OPTIONS…: saves FOLDER of the current directory, which shows PLACE of the root. If the repository
+# lies in there, its contents are left out. It may be the top of a volume, so each of its parts is named.
+back_up() {
+    within=$1 folder=$2
+    shift 2
+    case ${TRIVET_REPOSITORY-}/ in "$within"/*)
+        pattern=$(printf %s "$PWD/$folder${TRIVET_REPOSITORY#"$within"}" | sed 's/[][*?\]/\\&/g')
+        for part in config data index keys locks snapshots; do set -- "$@" --exclude "$pattern/$part"; done ;;
+    esac
+    exec "$restic" backup --json "$@" -- "$folder"
+}
+
 # save_directory NAME HOST TAG
 save_directory() {
     [ -d "volumes/$1" ] || exit 84
-    cd volumes && exec "$restic" backup --json --host "$2" --tag "$3" -- "$1"
+    cd volumes && back_up "volumes/$1" "$1" --host "$2" --tag "$3"
 }
 
 # save_snapshot NAME HOST TAG: all files are of one moment. Each backup has a snapshot of its own, since another host may have been
@@ -40,7 +52,7 @@ save_snapshot() {
     done
     mkdir "$own$now" || exit 1
     mkdir -p -m 700 "$saved/backup" && mount --bind "$own$now" "$saved/backup" &&
-        (cd "$saved" && exec "$restic" backup --json --host "$2" --tag "$3" backup)
+        (cd "$saved" && back_up "volumes/$1" backup --host "$2" --tag "$3")
     status=$?
     umount "$saved/backup"
     rmdir "$own$now"
@@ -51,7 +63,7 @@ save_snapshot() {
 save_registry() {
     find_registry
     [ -d $place/docker ] || exit 84
-    exec "$restic" backup --json --host "$1" --tag "$2" --exclude _uploads $place
+    back_up registry $place --host "$1" --tag "$2" --exclude _uploads
 }
 
 # restore_volume NAME SNAPSHOT FOLDER PATH INTO DIRECTORY: made aside, and swapped in when all of it is there.

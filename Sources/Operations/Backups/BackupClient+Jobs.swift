@@ -1,4 +1,5 @@
 import Estate
+import FoundationEssentials
 import Planning
 import Systems
 
@@ -11,12 +12,10 @@ extension BackupClient {
         let items = what.isEmpty ? known.items : try what.flatMap { try find($0, among: known.items) }
         let wishes = try await wish(items)
         let saved = try await follow(known.hosts.map(\.host)) { follower, _ in try await follower.follow(wishes) }
+        if let warning = known.placeWarning { say("warning: \(warning)") }
+        for record in saved.records { sayWarnings(of: record) }
         let failures =
-            saved.records.compactMap { record in
-                record.problem.map {
-                    Failure(.refused, "\(record.job) failed", host: record.host, words: $0, next: "trivet backup")
-                }
-            }
+            saved.records.compactMap { Self.failure(of: $0, before: known) }
             + saved.gone.map {
                 Failure(.refused, "no host can save \($0) now", next: "`trivet status` tells what is wrong")
             }
@@ -33,10 +32,29 @@ extension BackupClient {
         for item in try what.flatMap({ try find($0, among: known) }) {
             let record = try await perform(.prove(item, rows: backups.proof(of: item)?.rows))
             try record.check()
+            sayWarnings(of: record)
             say("\(item): \(record.words.split(separator: "\n").last ?? "")")
         }
         guard what.isEmpty else { return }
         try await perform(.check(part: Int.random(in: 0..<30))).check()
         say("the repository is whole, as far as it was read")
+    }
+
+    private func sayWarnings(of record: BackupRecord) {
+        for warning in record.warnings ?? [] { say("warning: \(record.job): \(warning)".visible) }
+    }
+
+    private static func failure(of record: BackupRecord, before known: EstateBackups) -> Failure? {
+        guard let problem = record.problem, let item = record.job.item else { return nil }
+        // Until the repository has been read, a missing backup means nothing.
+        let isKnown = known.shelf != nil || known.saved(item) != nil
+        let lastGood = isKnown ? "; \(known.lastGoodBackup(of: item, now: Date()))" : ""
+        return Failure(
+            .refused,
+            "\(record.job) failed\(lastGood)",
+            host: record.host,
+            words: problem,
+            next: "trivet backup"
+        )
     }
 }

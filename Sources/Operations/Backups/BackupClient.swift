@@ -78,11 +78,18 @@ package struct BackupClient: Workflow {
         }
     }
 
-    /// All that the repository has, the newest first.
-    package func snapshots() async throws -> [Restic.Snapshot] {
+    /// The complete backups, the newest first.
+    package func snapshots() async throws -> [Restic.Snapshot] { BackupCatalog(try await listSnapshots()).complete }
+
+    /// All backups, including partial ones.
+    package func catalog() async throws -> BackupCatalog {
+        let snapshots = try await listSnapshots()
+        return BackupCatalog(snapshots, records: (try? await report())?.records ?? [])
+    }
+
+    private func listSnapshots() async throws -> [Restic.Snapshot] {
         do {
-            let list = Command(BackupsSystem.program, ["snapshots", "--json", "--no-lock"], timeout: 120)
-            return try Restic.Snapshot.list(try await run(list).output)
+            return try Restic.Snapshot.list(try await run(BackupCommands.listSnapshots()).output)
         } catch let failure as Failure where failure.kind == .failed {
             // restic is not there, with which the hosts would save.
             throw try missing()

@@ -35,7 +35,8 @@ package struct BackupFollower: Sendable {
             guard !isStopping() else { throw Self.left("\(host), which is \(job)") }
             guard let record = try await record(of: job, on: host), record.began != before else { return .waiting(nil) }
             guard record.isRunning else { return .done(record) }
-            progress("\(host) is \(job)\(record.share == nil ? "" : ", \(record.percent)")")
+            let hasState = record.share != nil || record.lockWait != nil
+            progress("\(host) is \(job)\(hasState ? ", \(record.state)" : "")")
             return .waiting(nil, isMoving: true)
         }
     }
@@ -104,17 +105,17 @@ extension BackupFollower {
                 return .waiting(nil, isMoving: true)
             }
             if let refusal = now.refusal { throw refusal }
-            let begun = now.records.filter { record in
-                wishes.contains { record.job == .save($0.item) && record.began >= $0.since }
-            }
+            // A failed backup is retried on other hosts, and only its latest attempt counts.
+            let begun = wishes.compactMap { wish in now.attempts(at: wish.item).last { $0.began >= wish.since } }
             let gone = wishes.map(\.item).filter { item in
                 !now.items.contains(item) && !begun.contains { $0.job == .save(item) }
             }
             let ended = begun.filter { !$0.isRunning }
             guard ended.count + gone.count < wishes.count else { return .done(Saved(records: ended, gone: gone)) }
-            let running = begun.filter(\.isRunning).map { "\($0.job) \($0.percent)" }
+            let running = now.records.filter(\.isRunning).map { "\($0.job) \($0.state)" }
             progress((["\(ended.count) of \(wishes.count) are saved"] + running).joined(separator: ", "))
-            return .waiting(nil, isMoving: now.records.contains { $0.began >= first.since })
+            // An earlier job may keep the hosts busy for hours.
+            return .waiting(nil, isMoving: now.records.contains { $0.isRunning || $0.began >= first.since })
         } late: { _ in
             throw Failure(
                 .timeout,
@@ -144,6 +145,9 @@ extension EstateBackups {
 extension BackupRecord {
     /// How far it is.
     package var percent: String { "\(Int(clamping: (share ?? 0) * 100)) %" }
+
+    /// The lock for which it waits, or else how far it is.
+    fileprivate var state: String { lockWait?.visible ?? percent }
 
     /// - Throws: ``Failure`` where the job did not end well.
     package func check(next: String? = nil) throws {

@@ -1,4 +1,5 @@
 import DataStores
+import EngineTypes
 import Estate
 import FoundationEssentials
 package import Planning
@@ -64,6 +65,13 @@ package struct Restorer: Sendable {
         let what = [restore.table, restore.path].compactMap { $0.map { "\($0) of " } }.joined() + "\(restore.item)"
         let place = restore.isInPlace == true ? " in its place; what was there is" : " as"
         await report("\(what) is restored\(restore.into.isEmpty ? "" : "\(place) \(restore.into)")\(time)")
+        guard let warnings = record.warnings else { return }
+        for warning in warnings { await report("warning: \(restore.item): \(warning)".visible) }
+        let dump = Command(
+            BackupsSystem.program,
+            ["dump", String(restore.snapshot.id.prefix(8)), "/\(restore.snapshot.folder)"]
+        )
+        await report("The definitions are in the backup: trivet host shell \(host) -- \(dump)".visible)
     }
 
     private static func taken(_ restore: BackupRestore, on host: String) -> Failure {

@@ -48,13 +48,15 @@ package struct BackupRestoring: Workflow {
     private var backups: BackupClient { BackupClient(context) }
 
     package func run() async throws {
-        let restores = try await choose()
+        let catalog = try await backups.catalog()
+        let restores = try await choose(from: catalog)
         guard let first = restores.first else {
             throw Failure(.invalid, "there is no backup of that time", next: "`trivet backup list` shows all")
         }
         for restore in restores { try restore.item.store?.check(restore) }
         let replacer = replace ? try replacer(for: first) : nil
         for restore in restores { say("  + \(Self.plan(restore))") }
+        for warning in restores.compactMap(catalog.warning) { say("  ! \(warning)") }
         if let replacer { say("  ~ \(replacer.plan)") }
         try dialogue.agree("Restore it?", otherwise: "nothing was restored")
         try await backups.restore(restores, skipsPresent: what == nil)
@@ -65,8 +67,8 @@ package struct BackupRestoring: Workflow {
         try await replacer?.run()
     }
 
-    private func choose() async throws -> [BackupRestore] {
-        let snapshots = try await backups.snapshots().filter { $0.time <= moment?.time ?? .distantFuture }
+    private func choose(from catalog: BackupCatalog) async throws -> [BackupRestore] {
+        let snapshots = catalog.backups.filter { $0.time <= moment?.time ?? .distantFuture }
         var newest: [BackupItem: Restic.Snapshot] = [:]
         for snapshot in snapshots {
             for item in snapshot.tags.compactMap(BackupItem.init) where newest[item] == nil { newest[item] = snapshot }

@@ -36,6 +36,7 @@ package struct BackupSetup: Workflow {
                     + logins.map { "      \($0)" }.joined(separator: "\n")
             )
         }
+        if known.storesOwnBackups { say("warning: \(BackupTarget.insideWarning("\(target)"))") }
         say(
             "The hosts save at \(target) from now on. Next: `trivet backup run`, then print `trivet backup sheet`."
         )

@@ -33,7 +33,7 @@ package struct BackupTidying: Workflow {
             try await client.admit(line)
             try await source.tidy(BackupSettings(spec, estate: known.name), removing: chosen, line)
         } else if !chosen.isEmpty {
-            try await client.run(Command(BackupsSystem.program, ["forget"] + chosen, timeout: 300))
+            try await client.run(Command(BackupsSystem.program, ["forget"] + chosen, timeout: 300).whileProgressing)
         }
         // Where hosts may not remove anything they see for themselves that nothing is left.
         try await client.perform(.tidy).check()
@@ -43,7 +43,7 @@ package struct BackupTidying: Workflow {
     /// Their whole IDs, once somebody has agreed.
     private func choose(_ client: BackupClient) async throws -> [String] {
         guard !ids.isEmpty else { return [] }
-        let all = try await client.snapshots()
+        let all = try await client.catalog().backups
         let chosen = try ids.map { id in
             guard id.count >= 8, let one = all.first(where: { $0.id.hasPrefix(id) }) else {
                 throw Failure(.invalid, "there is no backup `\(id)`", next: "`trivet backup list` shows all")

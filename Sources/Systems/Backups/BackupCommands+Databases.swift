@@ -37,6 +37,7 @@ extension BackupCommands {
                 "MARK": DatabaseLoad.mark,
                 "UNTIL": restore.until.map { "\(Int($0.timeIntervalSince1970))" } ?? "",
                 "SINCE": "\(Int(restore.snapshot.time.timeIntervalSince1970))",
+                "NAME": origin,
                 "ONLY": "\(pattern).%",
                 "TABLE": restore.table ?? "",
                 "TABLE_QUESTION": restore.table.map(question) ?? "",
@@ -75,7 +76,7 @@ extension BackupCommands {
     private static func load(_ name: String, _ login: [String]) -> String {
         let options =
             ["--no-defaults"] + login + ["--binary-mode", "--local-infile=0", "--max-allowed-packet=256M", name]
-        return DatabaseLoad.script(.plain, into: Command("mariadb", options))
+        return DatabaseLoad.backupScript(into: Command("mariadb", options))
     }
 
     private static func question(of table: String) -> String {

@@ -27,7 +27,9 @@ package enum BackupCommands {
     }
 
     package static let restic = BackupsSystem.program
-    private static let file = ShellFile(PackageResources.backups_sh)
+    private static let file = ShellFile(
+        PackageResources.repository_sh + PackageResources.dump_sh + PackageResources.backups_sh
+    )
 
     static func call(
         _ function: String,
@@ -106,8 +108,8 @@ package enum BackupCommands {
 
     package static func saveDatabase(_ name: String, estate: String) -> Command {
         // With its place among the changes, from which it can be carried forward.
-        let options = DatabaseLoad.dumping + ["--master-data=2", "--gtid", "--", name]
-        return saveDump(BackupItem(.database, name), estate, dump + options, by: "save_database")
+        let arguments = DatabaseDump.arguments(name, options: ["--skip-dump-date", "--master-data=2", "--gtid"])
+        return saveDump(BackupItem(.database, name), estate, [DatabaseDump.function] + arguments, by: "save_database")
     }
 
     package static func saveUsers(estate: String) -> Command {

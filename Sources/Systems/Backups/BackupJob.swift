@@ -89,6 +89,10 @@ package struct BackupRecord: Sendable, Equatable, Codable {
     package var added: Int?
     /// The last lines of the programs.
     package var words: String
+    /// Things that the job left out without failing, such as a broken view.
+    package var warnings: [String]?
+    /// Set while the job waits for a lock of the repository: "waiting for lock 7308b3b5 of process 19250 on merlin, …".
+    package var lockWait: String?
 
     /// The number of rows in a database that was restored as a test.
     package var rows: Int? {
@@ -101,6 +105,9 @@ package struct BackupRecord: Sendable, Equatable, Codable {
     /// Follows the row count in a log. It is part of the log's format: `backups.sh` writes it, and stored logs and
     /// records from other agents have no other field for the count.
     private static let rowCountMarker = " rows restored"
+    private static let warningPrefix = "warning: "
+    private static let lockPrefix = "lock: "
+    private static let mostWarnings = 20
 
     /// - Parameter isAlive: whether a job runs on the host now; a log without an end is of that one, or was cut off.
     package init?(log: String, host: String, isAlive: Bool) {
@@ -118,9 +125,15 @@ package struct BackupRecord: Sendable, Equatable, Codable {
             status = Int(tail[2])
         }
         isRunning = ended == nil && isAlive
+        warnings = Self.warnings(in: lines)
+        if isRunning, let last = lines.last(where: { $0.hasPrefix(Self.lockPrefix) }) {
+            let state = String(last.dropFirst(Self.lockPrefix.count))
+            lockWait = state.hasPrefix("waiting") ? state : nil
+        }
+        let output = lines.dropFirst().filter { !$0.hasPrefix(Self.warningPrefix) && !$0.hasPrefix(Self.lockPrefix) }
         var said: [String] = []
         // Those before tell of earlier moments.
-        for line in lines.dropFirst().suffix(12) where !line.hasPrefix("\(Self.end) ") {
+        for line in output.suffix(12) where !line.hasPrefix("\(Self.end) ") {
             guard let message = Restic.Message(line) else {
                 said.append(String(line))
                 continue
@@ -133,13 +146,19 @@ package struct BackupRecord: Sendable, Equatable, Codable {
         words = said.suffix(6).joined(separator: "\n")
     }
 
+    private static func warnings(in lines: [Substring]) -> [String]? {
+        let all = lines.filter { $0.hasPrefix(warningPrefix) }.map { String($0.dropFirst(warningPrefix.count)) }
+        guard all.count > mostWarnings else { return all.isEmpty ? nil : all }
+        return Array(all.prefix(mostWarnings)) + ["there are \(all.count - mostWarnings) more warnings"]
+    }
+
     var wasInterrupted: Bool { !isRunning && status == nil }
 
     /// What went wrong, in the engine's own words; nil while it runs and when all went well.
     package var problem: String? {
         guard !isRunning, status != 0 else { return nil }
         // Files that go while others are read are no news; restic 0.14 tells of them.
-        if status == 3, !words.isEmpty,
+        if status == Self.partialStatus, !words.isEmpty,
             words.split(separator: "\n").allSatisfy({ $0.hasSuffix("no such file or directory") })
         {
             return nil
@@ -159,8 +178,7 @@ package struct BackupRecord: Sendable, Equatable, Codable {
             case BackupCommands.Status.ahead:
                 "a backup there is of a time to come, and beside it all others would count as old: `trivet backup list` shows it, `trivet backup tidy ID` removes it"
             case BackupCommands.Status.behind: "the host's member of the database is not synced"
-            // A snapshot was made all the same.
-            case 3: "some files could not be read"
+            case Self.partialStatus: "some files could not be read"
             default: words.isEmpty ? "it ended with status \(status)" : ""
             }
         return [own, words].filter { !$0.isEmpty }.joined(separator: "\n")

@@ -26,6 +26,10 @@ package struct BackupSchedule: Sendable {
     private static let begin = 2.5 * 3600
     /// After a failure, so that a target that is away is not asked all the time.
     private static let pause = 900.0
+    /// After a failure, if another host has not tried yet. It is short enough to succeed before the alert is sent.
+    private static let handOverPause = 120.0
+    /// A file may stay unreadable, and each partial backup reads the whole volume again. The pause doubles so many times.
+    private static let mostDoublings = 5
     /// After a host that died in the middle: sooner than anybody's phone tells of it.
     private static let rest = 240.0
     /// New hosts restore before they do anything else with a repository that may be large.
@@ -41,12 +45,38 @@ package struct BackupSchedule: Sendable {
 
     package func isDue(_ item: BackupItem, in estate: EstateBackups, now: Date) -> Bool {
         let saved = estate.saved(item)
-        let tried = estate.records.filter { $0.job == .save(item) }.map(\.began).max()
+        let tried = estate.attempts(at: item).last?.began
         if let wanted = estate.wanted[item], (saved ?? .distantPast) < wanted, (tried ?? .distantPast) < wanted {
             return true
         }
+        if let retry = retryTime(of: item, in: estate) { return now >= retry }
+        // A backup that succeeded but is not in the repository must not be repeated without a pause.
         if let tried, (saved ?? .distantPast) < tried, now.timeIntervalSince(tried) < Self.pause { return false }
         return saved.map { $0 < slot(item, now: now) } ?? true
+    }
+
+    /// When a failed or partial backup is tried again. The pause starts at its end, which leaves time for maintenance.
+    private func retryTime(of item: BackupItem, in estate: EstateBackups) -> Date? {
+        let failures = estate.failures(of: item)
+        let partials = estate.partials(of: item)
+        guard let last = (failures.map(\.lastMoment) + partials).max() else { return nil }
+        let able = estate.hosts.filter { $0.offers.contains(item) }
+        if able.contains(where: { host in !failures.contains { $0.host == host.host } }) {
+            return last + Self.handOverPause
+        }
+        let doublings = min(Self.mostDoublings, max(0, partials.count - able.count))
+        return last + min(Self.pause * Double(1 << doublings), Double(settings.every(item)))
+    }
+
+    /// The hosts with the least to do among those that have not failed at the item. If all have, they take turns.
+    private func preferredHosts(for item: BackupItem, in estate: EstateBackups) -> [String] {
+        let able = estate.hosts.filter { $0.offers.contains(item) }
+        let failed = estate.failures(of: item).map(\.host)
+        let untried = able.filter { !failed.contains($0.host) }
+        guard let least = untried.map(\.burden).min() else {
+            return Array(failed.filter { name in able.contains { $0.host == name } }.prefix(1))
+        }
+        return untried.filter { $0.burden == least }.map(\.host)
     }
 
     /// Nobody is late who is not two hours behind.
@@ -66,13 +96,13 @@ package struct BackupSchedule: Sendable {
         let running = Set(estate.records.filter(\.isRunning).compactMap(\.job.item))
         var orders: [Order] = []
         let due = estate.items.filter { !running.contains($0) && isDue($0, in: estate, now: now) }
-        for item in due.sorted(by: { (estate.saved($0) ?? .distantPast, $0) < (estate.saved($1) ?? .distantPast, $1) })
-        {
-            let able = estate.hosts.filter { $0.offers.contains(item) }
-            let least = able.map(\.burden).min()
-            guard let host = able.first(where: { $0.burden == least && !busy.contains($0.host) }) else { continue }
-            busy.insert(host.host)
-            orders.append(Order(host: host.host, job: .save(item)))
+        let ages = due.map { (saved: estate.saved($0) ?? .distantPast, item: $0) }
+        for (_, item) in ages.sorted(by: { ($0.saved, $0.item) < ($1.saved, $1.item) }) {
+            guard let host = preferredHosts(for: item, in: estate).first(where: { !busy.contains($0) }) else {
+                continue
+            }
+            busy.insert(host)
+            orders.append(Order(host: host, job: .save(item)))
         }
         guard due.isEmpty, busy.isEmpty, let job = chore(estate, now: now) else { return orders }
         let able = estate.hosts.filter { host in job.item.map(host.offers.contains) ?? true }

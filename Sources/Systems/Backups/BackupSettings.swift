@@ -11,8 +11,11 @@ package struct BackupSettings: Sendable, Equatable, Codable {
     package var without: [String]
     package var appendOnly: Bool
     package var drill: Int?
+    /// True if the estate file shows that the estate stores its own backups, and nil otherwise.
+    package var isInsideEstate: Bool?
 
-    package init(_ spec: BackupSpec, estate: String) {
+    package init(_ spec: BackupSpec, estate: String, isInsideEstate: Bool = false) {
+        self.isInsideEstate = isInsideEstate ? true : nil
         self.estate = estate
         target = "\(spec.target)"
         every = spec.every
@@ -28,6 +31,9 @@ package struct BackupSettings: Sendable, Equatable, Codable {
         guard let settings = try? JSONDecoder().decode(BackupSettings.self, from: Data(text.utf8)) else { return nil }
         self = settings
     }
+
+    /// The repository's path, or nil if it is on a server.
+    package var directory: String? { if case .directory(let path) = BackupTarget(target) { path } else { nil } }
 
     package func every(_ item: BackupItem) -> Int { item.kind == .database ? databaseEvery : every }
 

@@ -15,8 +15,9 @@ package enum BackupsSystem: System {
     package static func resources(for host: Host, in design: Design) -> [Resource] {
         guard let spec = design.estate.backup else { return [] }
         let access = ResticAccess(directory: directory, target: spec.target, appendOnly: spec.appendOnly)
+        let values = BackupSettings(spec, estate: design.estate.name, isInsideEstate: design.estate.storesOwnBackups)
         var files = [
-            File(settings, SealedText(BackupSettings(spec, estate: design.estate.name).text)),
+            File(settings, SealedText(values.text)),
             File(
                 access.password,
                 SealedText(secret: "the repository's password", design.certificates.backup),

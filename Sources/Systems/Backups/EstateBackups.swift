@@ -6,10 +6,15 @@ package struct HostBackups: Sendable, Equatable, Codable {
     /// What the repository has, as the leading agent saw it last.
     package struct Shelf: Sendable, Equatable, Codable {
         package var at: Date
-        /// The newest of each thing.
+        /// The newest of each item back to its last complete one, and the marks of partial backups.
         package var snapshots: [Restic.Snapshot]
         /// Why it could not be read.
         package var problem: String?
+        /// Item → the start of a complete backup that a host has reported since. A host's record is replaced by its next
+        /// attempt, and is unavailable while the host is down.
+        package var savedSince: [String: Date]?
+        /// True if the repository is a directory on the file system of the volumes or of the host.
+        package var isOnOwnDisks: Bool?
 
         package init(at: Date, snapshots: [Restic.Snapshot], problem: String? = nil) {
             self.at = at
@@ -91,24 +96,46 @@ package struct EstateBackups: Sendable, Equatable, Codable {
 
     package static let setup = "trivet backup init"
 
-    package func snapshot(of item: BackupItem) -> Restic.Snapshot? {
-        shelf?.snapshots.filter { $0.tags.contains("\(item)") }.max { $0.time < $1.time }
+    private func catalog(of item: BackupItem) -> BackupCatalog {
+        BackupCatalog(shelf?.snapshots ?? [], of: item, records: attempts(at: item))
     }
 
-    /// When its newest backup was begun. A host knows of its own before the repository is read again; after that the repository
-    /// counts alone.
+    /// Each host's last attempt to save the item, the oldest first.
+    package func attempts(at item: BackupItem) -> [BackupRecord] {
+        hosts.flatMap { host in host.records.filter { $0.job == .save(item) } }.sorted { $0.began < $1.began }
+    }
+
+    /// When the item's last complete backup began.
     package func saved(_ item: BackupItem) -> Date? {
-        let read = shelf?.at.addingTimeInterval(-1) ?? .distantPast
-        let own = records.filter { record in
-            record.job == .save(item) && [0, 3].contains(record.status) && (record.ended ?? record.began) >= read
-        }.map(\.began)
-        return (own + [snapshot(of: item)?.time].compactMap(\.self)).max()
+        [reported(item), catalog(of: item).lastComplete(of: item)?.time].compactMap(\.self).max()
     }
 
-    /// The last try, where it came to nothing.
-    package func failure(of item: BackupItem) -> BackupRecord? {
-        let last = records.filter { $0.job == .save(item) }.max { $0.began < $1.began }
-        return last?.problem == nil ? nil : last
+    /// The hosts' reports count until the repository is read again, because they may be about an earlier repository.
+    private func reported(_ item: BackupItem) -> Date? {
+        let read = (shelf?.problem == nil ? shelf?.at.addingTimeInterval(-1) : nil) ?? .distantPast
+        let own = attempts(at: item).last { $0.isComplete && $0.lastMoment >= read }
+        return [own?.began, shelf?.savedSince?[item.rawValue]].compactMap(\.self).max()
+    }
+
+    /// The next value of the shelf's `savedSince`.
+    package var reportedBackups: [String: Date] {
+        items.reduce(into: shelf?.savedSince ?? [:]) { $0[$1.rawValue] = reported($1) }
+    }
+
+    /// The failed and partial attempts since the item's last complete backup, the oldest first.
+    func failures(of item: BackupItem) -> [BackupRecord] {
+        let attempts = attempts(at: item)
+        guard attempts.contains(where: { $0.problem != nil }) else { return [] }
+        let good = [saved(item), attempts.last(where: \.isComplete)?.began].compactMap(\.self).max() ?? .distantPast
+        return attempts.filter { $0.problem != nil && ($0.began >= good || $0.lastMoment > good) }
+    }
+
+    /// The last attempt, unless a complete backup followed it.
+    package func failure(of item: BackupItem) -> BackupRecord? { failures(of: item).last }
+
+    /// The times of the partial backups in the repository since the item's last complete one, the newest first.
+    package func partials(of item: BackupItem) -> [Date] {
+        catalog(of: item).recentPartials(of: item).map(\.time).filter { $0 > reported(item) ?? .distantPast }
     }
 
     /// The last time that it was restored to try it.
@@ -117,41 +144,4 @@ package struct EstateBackups: Sendable, Equatable, Codable {
     }
 
     package func running(_ item: BackupItem) -> BackupRecord? { records.first { $0.isRunning && $0.job.item == item } }
-
-    /// One sentence each.
-    package func problems(now: Date) -> [String] {
-        guard let settings else { return [] }
-        if awaitsSetup { return ["backups are not set up yet: `\(Self.setup)` does it"] }
-        if let problem = shelf?.problem {
-            let words = problem.split(separator: "\n").last ?? ""
-            return ["the backups at \(settings.target) cannot be read, see `trivet backup init`: \(words)"]
-        }
-        let schedule = BackupSchedule(settings: settings)
-        let items = items.compactMap { item -> String? in
-            if let failure = failure(of: item), running(item) == nil {
-                return "saving \(item) failed on \(failure.host): \(failure.problem?.split(separator: "\n").last ?? "")"
-            }
-            if let problem = proof(of: item)?.problem {
-                return "the backup of \(item) could not be restored: \(problem.split(separator: "\n").last ?? "")"
-            }
-            return schedule.isLate(item, in: self, now: now)
-                ? "\(item) was last saved \(Self.days(saved(item), now))" : nil
-        }
-        let chores = [records.filter { $0.job == .tidy }, records.filter(\.isCheck)].compactMap { records in
-            records.max { $0.began < $1.began }.flatMap { last in
-                last.problem.map { "\(last.job) failed on \(last.host): \($0.split(separator: "\n").last ?? "")" }
-            }
-        }
-        return items + chores
-    }
-
-    private static func days(_ time: Date?, _ now: Date) -> String {
-        let hours = time.map { Int(now.timeIntervalSince($0) / 3600) } ?? 0
-        return hours < 72 ? "\(hours) h ago" : "\(hours / 24) days ago"
-    }
-}
-
-extension BackupRecord {
-    var isProof: Bool { if case .prove = job { true } else { false } }
-    var isCheck: Bool { if case .check = job { true } else { false } }
 }

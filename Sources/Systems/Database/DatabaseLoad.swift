@@ -36,6 +36,11 @@ package enum DatabaseLoad {
         script(reading: form == .plain ? "plain" : form.rawValue, into: client, ["MARK": mark])
     }
 
+    /// Loads a backup. A view or a trigger that refers to something missing is skipped with a warning.
+    package static func backupScript(into client: Command) -> String {
+        script(reading: "plain", into: client, ["MARK": mark, "IS_BACKUP": "yes"])
+    }
+
     /// The dump of another server goes straight into the client. The first line of the input is the password there; the
     /// rest lasts for as long as somebody wants it.
     package static func script(from source: DatabaseSource, into client: Command) -> String {

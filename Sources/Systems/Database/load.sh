@@ -12,26 +12,71 @@ load() {
     work=$(mktemp -d /run/trivet-load.XXXXXX) || exit
     trap 'rm -rf "$work"' EXIT
     mkfifo "$work/in"
-    "$@" < "$work/in" &
-    client=$!
+    if [ -z "$IS_BACKUP" ]; then
+        "$@" < "$work/in" &
+        client=$!
+    else
+        mkfifo "$work/errors"
+        "$@" --force 2> "$work/errors" < "$work/in" &
+        client=$!
+        { LC_ALL=C skip_outdated_objects >&2 || { kill -KILL "$client" 2> /dev/null; false; }; } < "$work/errors" &
+        judge=$!
+    fi
     exec 3> "$work/in"
     "$source"
 }
 
-whole() { exec 3>&-; wait $client; exit; }
+# MariaDB keeps a view or a trigger after a column that it uses is gone, but refuses to create it again. That must not keep
+# a backup's tables from being restored. This reads the client's errors, each of which follows its statement between two rules.
+# It turns those about views and triggers into warnings, and fails at any other.
+skip_outdated_objects() {
+    local line statement='' inside='' object
+    local missing='^ERROR (1049|1054|1142|1143|1146|1305|1356|1370|1449|1630) '
+    local view='^/\*!50001 CREATE ALGORITHM=[^!]*!50013 [^!]*!50001 VIEW .([^`]*)'
+    local trigger='^/\*!50003 CREATE\*/ [^!]*!50017 [^!]*!50003 [A-Za-z]+ +([^ ]*)'
+    while IFS= read -r line; do
+        if [ "$line" = -------------- ]; then
+            if [ -z "$inside" ]; then inside=yes statement=''; else inside=''; fi
+        elif [ -n "$inside" ] && [[ $line != 'ERROR '[0-9]* ]]; then
+            [ ${#statement} -gt 1000 ] || statement+="${line:0:1000} "
+        elif [[ $line == ERROR* ]]; then
+            object=''
+            [[ ! $statement =~ $view ]] || object="view ${BASH_REMATCH[1]}"
+            [[ ! $statement =~ $trigger ]] || object="trigger ${BASH_REMATCH[1]}"
+            [[ -n $object && $line =~ $missing ]] || { printf '%s\n' "$line"; return 1; }
+            printf 'warning: the %s was not restored: %s\n' "$object" "${line#*: }"
+            statement=''
+        elif [ -n "$line" ]; then
+            printf '%s\n' "$line"
+        fi
+    done
+    [ -z "$inside" ]
+}
+
+# Ends the script if the load of a backup met an error that cannot be skipped.
+check_errors() { [ -z "$judge" ] || wait "$judge" || exit 1; }
+
+whole() {
+    exec 3>&-
+    wait "$client" 2> /dev/null
+    local status=$?
+    check_errors
+    exit $status
+}
 
 # One that has ended by itself says why better than the pipe that broke.
 broken() {
-    kill -KILL $client 2> /dev/null
-    wait $client 2> /dev/null
+    kill -KILL "$client" 2> /dev/null
+    wait "$client" 2> /dev/null
     local status=$?
+    check_errors
     [ $status = 137 ] && exit "$1"
     exit $status
 }
 
 # Plain SQL, which ends with MARK.
 plain() {
-    kept=$(tee /dev/fd/3 | tail -c "$(printf %s "$MARK" | wc -c)" | tr -d '\0')
+    kept=$(tee --output-error=exit /dev/fd/4 4>&1 >&3 2> /dev/null | tail -c "$(printf %s "$MARK" | wc -c)" | tr -d '\0')
     if [ "$kept" = "${MARK%$'\n'}" ]; then whole; else broken $cut_off; fi
 }
 
@@ -49,7 +94,7 @@ server() {
     IFS= read -r password
     exec 4<&0
     # It must not keep the client's input open.
-    (cat <&4 > /dev/null; kill -KILL $client) 2> /dev/null 3>&- &
+    (cat <&4 > /dev/null; kill -KILL "$client") 2> /dev/null 3>&- &
     watch=$!
     (MYSQL_PWD=$password sh -c "exec $DUMP" | LC_ALL=C dd bs=1M iflag=fullblock status=progress >&3) &
     wait $!

@@ -1,0 +1,47 @@
+internal import Engines
+internal import FoundationEssentials
+internal import Hosts
+internal import Planning
+internal import Systems
+
+/// Reads the newest backups from the repository.
+struct RepositoryReader: Sendable {
+    var run: @Sendable (Command) async throws -> CommandResult = { try await Shell.check($0) }
+
+    /// - Parameter previous: stays valid if the repository cannot be read, so that the last good backups are still known.
+    func read(_ settings: BackupSettings, records: [BackupRecord], previous: HostBackups.Shelf?) async
+        -> HostBackups.Shelf
+    {
+        // Backups that end after this moment may be missing from the list.
+        let begin = Date()
+        do {
+            var shelf = HostBackups.Shelf(at: begin, snapshots: try await newestSnapshots(records))
+            if let directory = settings.directory {
+                shelf.isOnOwnDisks = (try? await run(BackupCommands.isOnOwnDisks(directory)))?.succeeded
+            }
+            return shelf
+        } catch {
+            let failure = Planning.Failure.of(error)
+            var shelf = previous ?? HostBackups.Shelf(at: begin, snapshots: [])
+            shelf.at = begin
+            shelf.problem = failure.words.map(Restic.words) ?? failure.what
+            return shelf
+        }
+    }
+
+    /// Where an item's newest backup is partial, this goes back to its last complete one.
+    private func newestSnapshots(_ records: [BackupRecord]) async throws -> [Restic.Snapshot] {
+        let newest = try await list(["--latest", "1"])
+        let incomplete = BackupCatalog(newest, records: records).incompleteItems
+        guard !incomplete.isEmpty else { return newest }
+        let known = Set(newest.map(\.id))
+        let older = try await list(incomplete.flatMap { ["--tag", $0.rawValue] }).filter { !known.contains($0.id) }
+        let catalog = BackupCatalog(newest + older, records: records)
+        let needed = incomplete.flatMap(catalog.recentPartials) + incomplete.compactMap(catalog.lastComplete)
+        return newest + needed.filter { !known.contains($0.id) }
+    }
+
+    private func list(_ filter: [String]) async throws -> [Restic.Snapshot] {
+        try Restic.Snapshot.list(try await run(BackupCommands.listSnapshots(filter)).output)
+    }
+}

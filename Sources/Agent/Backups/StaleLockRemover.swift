@@ -1,0 +1,24 @@
+internal import Logging
+internal import Planning
+internal import ServiceLifecycle
+internal import Systems
+
+/// Removes the repository's stale locks when a job on another host waits for one.
+///
+/// Only the host of a lock can see that its process is dead. All others would wait for 30 minutes.
+struct StaleLockRemover: Service {
+    let runner: BackupRunner
+    let requests = WakeSignal()
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            while true {
+                await requests.raised()
+                guard !Task.isCancelled else { return }
+                // A job removes stale locks itself. Its own lock may have a PID of another namespace, and would look stale.
+                guard runner.settings() != nil, await !runner.unit.isAlive() else { continue }
+                await Logger.agent.run(BackupCommands.removeStaleLocks)
+            }
+        }
+    }
+}

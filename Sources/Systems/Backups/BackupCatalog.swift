@@ -1,0 +1,70 @@
+package import EngineTypes
+import Escaping
+import FoundationEssentials
+
+/// The backups of a repository, and which of them are partial because restic could not read some files.
+///
+/// `repository.sh` marks a partial backup with a second, tiny snapshot, whose tag contains the start of the backup's ID.
+package struct BackupCatalog: Sendable {
+    private static let markPrefix = "partial-"
+    private static let shortIDLength = 8
+
+    /// The newest first, without the marks.
+    package let backups: [Restic.Snapshot]
+    private let markTags: Set<String>
+    private let partialRuns: [BackupRecord]
+
+    /// - Parameter records: the hosts' last jobs, which reveal a partial backup whose mark could not be written.
+    package init(_ snapshots: [Restic.Snapshot], records: [BackupRecord] = []) {
+        backups = snapshots.filter { !Self.isMark($0) }.sorted { $0.time > $1.time }
+        markTags = Set(snapshots.filter(Self.isMark).flatMap(\.tags))
+        partialRuns = records.filter(\.isPartial)
+    }
+
+    /// The catalog of a single item.
+    init(_ snapshots: [Restic.Snapshot], of item: BackupItem, records: [BackupRecord]) {
+        let tag = item.rawValue
+        self.init(snapshots.filter { $0.tags.contains(tag) || Self.isMark($0) }, records: records)
+    }
+
+    private static func isMark(_ snapshot: Restic.Snapshot) -> Bool {
+        snapshot.tags.contains { $0.hasBytePrefix(markPrefix) }
+    }
+
+    package var complete: [Restic.Snapshot] { backups.filter { !isPartial($0) } }
+
+    package func isPartial(_ snapshot: Restic.Snapshot) -> Bool {
+        markTags.contains(Self.markPrefix + snapshot.id.prefix(Self.shortIDLength))
+            || partialRuns.contains { run in
+                snapshot.tags.contains(run.job.item?.rawValue ?? "") && run.began <= snapshot.time
+                    && snapshot.time <= run.lastMoment
+            }
+    }
+
+    package func lastComplete(of item: BackupItem) -> Restic.Snapshot? { backups(of: item).first { !isPartial($0) } }
+
+    /// The partial backups since the last complete one, the newest first.
+    package func recentPartials(of item: BackupItem) -> [Restic.Snapshot] {
+        Array(backups(of: item).prefix(while: isPartial))
+    }
+
+    /// The items whose newest backup is partial.
+    package var incompleteItems: [BackupItem] {
+        let items = Set(backups.flatMap(\.tags).compactMap(BackupItem.init))
+        return items.filter { !recentPartials(of: $0).isEmpty }.sorted()
+    }
+
+    /// Tells the operator that a restore uses a partial backup, and how to get a complete one. Nil if it is complete.
+    package func warning(for restore: BackupRestore) -> String? {
+        guard isPartial(restore.snapshot) else { return nil }
+        let earlier = backups(of: restore.item).first { $0.time < restore.snapshot.time && !isPartial($0) }
+        let advice = earlier.map { "`--at \($0.time.ISO8601Format())` restores the last complete one" }
+        return "this backup of \(restore.item) is partial, because some files could not be read; "
+            + (advice ?? "there is no complete one before it")
+    }
+
+    private func backups(of item: BackupItem) -> [Restic.Snapshot] {
+        let tag = item.rawValue
+        return backups.filter { $0.tags.contains(tag) }
+    }
+}

@@ -1,0 +1,65 @@
+import EngineTypes
+import Estate
+package import FoundationEssentials
+
+/// The sentences about backups in `trivet backup`, `trivet status` and the console.
+extension EstateBackups {
+    /// Failed, partial and late backups, and failed maintenance. They make the estate not well.
+    package func problems(now: Date) -> [String] {
+        guard let settings else { return [] }
+        if awaitsSetup { return ["backups are not set up yet: `\(Self.setup)` does it"] }
+        if let problem = shelf?.problem {
+            let cause = BackupRecord.oneLine(problem)
+            return ["the backups at \(settings.target) cannot be read, see `trivet backup init`: \(cause)"]
+        }
+        let schedule = BackupSchedule(settings: settings)
+        let chores = [records.filter { $0.job == .tidy }, records.filter(\.isCheck)].compactMap { records in
+            records.max { $0.began < $1.began }.flatMap { last in
+                last.cause.map { "\(last.job) failed on \(last.host): \($0)" }
+            }
+        }
+        return items.compactMap { problem(of: $0, schedule, now: now) } + chores
+    }
+
+    /// Things that the operator should know although the backups work.
+    package var warnings: [String] {
+        let place = placeWarning.map { [$0] } ?? []
+        let waits = records.compactMap { record in record.lockWait.map { "\(record.job) on \(record.host) is \($0)" } }
+        return place + items.flatMap(warnings(of:)) + waits
+    }
+
+    /// Nil unless the repository would be lost together with the estate.
+    package var placeWarning: String? {
+        guard let settings, shelf?.isOnOwnDisks == true || settings.isInsideEstate == true else { return nil }
+        return BackupTarget.insideWarning(settings.target)
+    }
+
+    private func warnings(of item: BackupItem) -> [String] {
+        let last = attempts(at: item).last(where: \.isComplete)
+        let isCurrent = last.map { $0.lastMoment >= saved(item) ?? .distantPast } ?? false
+        let ofBackup = (isCurrent ? last?.warnings : nil) ?? []
+        let ofTest = proof(of: item)?.warnings ?? []
+        return ofBackup.map { "backup of \(item): \($0)" } + ofTest.map { "restore test of \(item): \($0)" }
+    }
+
+    /// Says how old the item's last complete backup is.
+    package func lastGoodBackup(of item: BackupItem, now: Date) -> String {
+        guard let time = saved(item) else { return "there is no good backup of it" }
+        return "the last good backup is from \(Age.text(max(0, Int(now.timeIntervalSince(time))))) ago"
+    }
+
+    private func problem(of item: BackupItem, _ schedule: BackupSchedule, now: Date) -> String? {
+        if running(item) == nil {
+            if let failure = failure(of: item), let cause = failure.cause {
+                return "saving \(item) failed on \(failure.host): \(cause); \(lastGoodBackup(of: item, now: now))"
+            }
+            if !partials(of: item).isEmpty {
+                return "the newest backup of \(item) is partial; \(lastGoodBackup(of: item, now: now))"
+            }
+        }
+        if let cause = proof(of: item)?.cause { return "the backup of \(item) could not be restored: \(cause)" }
+        guard schedule.isLate(item, in: self, now: now), let time = saved(item) else { return nil }
+        let hours = Int(now.timeIntervalSince(time) / 3600)
+        return "\(item) was last saved \(hours < 72 ? "\(hours) h" : "\(hours / 24) days") ago"
+    }
+}

@@ -1,0 +1,95 @@
+# shellcheck shell=bash
+# Surrounds every backup job: waits for the repository's locks, and marks partial backups.
+# BackupRecord reads the lines that start with "lock: " and "warning: ".
+
+restic=${RESTIC:-/etc/trivet/backup/restic}
+
+# json_field NAME: a plain value of the JSON on standard input.
+json_field() { sed -nE "s/.*\"$1\": *\"?([^\",}]*).*/\\1/p" | head -n 1; }
+
+# blocking_lock KIND: removes stale locks, and describes one that remains. KIND is "exclusive" or "any".
+# restic considers a lock stale when its process on this host is gone, or when nobody has renewed it for 30 minutes.
+blocking_lock() {
+    local ids id lock
+    ids=$("$restic" list locks --no-lock --quiet) || return
+    [ -n "$ids" ] || return 0
+    "$restic" unlock --quiet > /dev/null
+    # restic 0.14 retries for a long time when it is asked for a lock that is gone.
+    ids=$("$restic" list locks --no-lock --quiet) || return
+    for id in $ids; do
+        lock=$("$restic" cat lock --no-lock "$id" 2> /dev/null) || continue
+        [ "$1" = any ] || [ "$(json_field exclusive <<< "$lock")" = true ] || continue
+        printf 'lock %s of process %s on %s, last renewed at %s\n' "${id:0:8}" "$(json_field pid <<< "$lock")" \
+            "$(json_field hostname <<< "$lock")" "$(json_field time <<< "$lock" | sed 's/\.[0-9]*//')"
+        break
+    done
+}
+
+# wait_for_locks KIND [SECONDS]: a lock that is still renewed belongs to a live process, so there is no limit by default.
+wait_for_locks() {
+    local lock shown='' began=$SECONDS status
+    while lock=$(blocking_lock "$1"); status=$?; [ -n "$lock" ]; do
+        [ "$lock" = "$shown" ] || printf 'lock: waiting for %s\n' "$lock"
+        shown=$lock
+        [ -z "$2" ] || [ $((SECONDS - began)) -lt "$2" ] || break
+        sleep $((SECONDS - began < 60 ? 3 : 30))
+    done
+    [ -z "$shown" ] || echo 'lock: no longer waiting'
+    return $status
+}
+
+# run_reading STATUS COMMAND…: runs a restore or a restore test. It ends with STATUS if the repository cannot be reached.
+run_reading() {
+    wait_for_locks exclusive || exit "$1"
+    exec "${@:2}"
+}
+
+# Passes a backup's output on, and sets $snapshot_id, $vanished and $unreadable. The first errors are printed last, because
+# only the end of a log is shown. restic 0.14 also reports files that were deleted while it ran.
+read_backup_output() {
+    local line errors=()
+    snapshot_id='' vanished=0 unreadable=0
+    while IFS= read -r line || [ -n "$line" ]; do
+        case $line in
+        '{"message_type":"error"'*'"Err":2}'* | '{"message_type":"error"'*': no such file or directory"}'*)
+            vanished=$((vanished + 1))
+            continue ;;
+        '{"message_type":"error"'*)
+            [ $((++unreadable)) -gt 3 ] || errors+=("$line")
+            continue ;;
+        '{"message_type":"summary"'*) snapshot_id=$(json_field snapshot_id <<< "$line") ;;
+        esac
+        printf '%s\n' "$line"
+    done
+    [ $unreadable = 0 ] || printf '%s\n' "${errors[@]}"
+}
+
+# run_saving ESTATE ROOT DIRECTORY COMMAND…: runs a backup. ROOT holds the volumes. DIRECTORY is the repository, or empty
+# if that is on a server. The command finds it in TRIVET_REPOSITORY, relative to ROOT if it lies there.
+run_saving() {
+    local status mark partial=3
+    [ -z "$3" ] || TRIVET_REPOSITORY=$(realpath -m --relative-base="$2" -- "$3")
+    export TRIVET_REPOSITORY
+    wait_for_locks exclusive || exit
+    shopt -s lastpipe
+    "${@:4}" 2>&1 | read_backup_output
+    status=${PIPESTATUS[0]}
+    [ "$status" = $partial ] && [ -n "$snapshot_id" ] || exit "$status"
+    [ $unreadable != 0 ] || [ $vanished = 0 ] || exit 0
+    # A snapshot does not record its errors, and `restic tag` needs the right to delete. The mark is a snapshot of its own.
+    mark=partial-${snapshot_id:0:8}
+    echo "$unreadable files could not be read" |
+        "$restic" backup --quiet --host "$1" --tag "$mark" --stdin --stdin-filename "$mark" > /dev/null
+    exit $partial
+}
+
+# forget_unused_marks SNAPSHOTS: removes the marks of partial backups that are not in this JSON list any more.
+forget_unused_marks() {
+    local id unused=()
+    while read -r id; do
+        [[ $1 == *"\"id\":\"$id"* ]] || unused+=(--tag "partial-$id")
+    done < <(grep -oE '"tags":\["partial-[0-9a-f]{8}"\]' <<< "$1" | grep -oE '[0-9a-f]{8}')
+    [ ${#unused[@]} != 0 ] || return 0
+    "$restic" snapshots --json --no-lock "${unused[@]}" | grep -oE '"id":"[0-9a-f]{64}"' | cut -d '"' -f 4 |
+        xargs -r "$restic" forget --quiet
+}
