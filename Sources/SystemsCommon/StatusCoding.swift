@@ -34,8 +34,9 @@ package enum StatusCoding {
         #""mending":"#: #""recovering":"#,
         #""word":"#: #""answer":"#,
         #""state":"shutOut""#: #""state":"blocklisted""#,
-        #""caddyAnswers":true"#: #""health":{}"#,
-        #""caddyAnswers":false"#: #""health":{"edge":{"notes":[],"problems":["Caddy does not answer"]}}"#,
+        #""caddyAnswers":true"#: #""caddyAnswers":true,"health":{}"#,
+        #""caddyAnswers":false"#:
+            #""caddyAnswers":false,"health":{"edge":{"notes":[],"problems":["Caddy does not answer"]}}"#,
         #""verdict":"#: #""isPartial":false,"verdict":"#,
     ]
 }

@@ -41,7 +41,18 @@ struct FirstFormatTests {
             as: EstateStatus.self
         )
         #expect(status.hosts.first?.health[SystemName("edge")]?.problems.count == 1)
+        #expect(status.hosts.first?.caddyAnswers == false)
         #expect(!status.isPartial)
+    }
+
+    @Test func `recovering copies are counted under both released names`() throws {
+        let copies = try keys(StorageStatus.Copies(recovering: 7))
+        #expect(copies["recovering"] as? Int == 7)
+        #expect(copies["mending"] as? Int == 7)
+    }
+
+    @Test func `the Caddy of a silent host does not count as answering`() throws {
+        #expect(try keys(HostStatus.silent(name: "a", address: "", problem: "off"))["caddyAnswers"] as? Bool == false)
     }
 
     @Test func `an agent of format 1 finds what it needs in today's answers`() throws {

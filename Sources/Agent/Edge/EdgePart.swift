@@ -5,12 +5,13 @@ internal import FoundationEssentials
 internal import Hosts
 internal import Hummingbird
 internal import Planning
+internal import Platform
 internal import ServiceLifecycle
 internal import Synchronization
 internal import Systems
 
 /// Caddy on this host, which serves the routes, and what it asks for their tasks.
-struct EdgePart: AgentPart {
+struct EdgePart: AgentPart, StatusContributor {
     let system = EdgeSystem.name
     let services: [any Service]
     private let state = EdgeHealth()
@@ -58,6 +59,10 @@ struct EdgePart: AgentPart {
             )
         }
         self.services = services
+    }
+
+    func contribute(to status: inout HostStatus) {
+        status.caddyAnswers = state.problem == nil
     }
 
     func health() async -> SystemHealth? {

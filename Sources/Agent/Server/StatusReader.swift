@@ -32,6 +32,7 @@ struct StatusReader: Sendable {
         let facts = HostFacts.read()
         async let stopped = answer(within: Self.patience) { [units] in await units.problems() }
         async let health = health()
+        async let disks = answer(within: Self.patience) { [space] in await space.status() }
         var status = HostStatus(
             name: settings.host,
             address: settings.address,
@@ -51,6 +52,8 @@ struct StatusReader: Sendable {
         )
         await DockerReader(docker: docker, settings: settings).write(to: &status, by: keeper)
         status.health = await health
+        status.space = await disks
+        for case let part as any StatusContributor in parts { part.contribute(to: &status) }
         status.images = await images?.images
         let problems = (status.problem.map { [$0] } ?? []) + (await stopped ?? []) + endings()
         status.problem = problems.isEmpty ? nil : problems.joined(separator: ", ")

@@ -2,11 +2,12 @@ internal import Engines
 internal import Hummingbird
 internal import Logging
 internal import Planning
+internal import Platform
 internal import ServiceLifecycle
 internal import Systems
 
 /// The volumes on this host: Docker's driver, their sizes, snapshots and trash.
-struct VolumesPart: AgentPart {
+struct VolumesPart: AgentPart, StatusContributor {
     let system = VolumesSystem.name
     let services: [any Service]
     let keeper: VolumeKeeper
@@ -75,6 +76,12 @@ struct VolumesPart: AgentPart {
     }
 
     /// Only of the host whose agent measures them.
+    func contribute(to status: inout HostStatus) {
+        // The entry without a name is the registry, which is not a volume.
+        let volumes = full.value.filter { $0.name != nil }
+        status.fullVolumes = volumes.isEmpty ? nil : volumes
+    }
+
     func health() async -> SystemHealth? {
         full.value.isEmpty ? nil : SystemHealth(problems: full.value.map(\.problem))
     }

@@ -92,14 +92,18 @@ package struct HostStatus: Sendable, Equatable, Codable {
     package var memory: Amount?
     /// Bytes of the root file system.
     package var disk: Amount?
+    /// All disks that may fill up.
+    package var space: SpaceStatus?
+    /// The volumes that have reached their quota. Only the agent that measures volumes reports them.
+    package var fullVolumes: [FullVolume]?
     /// Nil when Docker does not answer.
     package var docker: String?
     package var containersRunning: Int?
     package var swarm: Swarm?
     /// What its systems say of themselves; one that says nothing is well.
     package var health: [SystemName: SystemHealth]
-    /// Agents of format 1 read no host without it.
-    private var caddyAnswers: Bool? = true
+    /// Always set, because agents of format 1 require it. Some released agents leave it out.
+    package var caddyAnswers: Bool?
     /// Its mount of the estate's files; nil where each host has a directory of its own.
     package var files: FilesStatus?
     /// Its member of the database; nil where it has none.
@@ -150,6 +154,7 @@ package struct HostStatus: Sendable, Equatable, Codable {
         self.containersRunning = containersRunning
         self.swarm = swarm
         self.health = health
+        caddyAnswers = answered
         self.files = files
         self.database = database
         self.router = router
