@@ -32,6 +32,7 @@ package struct ApplicationMove: Workflow {
         }
         try await link.checkSequences()
         let data = (link.plan.folders.map(\.path) + link.plan.databases).joined(separator: ", ")
+        if !link.plan.databases.isEmpty { say(MoveWarnings.whileFollowing(link.plan.databases)) }
         if back {
             try dialogue.agree(
                 "Replace \(data) \(target) by what is here?",
@@ -43,8 +44,9 @@ package struct ApplicationMove: Workflow {
         try await link.perform("warm")
         for decision in link.plan.decisions + link.unforwardedNames where !back { say("  ! \(decision)") }
         guard !onlyCopy else { return say("\(app) runs on where it is; without --warm it moves.") }
+        if !back { say(MoveWarnings.beforeCutOver) }
         try dialogue.agree(
-            "Stop \(app), and start it \(target)?",
+            "Moving is experimental. Stop \(app), and start it \(target)?",
             otherwise: "\(app) runs on where it is; the copy stays for the next time"
         )
         try await link.perform("cut_over")
@@ -60,6 +62,7 @@ package struct ApplicationMove: Workflow {
                     ? "Its names must lead there in the DNS."
                     : "Try it, then change its names in the DNS; `trivet move \(app) --back` is the way back.")
         )
+        if !back { say(MoveWarnings.afterCutOver) }
     }
 
     package func endLink() async throws {

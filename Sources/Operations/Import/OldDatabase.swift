@@ -61,7 +61,10 @@ package struct OldDatabase: Workflow {
         link.app = "db_\(name)"
         link.plan.databases = [name]
         link.isBack = back
-        if !stop { try await link.checkSequences() }
+        if !stop {
+            try await link.checkSequences()
+            say(MoveWarnings.whileFollowing([name]))
+        }
         try dialogue.agree(
             "Replace all of \(name) \(back ? "at \(login)" : "here")?",
             otherwise: "nothing was changed",
