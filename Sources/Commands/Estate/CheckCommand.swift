@@ -28,7 +28,7 @@ struct CheckCommand: AsyncParsableCommand {
     )
     var show: String?
 
-    private struct Report: Encodable {
+    struct Report: Codable {
         var faults: [Fault]
         var notes: [Fault]
     }

@@ -42,7 +42,7 @@ struct AddCommand: AsyncParsableCommand {
         false
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
-    private struct Report: Encodable {
+    struct Report: Codable {
         var stack: String
         var files: [String]
         var secrets: [String]

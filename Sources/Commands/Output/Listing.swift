@@ -21,10 +21,14 @@ enum Listing {
         }
     }
 
-    static func json(_ value: some Encodable) throws {
+    static var encoder: JSONEncoder {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         encoder.dateEncodingStrategy = .iso8601
+        return encoder
+    }
+
+    static func json(_ value: some Encodable) throws {
         Commands.print(String(decoding: try encoder.encode(value), as: UTF8.self))
     }
 

@@ -84,7 +84,7 @@ struct SecretCommand: AsyncParsableCommand {
         @OptionGroup var estate: EstateOption
         @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
-        private struct Row: Listable {
+        struct Row: Listable, Decodable {
             var name: String
             var set: Bool
             var used: Bool

@@ -58,7 +58,7 @@ struct VolumeSnapshotsCommand: AsyncParsableCommand {
     @Argument(help: "The volume, such as site_pages.", completion: .estate(.volumes)) var name: String
     @Option(help: "How to print it: text or json.") var format = OutputFormat.text
 
-    private struct Row: Listable {
+    struct Row: Listable, Decodable {
         var name: String
         var path: String
         static let columns = ["SNAPSHOT", "PATH ON EVERY HOST"]

@@ -104,7 +104,7 @@ struct ImageDelivery: Workflow {
     var pushed: PushedImage { PushedImage(image: image.name, digest: log.digest, host: host.host.name) }
 }
 
-package struct PushedImage: Encodable, Sendable {
+package struct PushedImage: Codable, Sendable {
     package var image: String
     var digest: String?
     package var host: String

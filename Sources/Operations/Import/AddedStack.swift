@@ -7,7 +7,7 @@ import Workspace
 
 /// An addition in the paths of the estate's directory, checked together with the estate and ready to be written.
 package struct AddedStack {
-    package struct Grant: Encodable {
+    package struct Grant: Codable {
         var service: String
         var privilege: Privilege
     }

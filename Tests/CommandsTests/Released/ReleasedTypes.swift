@@ -1,0 +1,71 @@
+import Engines
+import Estate
+import Hosts
+import Import
+import Lab
+import Operations
+import Planning
+import Platform
+import Systems
+
+@testable import Commands
+
+/// The type behind each heading of the lists in `Tests/Released`.
+enum ReleasedTypes {
+    static let printed: [String: any (Codable & Sendable).Type] = [
+        "add": AddCommand.Report.self,
+        "adopt": Adoption.Entry.self,
+        "alerts list": AlertsReport.self,
+        "alerts chat": Telegram.Chat.self,
+        "backup status": EstateBackups.self,
+        "check": CheckCommand.Report.self,
+        "db check": OldDatabases.Finding.self,
+        "db top": EstateSessions.self,
+        "events": JournalEntry.self,
+        "image list": RegistryListing.Image.self,
+        "image build, image push": PushedImage.self,
+        "jobs": JobStatus.self,
+        "lab status": LabHostStatus.self,
+        "logs": LogEntry.self,
+        "plan": Plan.self,
+        "ps": ContainerStatus.self,
+        "rebalance": Balance.Plan.self,
+        "routes": RouteReport.self,
+        "secret list": SecretCommand.List.Row.self,
+        "server list": CloudServer.self,
+        "status": EstateStatus.self,
+        "storage": StorageReport.self,
+        "update list": UpdateStatus.self,
+        "volume list, volume show": VolumeStatus.self,
+        "volume list --removed": RemovedVolume.self,
+        "volume snapshots": VolumeSnapshotsCommand.Row.self,
+    ]
+
+    static let stored: [String: any (Codable & Sendable).Type] = [
+        "agent settings": AgentSettings.self,
+        "backup job": BackupJob.self,
+        "backup settings": BackupSettings.self,
+        "console devices": ConsolePeople.self,
+        "database forks": HostDatabase.Fork.self,
+        "database settings": DatabaseCluster.self,
+        "freshness watches": FreshnessWatch.self,
+        "heartbeat watches": HeartbeatWatch.self,
+        "heartbeats": JobRecord.self,
+        "held volumes": HeldVolumes.self,
+        "image update settings": StackUpdates.self,
+        "image update state": UpdateMemory.self,
+        "job run": JobRun.self,
+        "job settings": Job.self,
+        "lab": Lab.self,
+        "lock holder": LockHolder.self,
+        "manifest": Facts.Record.self,
+        "move plan": MovePlan.self,
+        "routing table": RoutingTable.self,
+        "volume holder": VolumeHolder.self,
+        "volume settings": VolumeConfig.self,
+        "volume sizes": VolumeHistory.self,
+    ]
+
+    /// These are stored with `StatusCoding`. The others store a date as a number.
+    static let storedWithTextDates = ["backup job", "image update state", "job run"]
+}
