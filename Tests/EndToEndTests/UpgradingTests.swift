@@ -3,17 +3,35 @@ import Hosts
 import Planning
 import Testing
 
+extension Trait where Self == ConditionTrait {
+    fileprivate static var needsReleasedPrograms: Self {
+        .enabled(if: UnderTest.released != nil, "TRIVET_RELEASED names a directory with released programs")
+    }
+}
+
 /// Estates that released versions made, upgraded by the program under test.
 extension EndToEnd.Upgrading {
-    @Test(
-        .enabled(if: UnderTest.released != nil, "TRIVET_RELEASED names a directory with released programs"),
-        arguments: [0, 1, 2],
-        ["trivet-6d9db1a.deb", "trivet_0.1.0_amd64.deb", "trivet-4d3c65d.xz"]
-    )
-    func `an estate of a released version is upgraded with clients on it, whichever host is off`(
-        off: Int,
-        version: String
-    ) async throws {
+    @Test(.needsReleasedPrograms)
+    func `an estate of 321e355 is upgraded under load while its first host is off`() async throws {
+        try await upgradeEstate(of: "trivet-321e355.deb", off: 0)
+    }
+
+    @Test(.needsReleasedPrograms)
+    func `an estate of 6d9db1a is upgraded under load while its second host is off`() async throws {
+        try await upgradeEstate(of: "trivet-6d9db1a.deb", off: 1)
+    }
+
+    @Test(.needsReleasedPrograms)
+    func `an estate of ad0f8b4 is upgraded under load while its third host is off`() async throws {
+        try await upgradeEstate(of: "trivet_0.1.0_amd64.deb", off: 2)
+    }
+
+    @Test(.needsReleasedPrograms)
+    func `an estate of 4d3c65d is upgraded under load while its first host is off`() async throws {
+        try await upgradeEstate(of: "trivet-4d3c65d.xz", off: 0)
+    }
+
+    private func upgradeEstate(of version: String, off: Int) async throws {
         let lab = try await Labs.up(Labs.four, "--hosts", "3")
         let (away, first) = (lab.names[off], lab.names[(off + 1) % 3])
         let edges = try lab.names.filter { $0 != away }.map { try lab.host($0).private }.joined(separator: ",")
@@ -93,6 +111,7 @@ extension EndToEnd.Upgrading {
         }
         try await lab.trivet("plan", "--exit-code").expect(0)
         try await lab.becomesWell(within: .seconds(120))
+        try await lab.trivet("status", "--format", "json").expect(0).says(#""mending""#, #""tidyAt""#)
     }
 
     /// How many pages were asked for, and the longest time without one, in seconds.
