@@ -40,8 +40,8 @@ secrets() { for name in station-key blog-db blog-admin; do echo bench | "$trivet
 # keep_backups DIRECTORY: a server for the estate's backups, $server; as a machine of its own it takes nothing of the hosts' time.
 keep_backups() {
   server=$(sed -nE 's/.*root@([0-9.]+)\.[0-9]+.*/\1/p' "$TRIVET_ESTATE" | head -n 1).254
-  setsid --fork chrt --idle 0 "$project/Tests/Doubles/vault/vault" "$server" 2022 "$1" "$estate/../id_ed25519.pub" \
-    > /dev/null 2>&1 < /dev/null
+  "$project/Tests/Doubles/process" start "${1##*/}" \
+    chrt --idle 0 "$project/Tests/Doubles/vault/vault" "$server" 2022 "$1" "$estate/../id_ed25519.pub" > /dev/null 2>&1
   until ssh-keyscan -p 2022 "$server" 2> /dev/null | grep -q ed25519; do sleep 0.2; done
 }
 # hosts: a line "NAME ADDRESS" for each host of the estate, in its order.

@@ -169,22 +169,18 @@ struct Phone {
     static let token = "123456:abc-DEF_ghi"
     private static let program = "\(UnderTest.project)/Tests/Doubles/telegram/telegram"
     let address: String
+    private var process: BackgroundProcess { BackgroundProcess(name: "telegram-\(address)") }
 
     static func start(beside lab: TestLab) async throws -> Phone {
         let phone = Phone(address: lab.internet)
-        try await Shell.check(
-            Command(
-                "sh",
-                ["-c", "setsid --fork \"$0\" \"$1\" 8081 > /dev/null 2>&1 < /dev/null", program, lab.internet]
-            )
-        )
+        try await phone.process.start([program, lab.internet, "8081"])
         try await eventually("Telegram's stand-in answers", within: .seconds(10)) {
             (try? await phone.messages()) != nil
         }
         return phone
     }
 
-    func stop() async throws { try await Shell.check(Command("pkill", ["-f", "\(Self.program) \(address)"])) }
+    func stop() async throws { try await process.stop() }
 
     var settings: String {
         """

@@ -16,15 +16,17 @@ extension EndToEnd.Operating {
                     String($0.dropFirst(5))
                 }
                 let words = [verb, try #require(link)] + arguments
-                try await Self.browser(words)
+                try await Self.browser(words, environment: ["CONSOLE_PID": running.processID])
                 try await running.send("TERM")
             }
         )
         #expect(ended.status == 143)
     }
 
-    private static func browser(_ words: [String]) async throws {
-        let result = try await Shell.run(Command("\(UnderTest.project)/scripts/browser", words, timeout: 600))
+    private static func browser(_ words: [String], environment: [String: String] = [:]) async throws {
+        let result = try await Shell.run(
+            Command("\(UnderTest.project)/scripts/browser", words, environment: environment, timeout: 600)
+        )
         #expect(result.succeeded, "\(result.output)\(result.errors.suffix(3000))")
     }
 
@@ -52,8 +54,8 @@ extension EndToEnd.Operating {
             at() { host=$1; shift; "$0" lab shell --name \(lab.name) "$host" -- sh -c "$*"; }
             case $1 in
             end) for host in \(lab.names.joined(separator: " ")); do at $host 'docker ps -q --filter name=site_web | xargs -r docker kill'; done ;;
-            hang) at merlin 'pkill -STOP -x dockerd' ;;
-            go-on) at merlin 'pkill -CONT -x dockerd' ;;
+            hang) at merlin 'systemctl kill --kill-whom=main --signal=STOP docker' ;;
+            go-on) at merlin 'systemctl kill --kill-whom=main --signal=CONT docker' ;;
             esac
             """
         try await lab.restoring { try await browse(lab, "endure", "merlin", "sh", "-c", script, UnderTest.binary) }

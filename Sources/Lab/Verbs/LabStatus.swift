@@ -17,6 +17,8 @@ package struct LabHostStatus: Sendable, Equatable, Codable {
     package var machine: String
     /// When it was booted; nil while it is off.
     package var since: Date?
+    /// The id of its init process, or of its QEMU, on this machine.
+    package var process: Int32?
 
     /// `running`, `off`, or what is cut.
     package var state: String {
@@ -45,7 +47,8 @@ extension Lab {
                     private: host.privateAddress,
                     release: system.description,
                     machine: (isVirtual(host) ? virtualMachines?.accelerator.rawValue : nil) ?? "container",
-                    since: age.map { Date(timeIntervalSinceNow: -Double($0)) }
+                    since: age.map { Date(timeIntervalSinceNow: -Double($0)) },
+                    process: pid
                 )
             )
         }

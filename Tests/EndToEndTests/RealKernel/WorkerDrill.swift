@@ -187,11 +187,13 @@ private struct WorkerDrill {
     }
 
     func freeze() async throws {
-        let machine = "^[^ ]*qemu-system.* -name tl\(lab.number)-\(worker) "
+        let status = Command(UnderTest.binary, ["lab", "status", "--name", lab.name, "--format", "json"])
+        let hosts = try await Shell.check(status).decoded(as: [LabHostAnswer].self)
+        let machine = try #require(hosts.first { $0.host == worker }?.process)
         try await failingOver("freeze") {
-            try await Shell.check(Command("pkill", ["-STOP", "-f", machine]))
+            try await Shell.check(Command("kill", ["-STOP", "\(machine)"]))
         } repair: {
-            try await Shell.check(Command("pkill", ["-CONT", "-f", machine]))
+            try await Shell.check(Command("kill", ["-CONT", "\(machine)"]))
         }
     }
 

@@ -68,6 +68,7 @@ struct LabHostAnswer: Decodable {
     var power: String
     var outside: String
     var `private`: String
+    var process: Int?
 }
 
 extension CommandResult {

@@ -8,6 +8,7 @@ struct Running: Sendable {
 
     var words: String { read("errors") }
     var output: String { read("output") }
+    var processID: String { read("pid").filter(\.isNumber) }
 
     private func read(_ name: String) -> String {
         (try? String(contentsOfFile: "\(directory)/\(name)", encoding: .utf8)) ?? ""
@@ -22,8 +23,7 @@ struct Running: Sendable {
     }
 
     func send(_ signal: String) async throws {
-        let pid = try String(contentsOfFile: "\(directory)/pid", encoding: .utf8).filter(\.isNumber)
-        try await Shell.check(Command("kill", ["-s", signal, pid]))
+        try await Shell.check(Command("kill", ["-s", signal, processID]))
     }
 }
 

@@ -6,6 +6,7 @@ struct Vault {
     private static let program = "\(UnderTest.project)/Tests/Doubles/vault/vault"
     let lab: TestLab
     private var directory: String { "/var/lib/trivet/vault-of-\(lab.name)" }
+    private var process: BackgroundProcess { BackgroundProcess(name: "vault-\(lab.internet)") }
     var place: String { "sftp://root@\(lab.internet):2022//vault/estate" }
 
     static func beside(_ lab: TestLab, _ body: (Vault) async throws -> Void) async throws {
@@ -20,24 +21,20 @@ struct Vault {
     }
 
     func start() async throws {
-        let start = "setsid --fork \"$0\" \"$@\" > /dev/null 2>&1 < /dev/null"
         let arguments = [lab.internet, "2022", directory, "/var/lib/trivet/lab/\(lab.name)/id_ed25519.pub"]
-        try await Shell.check(Command("sh", ["-c", start, Self.program] + arguments))
+        try await process.start([Self.program] + arguments)
         try await eventually("the vault answers", within: .seconds(10)) {
             try await Shell.run(Command("ssh-keyscan", ["-p", "2022", lab.internet])).output.contains("ssh-ed25519")
         }
     }
 
-    func stop() async throws {
-        _ = try await Shell.run(Command("pkill", ["-KILL", "-f", "\(Self.program) \(lab.internet)"]))
-    }
+    func stop() async throws { try await process.stop() }
 
     /// It keeps its connections, and says nothing.
     func hangs(_ hangs: Bool) async throws {
-        let all = """
-            one=$(pgrep -f "^sshd: .*ListenAddress=$1" | head -n 1) && pkill "$0" --ns "$one" --nslist pid .
-            """
-        try await Shell.check(Command("sh", ["-c", all, hangs ? "-STOP" : "-CONT", lab.internet]))
+        // The recorded process has one child, which is the first process of the vault's own PID namespace.
+        let all = #"first=$(pgrep -P "$1") && pkill "$0" --ns "$first" --nslist pid ."#
+        try await Shell.check(Command("sh", ["-c", all, hangs ? "-STOP" : "-CONT", process.id()]))
     }
 
     func changeKey() async throws {
