@@ -193,6 +193,8 @@ package struct HostCephState: Sendable, Equatable {
     package var missing: [String]
     /// What Ceph still works on.
     package var recovering: [String]
+    /// Whether the host's daemons are back and the recovery advances, so that it may take as long as it needs.
+    package var isProgressing = false
 
     package init(hasDisks: Bool, isHeld: Bool = false, missing: [String] = [], recovering: [String] = []) {
         self.hasDisks = hasDisks
@@ -214,6 +216,7 @@ package struct HostCephState: Sendable, Equatable {
             recovering: (unclean > 0 ? ["\(unclean) of \(cluster.groups) placement groups to be whole"] : [])
                 + (files.map { $0.isActive } ?? true ? [] : ["a metadata server"])
         )
+        isProgressing = missing.isEmpty && !recovering.isEmpty && cluster.isProgressing
     }
 
     /// Whether Ceph starts to make the copies of its disks again while it is away.

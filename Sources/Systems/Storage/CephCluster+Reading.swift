@@ -77,6 +77,8 @@ extension CephCluster {
             held: Set((osds.crush_node_flags ?? [:]).filter { $0.value.contains("noout") }.keys),
             complaints: status.health.checks.filter { !($0.value.muted ?? false) }.map(\.value.summary.message).sorted()
         )
+        isCopying = status.pgmap.isCopying
+        isReplaying = files.filesystems.contains { $0.mdsmap.info.values.contains(where: \.isReplaying) }
     }
 }
 
@@ -97,6 +99,14 @@ private enum CephJSON {
             var pgs_by_state: [State]?
             var bytes_used: Int?
             var unfound_objects: Int?
+            var recovering_objects_per_sec: Double?
+            var recovering_bytes_per_sec: Double?
+            var recovering_keys_per_sec: Double?
+
+            var isCopying: Bool {
+                let rates = [recovering_objects_per_sec, recovering_bytes_per_sec, recovering_keys_per_sec]
+                return rates.contains { ($0 ?? 0) > 0 }
+            }
         }
         struct State: Decodable {
             var state_name: String
@@ -186,6 +196,9 @@ private enum CephJSON {
         struct Server: Decodable {
             var rank: Int
             var state: Ceph.MetadataServerState
+            var laggy_since: String?
+
+            var isReplaying: Bool { laggy_since == nil && ["up:replay", "up:rejoin"].contains(state.name) }
         }
         var filesystems: [FileSystem]
     }

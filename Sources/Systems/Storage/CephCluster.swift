@@ -79,6 +79,10 @@ package struct CephCluster: Sendable, Equatable {
     package var groups: Int
     /// Those that have all their copies where they belong.
     package var cleanGroups: Int
+    /// Whether Ceph is copying objects right now. A large placement group can take hours, so their count shows no progress.
+    package var isCopying = false
+    /// Whether a metadata server is replaying its journal or loading its cache. The monitors replace one that hangs.
+    package var isReplaying = false
     /// Objects of which no copy is found.
     package var lost: Int
     /// Bytes that all copies together take.

@@ -37,7 +37,8 @@ extension CephWork {
             if usage?.spare.contains(osd) ?? false { return .done(()) }
             guard let groups = usage?.loads[osd]?.groups else { return .waiting("waiting for a manager of Ceph") }
             defer { left = min(left, groups) }
-            return .waiting("\(groups) placement groups are still on osd.\(osd) of \(host)", isMoving: groups < left)
+            let isMoving = if groups < left { true } else { await cluster()?.isCopying ?? false }
+            return .waiting("\(groups) placement groups are still on osd.\(osd) of \(host)", isMoving: isMoving)
         } late: { _ in
             throw Failure(
                 .timeout,

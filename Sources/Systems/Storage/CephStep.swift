@@ -20,6 +20,7 @@ package struct CephStep: ClusterStep {
             if actions.isEmpty {
                 let missing = seen.cluster.map(formation.missing) ?? ["a quorum of the monitors"]
                 decision.waiting = missing.isEmpty ? nil : missing.joined(separator: ", ")
+                decision.isMoving = seen.cluster.map { $0.isProgressing && $0.osds.values.allSatisfy(\.isUp) } ?? false
             }
         case .failure(let failure): decision = Decision(failure: failure)
         }
@@ -81,7 +82,7 @@ extension CephWork {
         (try? await hosts.run(CephSpeaker.command(orders, patience: patience), on: host)).flatMap(CephSpeaker.answers)
     }
 
-    private func cluster() async -> CephCluster? {
+    func cluster() async -> CephCluster? {
         for host in speakers {
             if let answers = await Self.ask(CephCluster.questions, host, of: hosts, patience: 5) {
                 return CephCluster(answers)
