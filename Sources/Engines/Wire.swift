@@ -2,6 +2,7 @@ package import AsyncHTTPClient
 internal import Escaping
 internal import NIOCore
 internal import NIOHTTP1
+internal import Synchronization
 internal import Timeouts
 
 /// HTTP to one server, such as an engine on a Unix socket; what all clients are built on.
@@ -41,6 +42,8 @@ package struct Wire: Sendable {
     private let deadline: Duration
     /// Bytes. Estates are small; what is larger than this is not an answer of an engine.
     var limit = 64 << 20
+    /// Whether a response may take longer than the deadline while its body keeps arriving.
+    var extendsOnProgress = false
 
     /// - Parameter base: scheme, host and port.
     package init(http: HTTPClient, base: String, deadline: Duration) {
@@ -62,10 +65,16 @@ package struct Wire: Sendable {
         body: [UInt8]? = nil
     ) async throws -> Answer {
         let request = request(method, path + Escape.query(query), headers, body)
+        let arrivals = Arrivals()
         return try await withThrowingTaskGroup(of: Answer.self) { group in
             group.addTask {
                 let response = try await self.execute(request)
-                let content = try await response.body.collect(upTo: limit)
+                let content =
+                    if extendsOnProgress {
+                        try await response.body.map { arrivals.note($0) }.collect(upTo: limit)
+                    } else {
+                        try await response.body.collect(upTo: limit)
+                    }
                 return Answer(
                     status: Int(response.status.code),
                     body: Array(buffer: content),
@@ -73,13 +82,25 @@ package struct Wire: Sendable {
                 )
             }
             group.addTask {
-                try await Task.sleep(for: self.deadline)
+                repeat { try await Task.sleep(for: self.deadline) } while arrivals.take()
                 throw Failure.timedOut
             }
             defer { group.cancelAll() }
             guard let answer = try await group.next() else { throw Failure.timedOut }
             return answer
         }
+    }
+
+    private final class Arrivals: Sendable {
+        private let hasNew = Atomic(false)
+
+        func note(_ piece: ByteBuffer) -> ByteBuffer {
+            hasNew.store(true, ordering: .relaxed)
+            return piece
+        }
+
+        /// Whether a piece of the body has arrived since the previous call.
+        func take() -> Bool { hasNew.exchange(false, ordering: .relaxed) }
     }
 
     package struct StreamedAnswer: Sendable {

@@ -24,7 +24,7 @@ import Testing
     }
 
     @Test func `a command outlives its timeout while a grandchild works`() async throws {
-        let script = "timeout 3 cat /dev/zero > /dev/null; echo finished"
+        let script = "timeout 5 cat /dev/zero > /dev/null; echo finished"
         let result = try await Shell.run(Command("sh", ["-c", script], timeout: 2).whileProgressing)
         #expect(result.lines == ["finished"])
     }

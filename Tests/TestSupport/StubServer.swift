@@ -24,6 +24,8 @@ package final class StubServer: Sendable {
         case stream([UInt8])
         /// The same, and then nothing, for ever.
         case beginning([UInt8])
+        /// Lines with a tenth of a second between them.
+        case trickle([String])
         /// Nothing, for ever.
         case silence
     }
@@ -79,6 +81,11 @@ package final class StubServer: Sendable {
         case .beginning(let bytes):
             write(client, Array("HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n".utf8) + bytes)
             wait(client)
+        case .trickle(let lines):
+            for line in ["HTTP/1.1 200 OK\r\nConnection: close\r\n\r"] + lines {
+                write(client, Array("\(line)\n".utf8))
+                usleep(100_000)
+            }
         case .silence: wait(client)
         }
     }

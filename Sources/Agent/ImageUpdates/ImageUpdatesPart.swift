@@ -22,7 +22,8 @@ struct ImageUpdatesPart: AgentPart {
         let registry = context.settings.registry
         store = UpdateStore(docker: context.docker, registry: registry)
         let fetcher = ImageFetcher(
-            docker: Docker.Client(http: context.http, socket: context.paths.docker, deadline: ImageFetcher.patience),
+            docker: Docker.Client(http: context.http, socket: context.paths.docker, deadline: ImageFetcher.patience)
+                .whileProgressing,
             peers: context.peers,
             store: store,
             shelf: ImageShelf(docker: context.docker, peers: context.peers, journal: context.journal),

@@ -76,7 +76,9 @@ extension VolumeFiles {
 
     /// A plain directory does not know its size.
     private func walk(within seconds: Double) async throws -> [String: Measure] {
-        let result = try await succeed("measuring the volumes") { $0.command("measure", within: seconds) }
+        let result = try await succeed("measuring the volumes") {
+            $0.command("measure", within: seconds).whileProgressing
+        }
         return result.lines.reduce(into: [:]) { all, line in
             let words = line.splitBytes(atAnyOf: "\t/")
             if words.count == 3, VolumeName.isValid(words[2]) { all[words[2]] = Measure(size: Int(words[0])) }

@@ -5,7 +5,7 @@ internal import NIOCore
 
 extension Docker {
     package struct Client: SwarmSource {
-        let wire: Wire
+        private(set) var wire: Wire
         let socket: String
         let version = VersionPrefix()
         let last = LastAnswers()
@@ -17,6 +17,13 @@ extension Docker {
         ) {
             wire = Wire(http: http, socket: socket, deadline: deadline)
             self.socket = socket
+        }
+
+        /// The same client for pulls and pushes, which go on for as long as Docker reports progress within each deadline.
+        package var whileProgressing: Client {
+            var client = self
+            client.wire.extendsOnProgress = true
+            return client
         }
     }
 }

@@ -62,17 +62,19 @@ private struct ProcessEntry {
 /// Compares a running command's activity from one check to the next.
 final class ActivityMonitor: Sendable {
     private let root = Mutex<Int32?>(nil)
-    private let previous = Mutex(ProcessActivity())
+    private let previous = Mutex<ProcessActivity?>(nil)
 
     func watch(process id: Int32) { root.withLock { $0 = id } }
 
-    /// - Parameter seconds: the time since the previous check, or since the start.
+    /// Starting counts as progress, so the first check of a process only takes a baseline.
+    ///
+    /// - Parameter seconds: the time since the previous check.
     func hasProgressed(over seconds: Double) async -> Bool {
-        guard let id = root.withLock({ $0 }) else { return false }
+        guard let id = root.withLock({ $0 }) else { return true }
         let current = await blocking { ProcessActivity.of(tree: id) }
         return previous.withLock { earlier in
             defer { earlier = current }
-            return current.showsProgress(since: earlier, over: seconds)
+            return earlier.map { current.showsProgress(since: $0, over: seconds) } ?? true
         }
     }
 }

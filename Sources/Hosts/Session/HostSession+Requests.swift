@@ -20,6 +20,10 @@ extension HostSession {
         if case .firewall(let firewall) = resource {
             return try await apply(firewall, change, system: system, report: report)
         }
+        if resource.isLimitedByProgress {
+            _ = try await receive(.apply(resource, change, system), report: report, chunk: { _ in })
+            return
+        }
         var seconds = 3600.0
         if case .stack(let stack) = resource {
             seconds += 2 * min(Double(stack.timeout), 1e6) * Double(stack.services.count(where: \.isJob))
@@ -98,6 +102,16 @@ extension HostSession {
 
     private func confused(_ request: String) -> Failure {
         Failure(.failed, "the host's end answered \(request) with something else", host: host.name)
+    }
+}
+
+extension Resource {
+    /// Whether the host itself gives up a change of this resource when it makes no progress.
+    fileprivate var isLimitedByProgress: Bool {
+        switch self {
+        case .packages: true
+        default: false
+        }
     }
 }
 

@@ -90,7 +90,7 @@ package struct UpdateClient: Workflow {
             do {
                 guard let unit = try await units(name).first else { return .waiting(nil) }
                 return unit.state == .updating || unit.state == .waiting && unit.new?.isAsked == true
-                    ? .waiting(unit.reason) : .done(unit)
+                    ? .waiting(unit.reason, isMoving: unit.state == .updating) : .done(unit)
             } catch let failure as Failure where failure.kind != .invalid { return .waiting(failure.what) }
         } late: {
             throw Failure(.timeout, "the update of \(name) goes on: \($0)", next: "trivet update \(name)")

@@ -105,7 +105,7 @@ package struct StackLayout {
             guard !HostFile.exists(place) else { continue }
             try HostFile.makeDirectory(Paths.directory(of: place))
             try await Shell.check(
-                Command("cp", ["-a", "/\(origin)/.", place], timeout: 86_400),
+                Command("cp", ["-a", "/\(origin)/.", place], timeout: 3600).whileProgressing,
                 what: "copying /\(origin) failed"
             )
         }

@@ -6,7 +6,7 @@ package enum Apt {
             arguments,
             environment: ["DEBIAN_FRONTEND": "noninteractive", "NEEDRESTART_SUSPEND": "1"],
             timeout: 1800
-        )
+        ).whileProgressing
     }
 
     package static func install(_ names: [String], options: [String] = []) -> Command {

@@ -108,11 +108,11 @@ extension PackageUpdates {
     /// Changes nothing, takes no lock, and lets everything else go first.
     package static let look = call("look", timeout: 300)
     /// Reads Debian's lists.
-    package static let refresh = call("refresh", timeout: 900)
+    package static let refresh = call("refresh", timeout: 900).whileProgressing
     /// Fetches the packages that wait, and installs nothing.
-    package static let download = call("download", timeout: 3600)
+    package static let download = call("download", timeout: 3600).whileProgressing
     /// Goes on where an installation was cut off.
-    package static let install = call("install", timeout: 3600)
+    package static let install = call("install", timeout: 3600).whileProgressing
 
     package static let downloadOutside = outside(download)
     package static let installOutside = outside(install)

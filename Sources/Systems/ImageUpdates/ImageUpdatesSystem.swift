@@ -33,6 +33,7 @@ package enum ImageUpdatesSystem: System {
     package static func tidy(keeping images: [String], root: String? = nil) -> Command {
         let digests = Set(images.compactMap { ImageReference(ImageReference.origin(of: $0)).digest }).sorted()
         return ShellFile(PackageResources.copies_sh).call("tidy", [root ?? SharedRegistry.root] + digests, timeout: 600)
+            .whileProgressing
     }
 
     package static func token(in design: Design) -> String {

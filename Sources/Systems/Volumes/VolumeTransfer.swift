@@ -82,7 +82,7 @@ package enum VolumeTransfer {
 
     /// When all is there: what copies leave behind goes, and the time of the directory stays.
     package static func tidy(_ volume: String) -> Command {
-        file.call("tidy", [volume], shell: ["sh"], timeout: 3600)
+        file.call("tidy", [volume], shell: ["sh"], timeout: 3600).whileProgressing
     }
 
     /// What is in it; never an option, nor another machine's.
