@@ -17,6 +17,19 @@ package struct ServiceStatus: Sendable, Equatable, Codable {
         package var words: String? { new.map { "\(refusal == nil ? "new" : "refused"): \($0)" } }
     }
 
+    /// An unfinished data swap that keeps a service stopped.
+    package struct Hold: Sendable, Equatable, Codable {
+        /// Such as `the replacement of site_pages`.
+        package var reason: String
+        /// The command that finishes the swap if it was interrupted.
+        package var command: String
+
+        package init(reason: String, command: String) {
+            self.reason = reason
+            self.command = command
+        }
+    }
+
     package var id: String
     /// Empty for a service that belongs to no stack.
     package var stack: String
@@ -33,6 +46,7 @@ package struct ServiceStatus: Sendable, Equatable, Codable {
     package var problem: String?
     /// The tasks that it has again when somebody resumes it; nil for one that is not paused.
     package var paused: Int?
+    package var hold: Hold?
     /// `done` or `failed`, of a job that has ended.
     package var outcome: String?
     /// Nil where updates have nothing to say of it.
@@ -49,7 +63,8 @@ package struct ServiceStatus: Sendable, Equatable, Codable {
         updateMessage: String? = nil,
         updateEnd: Date? = nil,
         problem: String? = nil,
-        paused: Int? = nil
+        paused: Int? = nil,
+        hold: Hold? = nil
     ) {
         self.id = id
         self.stack = stack
@@ -62,6 +77,7 @@ package struct ServiceStatus: Sendable, Equatable, Codable {
         self.updateEnd = updateEnd
         self.problem = problem
         self.paused = paused
+        self.hold = hold
     }
 
     /// As Swarm names it: `stack_service`.

@@ -43,7 +43,7 @@ import Testing
         #expect(try await Self.replace(estate) == Self.outcome)
         #expect(
             estate.said == [
-                "site_web is stopped; should this be cut off, `trivet apply` starts it",
+                "site_web is stopped; if this is interrupted, `trivet volume replace site_pages copy` finishes it",
                 "copy takes the place of site_pages", "waiting: the volume site_pages is used by a container",
                 "site_web runs again",
             ]

@@ -55,7 +55,7 @@ package struct CommandExample: Sendable {
                 "logs site_feeder --tail 1 --since 1h --until 1m --timestamps --format json",
                 "exec site_feeder --user 0 --workdir / --env A=b -- true", "rebalance --yes --format json",
                 "service restart almanac_app --timeout 120", "service pause almanac_app --timeout 120",
-                "service resume almanac_app --timeout 120", "service scale almanac_app 2 --timeout 120",
+                "service resume almanac_app --yes --timeout 120", "service scale almanac_app 2 --timeout 120",
                 "service scale almanac_app 1", "service move almanac_app merlin --timeout 120",
             ]
         ),

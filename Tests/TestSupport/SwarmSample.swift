@@ -29,16 +29,18 @@ package struct SwarmSample: Sendable {
         running: Int = 0,
         update: String? = nil,
         volume: String? = nil,
+        moreVolumes: [String] = [],
         labels: [String: String] = [:]
     ) -> String {
-        """
-        {"ID":"\(name)","ServiceStatus":{"RunningTasks":\(running)},
-        "UpdateStatus":\(update.map { #"{"State":"\#($0)","Message":"told so"}"# } ?? "null"),
-        "Spec":{"Name":"\(name)","Labels":{\(labels.map { #""\#($0.key)":"\#($0.value)","# }.joined())
-        "com.docker.stack.namespace":"\(name.prefix { $0 != "_" })"},
-        "Mode":\(replicas.map { #"{"Replicated":{"Replicas":\#($0)}}"# } ?? #"{"Global":{}}"#),
-        "TaskTemplate":{"ContainerSpec":{"Mounts":[\(volume.map { #"{"Source":"\#($0)"}"# } ?? "")]}}}}
-        """
+        let mounts = ([volume].compactMap(\.self) + moreVolumes).map { #"{"Source":"\#($0)"}"# }
+        return """
+            {"ID":"\(name)","ServiceStatus":{"RunningTasks":\(running)},
+            "UpdateStatus":\(update.map { #"{"State":"\#($0)","Message":"told so"}"# } ?? "null"),
+            "Spec":{"Name":"\(name)","Labels":{\(labels.map { #""\#($0.key)":\#($0.value.debugDescription),"# }.joined())
+            "com.docker.stack.namespace":"\(name.prefix { $0 != "_" })"},
+            "Mode":\(replicas.map { #"{"Replicated":{"Replicas":\#($0)}}"# } ?? #"{"Global":{}}"#),
+            "TaskTemplate":{"ContainerSpec":{"Mounts":[\(mounts.joined(separator: ","))]}}}}
+            """
     }
 
     /// - Parameter name: service and slot.

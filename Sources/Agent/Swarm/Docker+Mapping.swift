@@ -3,6 +3,7 @@ internal import Escaping
 internal import Estate
 internal import FoundationEssentials
 internal import Platform
+internal import Planning
 internal import Systems
 
 extension Docker.Node {
@@ -71,7 +72,8 @@ extension Docker.Service {
             updateMessage: updateStatus?.message,
             updateEnd: updateStatus?.completedAt.flatMap(DockerTime.parse),
             problem: isTroubled ? last?.problem : nil,
-            paused: spec.labels?[Labels.paused].flatMap { Int($0) }
+            paused: spec.labels?[Labels.paused].flatMap { Int($0) },
+            hold: DataHold(self)?.next.map { ServiceStatus.Hold(reason: $0.title, command: $0.command) }
         )
     }
 

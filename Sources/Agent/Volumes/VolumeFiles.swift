@@ -114,6 +114,13 @@ struct VolumeFiles: LocalVolumes {
         switch VolumeScripts.Refusal(rawValue: status) {
         case .missing: throw Planning.Failure(.invalid, "\(what) failed: it does not exist")
         case .present: throw Planning.Failure(.invalid, "\(what) failed: it exists already")
+        case .setAside:
+            let names = words.split(separator: "\n").joined(separator: " and ")
+            throw Planning.Failure(
+                .refused,
+                "\(what) failed: its replacement was interrupted, and the files are in \(names)",
+                next: "repeat the interrupted command, or put the files in place with `trivet volume replace`"
+            )
         case .tool:
             throw Planning.Failure(
                 .failed,
@@ -147,7 +154,7 @@ extension VolumeFiles {
         case .noRoot: throw Self.wrongPlace("\(config.root) is not there")
         case .otherFileSystem: throw Self.wrongPlace("\(config.root) is not on the file system that the estate wants")
         case .noVolumes: throw Self.wrongPlace("\(config.root)/volumes is not there; is its disk mounted?")
-        case .missing, .present, .tool: break
+        case .missing, .present, .tool, .setAside: break
         }
     }
 

@@ -44,10 +44,16 @@ struct ServiceCommand: AsyncParsableCommand {
     struct Resume: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Let a paused service run again.",
-            discussion: "EXAMPLES\n  trivet service resume site_feeder"
+            discussion: """
+                It asks first if an interrupted replacement or rollback has stopped the service.
+
+                EXAMPLES
+                  trivet service resume site_feeder
+                """
         )
         @OptionGroup var choice: ServiceChoice
-        func run() async throws { try await choice.perform(.resume, "resume") }
+        @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+        func run() async throws { try await choice.perform(.resume, "resume", assumeYes: yes) }
     }
 
     struct Scale: AsyncParsableCommand {
@@ -96,8 +102,8 @@ struct ServiceChoice: ParsableArguments {
     @Argument(help: "The service, such as site_web.", completion: .estate(.services)) var name: String
     @Option(help: ArgumentHelp("Timeout until its tasks run as asked.", valueName: "seconds")) var timeout = 300
 
-    func perform(_ change: ServiceChange, _ verb: String) async throws {
-        try await ServiceControl(estate.context()).perform(
+    func perform(_ change: ServiceChange, _ verb: String, assumeYes: Bool = false) async throws {
+        try await ServiceControl(estate.context(assumeYes: assumeYes)).perform(
             change,
             on: name,
             by: "trivet service \(verb)",

@@ -81,6 +81,8 @@ enum StatusText {
             let which = behind.count == status.hosts.count ? "--all" : behind.joined(separator: " ")
             next.append("trivet host upgrade \(which)    installs what waits, one host at a time")
         }
+        let holds = status.services.compactMap(\.hold)
+        next += Set(holds.map { "\($0.command)    finishes \($0.reason), if it was interrupted" }).sorted()
         if let first = short.first { next.append("trivet logs \(first.name)    what its tasks said last") }
         return next
     }
@@ -105,7 +107,7 @@ extension ServiceStatus: Listable {
     static let columns = ["SERVICE", "RUNNING", "IMAGE", "UPDATE"]
     static let spare = ["IMAGE"]
     var cells: [String] {
-        let state = paused == nil ? outcome ?? "\(running) of \(desired)" : "paused"
+        let state = paused == nil ? outcome ?? "\(running) of \(desired)" : (hold == nil ? "paused" : "held")
         return ["\(stack)_\(service)", state, ImageReference.short(image), note]
     }
 }
@@ -113,6 +115,7 @@ extension ServiceStatus: Listable {
 extension ServiceStatus {
     /// A failure of the past is no news once all runs again.
     private var note: String {
+        if let hold { return "waits for \(hold.reason)" }
         if paused != nil { return "`trivet service resume \(name)` starts it" }
         let isPaused = [.paused, .rollbackPaused].contains(update)
         if running < desired || isPaused, let problem { return problem }

@@ -108,7 +108,7 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         case .restart, .pause, .resume, .scale, .move:
             guard let service = snapshot.status.services.first(where: { $0.name == subject }) else { return false }
             return switch self {
-            case .resume: service.paused != nil
+            case .resume: service.paused != nil && service.hold == nil
             case .scale: answer.isEmpty || (Int(answer).map((1...100).contains) ?? false)
             case .move: hasOthers && (answer.isEmpty || snapshot.status.hosts.contains { $0.name == answer })
             default: service.paused == nil

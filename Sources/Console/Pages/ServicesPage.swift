@@ -165,6 +165,9 @@ struct ServicePage: Page {
     }
 
     private func sentence(_ service: ServiceStatus, _ containers: [ContainerStatus]) -> HTML {
+        if let hold = service.hold {
+            return "<span class=\"off\">Stopped for \(hold.reason). <code>\(hold.command)</code> finishes it</span>"
+        }
         if service.paused != nil {
             return "<span class=\"off\">Paused. <code>trivet service resume \(service.name)</code> starts it</span>"
         }

@@ -75,6 +75,8 @@ package protocol DataStore: Sendable {
 package protocol DataExchange: Sendable {
     /// The services that must not run during the exchange.
     var users: [String] { get }
+    /// The record that keeps the users stopped after an interruption. It is nil for an atomic exchange.
+    var pending: PendingSwap? { get }
     /// - Returns: what is true afterwards.
     func run() async throws -> String
     /// After a failure, returns the reason why the users must stay stopped, if there is one.

@@ -27,7 +27,7 @@ package protocol LocalVolumes: Sendable {
 
 /// The estate as a ``DataStore`` reaches it from the operator's machine.
 package struct StoreAccess: Sendable {
-    let estate: Estate
+    package let estate: Estate
     package let hosts: any HostAccess
     let operatorName: String
     package let time: Stopwatch

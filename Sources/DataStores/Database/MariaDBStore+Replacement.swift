@@ -65,6 +65,7 @@ private struct TableExchange: DataExchange {
     let members: [String]
     let access: StoreAccess
     let users: [String] = []
+    let pending: PendingSwap? = nil
 
     func run() async throws -> String {
         let replacer = DatabaseReplacer(

@@ -15,11 +15,42 @@ struct VolumeExchange: DataExchange {
     private var existed = false
     /// Whether an interrupted run has left users stopped. It may have set the volume aside.
     private let continuesEarlierRun: Bool
+    /// Whether an interrupted run has left nothing to do but to start the users.
+    private let isRenamed: Bool
 
     private var name: String { replacement.name }
+    var pending: PendingSwap? { .replacement(of: name, by: replacement.other, on: host) }
 
     init(_ replacement: Replacement, via access: StoreAccess) async throws {
         let all = try await access.hosts.ask(VolumesAPI.estate)
+        let services = try await access.services()
+        let earlier = PendingSwap.all(among: services).filter { $0.volumes.contains(replacement.name) }
+        let renamed = earlier.first { swap in
+            let hasOther = all.volumes.contains { $0.name == replacement.other && $0.host == swap.host }
+            let isSame = swap.other == replacement.other && [nil, swap.host].contains(replacement.host)
+            return isSame && !hasOther && swap.missingVolume(among: all) == nil
+        }
+        if let renamed {
+            host = renamed.host
+        } else {
+            host = try Self.checkedSource(of: replacement, among: all, services: services, access).host
+        }
+        // Jobs are left alone, because a migration would run again on the data that was put back.
+        users = services.filter { !$0.isJob && $0.mounts(volume: replacement.name) }.map(\.spec.name).sorted()
+        continuesEarlierRun = !earlier.isEmpty
+        isRenamed = renamed != nil
+        self.replacement = replacement
+        self.access = access
+        existed = has(replacement.name, all)
+    }
+
+    /// Returns the volume that is to take the name, unless something may be using it.
+    private static func checkedSource(
+        of replacement: Replacement,
+        among all: EstateVolumes,
+        services: [Docker.Service],
+        _ access: StoreAccess
+    ) throws -> VolumeStatus {
         let other = try all.find(replacement.other, host: replacement.host, report: access.say)
         if let refusal = VolumeStatus.refusal(of: other.name, usedBy: other.users) { throw refusal }
         if other.host == nil, let silent = all.missing.keys.min() {
@@ -31,7 +62,6 @@ struct VolumeExchange: DataExchange {
                 next: "trivet status"
             )
         }
-        let services = try await access.services()
         if let owner = services.filter({ $0.mounts(volume: other.name) }).map(\.spec.name).min() {
             throw Failure(
                 .refused,
@@ -39,18 +69,11 @@ struct VolumeExchange: DataExchange {
                 next: "take its stack or service away first"
             )
         }
-        // Jobs are left alone, because a migration would run again on the data that was put back.
-        users = services.filter { !$0.isJob && $0.mounts(volume: replacement.name) }.map(\.spec.name).sorted()
-        continuesEarlierRun = services.contains {
-            $0.mounts(volume: replacement.name) && $0.spec.labels?[Labels.held] != nil
-        }
-        host = other.host
-        self.replacement = replacement
-        self.access = access
-        existed = has(replacement.name, all)
+        return other
     }
 
     func run() async throws -> String {
+        if isRenamed { return "\(name) is in place and \(replacement.other) is gone, so nothing was left to rename" }
         try access.checkInterruption(of: replacement)
         access.say("\(replacement.other) takes the place of \(name)")
         try await rename()
@@ -66,7 +89,7 @@ struct VolumeExchange: DataExchange {
             .failed,
             existed
                 ? "\(name) may be in \(replacement.aside) now" : "\(name) is missing since an interrupted replacement",
-            next: "`trivet volume list` tells; when \(name) is there, `trivet apply` starts what uses it"
+            next: pending.map { "its services stay stopped until `\($0.command)` has finished" }
         )
     }
 

@@ -12,6 +12,8 @@ package struct VolumeScripts: Sendable {
         case missing = 84
         case present = 85
         case tool = 86
+        /// An interrupted replacement has set the volume aside.
+        case setAside = 87
     }
 
     let config: VolumeConfig

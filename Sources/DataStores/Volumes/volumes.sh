@@ -48,6 +48,9 @@ has_volume() { [ -d "volumes/$1" ] || exit 84; }
 # make_volume NAME QUOTA: made aside and swapped in, so that there is never a volume without its quota.
 make_volume() {
     [ -d "volumes/$1" ] && exit 0
+    # An interrupted replacement has left the volume's files under these names.
+    for one in ".replacing/$1"/*; do [ ! -d "volumes/${one##*/}" ] || { echo "${one##*/}" >&2; is_aside=yes; }; done
+    [ -z "${is_aside-}" ] || exit 87
     mkdir -p -m 700 .making || exit 1
     mkdir -m 755 ".making/$1" 2>/dev/null || [ -d ".making/$1" ] || exit 1
     if [ -n "$2" ] && [ "$engine" = ceph ]; then
@@ -71,6 +74,7 @@ set_quota() {
 # remove_volume NAME SECONDS: prints the seconds in its new name; nothing when there is no such volume.
 remove_volume() {
     [ -d "volumes/$1" ] || exit 0
+    rm -rf ".replacing/$1"
     mkdir -p -m 700 .trash || exit 1
     at=$2
     while [ -e ".trash/$1@$at" ]; do at=$((at + 1)); done
@@ -78,11 +82,14 @@ remove_volume() {
 }
 
 # replace_volume NAME OTHER ASIDE: cut off between its two steps, it goes on when it is run again.
+# Meanwhile .replacing/NAME keeps make_volume from making an empty volume.
 replace_volume() {
     [ -d "volumes/$2" ] || exit 84
     [ ! -e "volumes/$3" ] || exit 85
+    mkdir -p ".replacing/$1/$2" ".replacing/$1/$3" || exit 1
     [ ! -d "volumes/$1" ] || mv -T "volumes/$1" "volumes/$3" || exit 1
     mv -T "volumes/$2" "volumes/$1" || { [ ! -d "volumes/$3" ] || mv -T "volumes/$3" "volumes/$1"; exit 1; }
+    rm -rf ".replacing/$1" || true
 }
 
 # Format 1 had the trash in another place.

@@ -27,7 +27,11 @@ package struct StackDocument: Sendable {
     /// - Parameter replicas: for the day on which it is resumed.
     package mutating func pause(_ service: String, replicas: Int) {
         root["services"]?[service]?["deploy"]?["replicas"] = .number("0")
-        root["services"]?[service]?["deploy"]?["labels"]?[Labels.paused] = .text("\(replicas)")
+        setLabel(Labels.paused, to: "\(replicas)", of: service)
+    }
+
+    package mutating func setLabel(_ label: String, to value: String, of service: String) {
+        root["services"]?[service]?["deploy"]?["labels"]?[label] = .text(value)
     }
 
     package func keeping(_ services: [String]) -> StackDocument {

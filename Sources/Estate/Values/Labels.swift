@@ -34,6 +34,8 @@ package enum Labels {
     package static let balancing = "trivet.moving"
     /// Marks a service that is paused for an exchange of its data. The value is a ``HoldReason``.
     package static let held = "trivet.undoing"
+    /// Accompanies ``held``. The value is JSON, and lists the data swaps that the service waits for.
+    package static let swaps = "trivet.swaps"
     /// `auto`, `notify` or `off`.
     package static let update = "trivet.update"
 }
@@ -42,6 +44,6 @@ package enum Labels {
 package enum HoldReason: String, Sendable {
     /// An update is being rolled back. The data may be of two moments, so only that rollback or the operator resumes the service.
     case rollback = ""
-    /// One volume is being replaced. `trivet apply` resumes the service too.
+    /// One volume is being replaced. `trivet apply` resumes the service too, if the volume is in place.
     case replacement
 }

@@ -127,7 +127,9 @@ extension Stack: HostResource {
 extension Docker.Service {
     func observed(in stack: String) -> Stack.Observed.Service {
         // A replacement holds the apply lock. If a deployment sees its hold, the replacement was interrupted.
-        let isLeftOver = spec.labels?[Labels.held].flatMap(HoldReason.init) == .replacement
+        // The plan leaves the stack out while the volume is missing.
+        let hold = DataHold(self)
+        let isLeftOver = hold.map { !$0.hasRollback && !$0.staysPaused } ?? false
         let paused = isLeftOver ? nil : spec.labels?[Labels.paused].flatMap { Int($0) }
         var observed = Stack.Observed.Service(
             name: spec.name.hasPrefix("\(stack)_") ? String(spec.name.dropFirst(stack.count + 1)) : spec.name,
@@ -139,6 +141,7 @@ extension Docker.Service {
             ports: Stack.ports(endpoint?.ports ?? []),
             healthTimeout: spec.taskTemplate?.containerSpec?.health?.timeout
         )
+        observed.hold = hold
         observed.restart = spec.taskTemplate?.restart?.condition ?? "any"
         observed.ended = spec.labels?[Labels.ended]
         observed.restartDelay = spec.taskTemplate?.restart?.delay

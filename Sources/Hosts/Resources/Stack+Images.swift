@@ -90,6 +90,9 @@ extension Stack {
                 document.setHealthTimeout(nanoseconds: timeout, of: there.name)
             }
             if stays, let delay = there.restartDelay { document.setRestartDelay(nanoseconds: delay, of: there.name) }
+            if let hold = there.hold, hold.hasRollback {
+                for (label, value) in try hold.labels() { document.setLabel(label, to: value, of: there.name) }
+            }
             document.keepEnding(
                 of: there.name,
                 label: there.ended,

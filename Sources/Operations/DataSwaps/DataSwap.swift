@@ -14,13 +14,13 @@ struct DataSwap: Sendable {
     /// - Returns: what is true afterwards.
     func run() async throws -> String {
         let exchange = try await store.prepare(replacement, via: access)
-        if store.exchangesAtomically { return try await exchange.run() }
-        let hold = ServiceHold(names: exchange.users, reason: .replacement, access: access, timeout: timeout)
+        guard let pending = exchange.pending else { return try await exchange.run() }
+        let hold = ServiceHold(names: exchange.users, swap: pending, access: access, timeout: timeout)
         let outcome: String
         do {
             try await hold.stop { service in
                 try access.checkInterruption(of: replacement)
-                access.say("\(service) is stopped; should this be cut off, `trivet apply` starts it")
+                access.say("\(service) is stopped; if this is interrupted, `\(pending.command)` finishes it")
             }
             outcome = try await exchange.run()
         } catch {

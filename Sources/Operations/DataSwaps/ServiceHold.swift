@@ -1,4 +1,5 @@
 import DataStores
+import EngineTypes
 import Estate
 import Planning
 import Systems
@@ -7,7 +8,7 @@ import Systems
 /// can start what an interrupted run has stopped.
 struct ServiceHold: Sendable {
     let names: [String]
-    let reason: HoldReason
+    let swap: PendingSwap
     let access: StoreAccess
     /// The time that each service gets to stop, and to run again.
     var timeout = Duration.seconds(300)
@@ -16,17 +17,20 @@ struct ServiceHold: Sendable {
     func stop(willStop: (String) throws -> Void = { _ in }) async throws {
         guard !names.isEmpty else { return }
         let changer = try await changer()
-        let services = try await services(changer).filter { $0.paused == nil || mayRelease($0) }
+        let services = try await services(changer).filter { names.contains($0.name) }
         // A global service is refused before any other has stopped.
-        for service in services { _ = try ServiceChange.hold(reason).command(for: service) }
+        for service in services { _ = try ServiceChange.hold(swap).command(for: service) }
+        try await awaitEndOfTasks(where: isJobOnData)
+        // Services without tasks are held too, because `resume`, `scale` or a scheduled job could start them.
         for service in services {
-            if service.replicas == 0, service.paused == nil, reason == .replacement {
+            if service.replicas == 0, service.paused == nil, swap.kind == .replacement {
                 access.say("\(service.name) has no tasks: `trivet apply` gives it those of its Compose file")
-                continue
             }
             try willStop(service.name)
-            try await changer.perform(.hold(reason), on: service.name, within: timeout)
+            try await changer.perform(.hold(swap), on: service.name, within: timeout)
         }
+        // A job may have begun meanwhile, and the tasks that an interrupted run has stopped may still be ending.
+        try await awaitEndOfTasks { names.contains($0.spec.name) || isJobOnData($0) }
     }
 
     /// Starts all held services at once, because one may need another to become healthy.
@@ -36,7 +40,7 @@ struct ServiceHold: Sendable {
         guard !names.isEmpty else { return [] }
         do {
             let changer = try await changer()
-            let held = try await services(changer).filter(mayRelease)
+            let held = try await services(changer).filter { $0.hold?.swaps.contains(where: swap.finishes) == true }
             return await withTaskGroup(of: Failure?.self) { group in
                 for service in held { group.addTask { await start(service.name, by: changer) } }
                 var failures: [Failure] = []
@@ -48,15 +52,39 @@ struct ServiceHold: Sendable {
         }
     }
 
-    /// A replacement leaves the services of an unfinished rollback stopped.
-    private func mayRelease(_ service: ServiceChange.Service) -> Bool {
-        service.hold == reason || service.hold == .replacement
+    private func isJobOnData(_ service: Docker.Service) -> Bool {
+        let scheduled = access.estate.jobs.first { $0.name == service.spec.labels?[Labels.job] }
+        return service.isJob && (swap.affects(service) || swap.stacks.contains { $0 == scheduled?.stack })
+    }
+
+    /// Jobs are never stopped, because a migration that is cut off may be impossible to repeat.
+    private func awaitEndOfTasks(where isWanted: (Docker.Service) -> Bool) async throws {
+        let host = SwarmState.manager(among: access.hosts, seen: await SwarmState.read(access.hosts))
+        guard let host else {
+            throw Failure(.unreachable, "no Swarm manager with a quorum can be seen", next: "trivet status")
+        }
+        let manager = SwarmManager(host, of: access.hosts)
+        try await access.time.poll(within: timeout, every: .seconds(1), telling: { access.say("waiting for \($0)") }) {
+            () -> PollResult<Void> in
+            let tasks = try await manager.listing(where: isWanted).tasks.filter(\.mayUseData)
+            guard !tasks.isEmpty else { return .done(()) }
+            guard !access.isStopping() else {
+                throw Failure(.interrupted, "\(swap.title) was stopped as you asked", next: swap.command)
+            }
+            return .waiting("\(Set(tasks.map(\.service)).sorted().joined(separator: ", ")) to end")
+        } late: {
+            throw Failure(
+                .timeout,
+                "\(swap.title) cannot go on while the data is in use: it has waited for \($0)",
+                next: "`trivet ps` shows the tasks. When they have ended, run `\(swap.command)`"
+            )
+        }
     }
 
     private func start(_ name: String, by changer: ServiceChanger) async -> Failure? {
         do {
-            try await changer.perform(.resume, on: name, within: timeout)
-            access.say("\(name) runs again")
+            let release = ServiceChange.release(swap)
+            access.say(release.outcome(try await changer.perform(release, on: name, within: timeout)))
             return nil
         } catch {
             return Failure.of(error, while: "starting \(name)")
@@ -64,12 +92,18 @@ struct ServiceHold: Sendable {
     }
 
     private func services(_ changer: ServiceChanger) async throws -> [ServiceChange.Service] {
-        try await changer.services().map(ServiceChange.Service.init).filter { names.contains($0.name) }.sorted {
-            $0.name < $1.name
-        }
+        try await changer.services().map(ServiceChange.Service.init).sorted { $0.name < $1.name }
     }
 
     private func changer() async throws -> ServiceChanger {
         try await ServiceChanger.find(among: access.hosts, time: access.time) { access.say($0) }
+    }
+}
+
+extension SwarmListing.Task {
+    /// Whether the task runs or is about to. Swarm keeps listing the tasks of a host that is down.
+    fileprivate var mayUseData: Bool {
+        guard let node, node.status?.state != .down, !hasEnded else { return false }
+        return state == .running || desired == .running
     }
 }

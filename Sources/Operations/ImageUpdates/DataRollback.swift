@@ -27,6 +27,7 @@ struct DataRollback: Workflow {
     func run(on hosts: any HostAccess) async throws {
         let design = try await workspace.intent()
         let access = try storeAccess(through: hosts)
+        try await refuseOtherSwaps(design, access)
         let steps = try await withBackups(remainingSteps(access))
         let users = try await users(in: design, access)
         say("  ~ \(unit.name): the image that it had before \(LocalTime.text(point.time))")
@@ -37,10 +38,29 @@ struct DataRollback: Workflow {
         try await change(unit.name, by: "trivet update back --with-data") { locked in
             let access = try storeAccess(through: locked.reconnecting)
             try await checkUnchanged(steps, users: users, design, access)
-            try await swap(steps, holding: ServiceHold(names: users, reason: .rollback, access: access), access)
+            try await refuseOtherSwaps(design, access)
+            try await swap(steps, holding: ServiceHold(names: users, swap: pending(design), access: access), access)
             let kept = allNames.map { replacement(of: $0).aside }.joined(separator: ", ")
-            return "\(unit.name) runs the image before, on its data of then; the newer data is in \(kept)"
+            return "\(unit.name) is rolled back to its previous image and data; the newer data is in \(kept)"
         }
+    }
+
+    private func pending(_ design: Design) -> PendingSwap {
+        let writers = design.stacks.filter { $0.databases(in: design.estate).contains(where: point.databases.contains) }
+        let stacks = ([unit.stack] + writers.map(\.name)).unique
+        return .rollback(of: unit.name, volumes: point.volumes, databases: point.databases, stacks: stacks)
+    }
+
+    /// Another unfinished swap may have set a volume aside, together with its snapshots.
+    private func refuseOtherSwaps(_ design: Design, _ access: StoreAccess) async throws {
+        let own = pending(design)
+        let swaps = PendingSwap.all(among: try await access.services())
+        guard let other = swaps.first(where: { own.sharesData(with: $0) && !own.finishes($0) }) else { return }
+        throw Failure(
+            .refused,
+            "\(unit.name) cannot be rolled back until \(other.title) has finished",
+            next: "run `\(other.command)`, then the same command again"
+        )
     }
 
     private func replacement(of name: String) -> Replacement {
@@ -155,13 +175,18 @@ struct DataRollback: Workflow {
                 _ = try await step.store.prepare(step.work.replacement, via: access).run()
             } catch {
                 let failure = Failure.of(error, while: "replacing \(step.name)")
-                let isUntouched =
-                    failure.kind == .refused && step.store.exchangesAtomically && step.name == allNames.first
+                let isUntouched = failure.kind == .refused ? await isAllUntouched(before: step, access) : false
                 throw Failures(all: [failure] + (isUntouched ? await hold.release() : []))
             }
         }
         let failures = await hold.release()
         guard failures.isEmpty else { throw Failures(all: failures) }
+    }
+
+    /// An engine can report an error for an exchange that has taken place, so the store is asked.
+    private func isAllUntouched(before step: Step, _ access: StoreAccess) async -> Bool {
+        guard step.store.exchangesAtomically, step.name == allNames.first else { return false }
+        return (try? await step.store.remainingRollback(step.work.replacement, to: point, via: access)) != nil
     }
 
     private func lost(_ name: String, _ why: String) -> Failure {

@@ -143,6 +143,7 @@ extension [ServiceStatus] {
 extension ServiceStatus {
     /// Why nothing of it runs, or why it is not as it should be; nil when all is well.
     var trouble: String? {
+        if let hold { return "\(name) is stopped for \(hold.reason); `\(hold.command)` finishes it" }
         if paused != nil { return "\(name) is paused; `trivet service resume \(name)` starts it" }
         if desired == 0 { return "\(name) is scaled to 0" }
         let reason = problem.map { ": \($0)" }

@@ -1,3 +1,6 @@
+import AgentAPI
+import Estate
+import Planning
 package import Systems
 import Workspace
 
@@ -11,12 +14,51 @@ package struct ServiceControl: Workflow {
     {
         // A misspelt name is refused before any host is contacted.
         if case .move(let host) = request { _ = try workspace.estate().chosen(host) }
+        let agreedHold = request == .resume ? try await confirmEndOfHold(on: name) : nil
         let interrupts = dialogue.catchInterrupts(isWatching: true)
         try await change(name, by: command) { hosts in
             let changer = try await ServiceChanger.find(among: hosts.reconnecting, time: time) { say($0) }
+            if request == .resume, try await endableHold(on: name, changer, hosts) != agreedHold {
+                throw Failure(
+                    .refused,
+                    "\(name) was not started, because another command has just swapped its data",
+                    next: "run the same command again"
+                )
+            }
             return request.outcome(
                 try await changer.perform(request, on: name, within: timeout) { interrupts.stopping }
             )
         }
+    }
+
+    /// Asks before the lock is taken, so that an unanswered question blocks nobody.
+    private func confirmEndOfHold(on name: String) async throws -> DataHold? {
+        let hold = try await connections.withAll(workspace.estate().hosts) { hosts in
+            let changer = try await ServiceChanger.find(among: hosts, time: time) { say($0) }
+            return try await endableHold(on: name, changer, hosts)
+        }
+        guard let hold else { return nil }
+        for swap in hold.swaps { say("  ! \(name) is stopped for \(swap.title). `\(swap.command)` finishes it.") }
+        if hold.hasRollback { say("  ! Its image, databases and volumes may be from different times.") }
+        if hold.swaps.contains(where: \.isGuessed) { say("  ! Check that `trivet volume list` shows all its volumes.") }
+        try dialogue.agree("Start it on the data as it is now?", otherwise: "\(name) was not started")
+        return hold
+    }
+
+    /// Returns the service's hold. It throws if the service would start without one of its volumes.
+    private func endableHold(on name: String, _ changer: ServiceChanger, _ hosts: any HostAccess) async throws
+        -> DataHold?
+    {
+        guard let hold = try await changer.service(name).hold else { return nil }
+        let present = try await hosts.ask(VolumesAPI.estate)
+        for swap in hold.swaps where !swap.isGuessed {
+            guard let volume = swap.missingVolume(among: present) else { continue }
+            throw Failure(
+                .refused,
+                "\(name) was not started: the volume \(volume) is missing, because \(swap.title) has not finished",
+                next: (hold.next ?? swap).command
+            )
+        }
+        return hold
     }
 }

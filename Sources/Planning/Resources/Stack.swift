@@ -31,6 +31,7 @@ extension Stack: ResourceValue {
             /// In nanoseconds.
             package var restartDelay: Int?
             package var leavesLostHost: Bool?
+            package var hold: DataHold?
             /// Read only when the stack changes.
             package var privileges: [Privilege]?
 
@@ -171,6 +172,9 @@ extension Stack: ResourceValue {
             details.append(
                 "\(service.name): \(there.configuration == service.unfinished ? "has not succeeded yet" : "settings change")"
             )
+        }
+        if there.hold?.hasRollback == false {
+            details.append("\(service.name): no longer waits for an interrupted volume replacement")
         }
         if details.isEmpty, service.leavesLostHost, there.leavesLostHost == false {
             return ["\(service.name): moves as soon as its host is lost from now on; no task restarts"]

@@ -77,6 +77,7 @@ package struct Verdict: Sendable, Equatable, Codable {
     }
 
     private static func problem(of service: ServiceStatus) -> String? {
+        if let hold = service.hold { return "\(service.name) is stopped until \(hold.reason) has finished" }
         if service.running < service.desired, !service.isUpdating {
             return "\(service.name) runs \(service.running) of \(service.desired)"
         }

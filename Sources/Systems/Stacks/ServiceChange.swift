@@ -1,5 +1,5 @@
 package import EngineTypes
-package import Estate
+import Estate
 package import Planning
 
 /// What people ask of one service between two applies. Pure: what Swarm says goes in, Docker's commands come out.
@@ -8,7 +8,10 @@ package enum ServiceChange: Sendable, Equatable {
     /// No task runs until somebody resumes it, whatever is applied meanwhile.
     case pause
     /// A pause that Trivet ends by itself, after it has exchanged the service's data.
-    case hold(HoldReason)
+    case hold(PendingSwap)
+    /// Ends the hold of one swap. The service starts unless another swap or the operator keeps it paused.
+    case release(PendingSwap)
+    /// Ends the pause and every hold.
     case resume
     case scale(Int)
     case move(to: String)
@@ -20,7 +23,7 @@ package enum ServiceChange: Sendable, Equatable {
         package var replicas: Int?
         /// The replicas that it has again when it is resumed.
         package var paused: Int?
-        package var hold: HoldReason?
+        package var hold: DataHold?
 
         package init(name: String, replicas: Int?, paused: Int? = nil) {
             self.name = name
@@ -31,7 +34,7 @@ package enum ServiceChange: Sendable, Equatable {
         package init(_ service: Docker.Service) {
             name = service.spec.name
             replicas = service.spec.mode?.replicated.map { $0.replicas ?? 1 }
-            hold = service.spec.labels?[Labels.held].flatMap(HoldReason.init)
+            hold = DataHold(service)
             paused = service.spec.labels?[Labels.paused].flatMap { Int($0) }
         }
     }
@@ -52,26 +55,48 @@ package enum ServiceChange: Sendable, Equatable {
             let replicas = try replicas()
             return service.paused == nil ? ["--label-add", "\(Labels.paused)=\(replicas)", "--replicas", "0"] : []
         }
-        let releasing = service.hold == nil ? [] : ["--label-rm", Labels.held]
         switch self {
-        case .resume:
-            return update(
-                (service.paused.map { ["--replicas", "\($0)", "--label-rm", Labels.paused] } ?? []) + releasing
-            )
-        // The operator's own pause outlasts a hold.
-        case .pause: return update(try pausing() + releasing)
-        case .hold(let reason):
-            return update(
-                try pausing() + (service.hold == reason ? [] : ["--label-add", "\(Labels.held)=\(reason.rawValue)"])
-            )
+        case .resume, .release:
+            let resuming = service.paused.map { ["--replicas", "\($0)", "--label-rm", Labels.paused] } ?? []
+            return update(try (starts(service) ? resuming : []) + holdOptions(for: service))
+        case .pause, .hold: return update(try pausing() + holdOptions(for: service))
         case _ where service.paused != nil:
-            throw refusal("\(service.name) is paused", "trivet service resume \(service.name)")
+            guard let swap = service.hold?.next else {
+                throw refusal("\(service.name) is paused", "trivet service resume \(service.name)")
+            }
+            throw refusal("\(service.name) is stopped until \(swap.title) has finished", swap.command)
         case .restart: return update(["--force"])
         case .scale(let wanted): return try replicas() == wanted ? nil : update(["--replicas", "\(wanted)"])
         case .move(let host):
             _ = try replicas()
             return Self.move(service.name, to: host)
         }
+    }
+
+    /// Whether the change ends the service's pause.
+    package func starts(_ service: Service) -> Bool {
+        guard case .release = self else { return self == .resume }
+        return service.hold?.staysPaused == false && remainingHold(of: service) == nil
+    }
+
+    /// The hold that the service has after the change.
+    package func remainingHold(of service: Service) -> DataHold? {
+        var hold = service.hold ?? DataHold(swaps: [], staysPaused: service.paused != nil)
+        switch self {
+        case .resume: return nil
+        case .pause: hold.staysPaused = true
+        case .hold(let swap): hold.swaps = hold.swaps.filter { !swap.finishes($0) } + [swap]
+        case .release(let swap): hold.swaps.removeAll(where: swap.finishes)
+        case .restart, .scale, .move: break
+        }
+        return hold.swaps.isEmpty ? nil : hold
+    }
+
+    private func holdOptions(for service: Service) throws -> [String] {
+        let hold = remainingHold(of: service)
+        guard hold != service.hold else { return [] }
+        guard let hold else { return ["--label-rm", Labels.held, "--label-rm", Labels.swaps] }
+        return try hold.labels().sorted { $0.key < $1.key }.flatMap { ["--label-add", "\($0.key)=\($0.value)"] }
     }
 
     /// What ends it, however it went; nil where nothing is left to do.
@@ -125,6 +150,10 @@ package enum ServiceChange: Sendable, Equatable {
         return switch self {
         case .restart: "\(name) was restarted"
         case .pause, .hold: "\(name) is paused: nothing of it runs until `trivet service resume \(name)`"
+        case .release where starts(service): "\(name) runs again"
+        case .release:
+            remainingHold(of: service)?.next.map { "\(name) stays stopped until `\($0.command)` has finished" }
+                ?? "\(name) stays paused until `trivet service resume \(name)`"
         case .resume: service.paused == nil ? "\(name) was not paused" : "\(name) runs again"
         case .scale(let count):
             "\(name) has \(count) tasks, until the next apply: `deploy.replicas` in its Compose file keeps them"

@@ -20,6 +20,11 @@ arrive() {
 # unpack ROOT ENGINE VOLUME
 unpack() {
     arrive "$1" "$2"
+    for one in ".replacing/$3"/*; do
+        [ -d "volumes/${one##*/}" ] || continue
+        echo "the replacement of $3 was interrupted: repeat that command, or see \`trivet volume replace --help\`" >&2
+        exit 1
+    done
     rm -rf --one-file-system ".making/seed-$3"
     mkdir ".making/seed-$3"
     tar -C ".making/seed-$3" --numeric-owner -xpf - || { rm -rf --one-file-system ".making/seed-$3"; exit 1; }

@@ -1,0 +1,39 @@
+import AgentAPI
+import EngineTypes
+import Estate
+import Planning
+import Systems
+
+/// Checks that the stacks of a plan will find their data.
+struct StackDataCheck {
+    /// The stacks that cannot be deployed, by name.
+    var refusals: [String: Failure] = [:]
+    var warnings: [String] = []
+
+    /// - Parameter deployed: the names of the stacks that the plan deploys.
+    static func run(on deployed: Set<String>, in design: Design, _ hosts: any HostAccess) async -> StackDataCheck {
+        let stacks = design.stacks.filter { deployed.contains($0.name) }
+        // A Swarm that is yet to be formed has no services.
+        guard !stacks.isEmpty, let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)) else {
+            return StackDataCheck()
+        }
+        var check = StackDataCheck()
+        do {
+            let services = try await SwarmManager(manager, of: hosts).services()
+            let swaps = PendingSwap.all(among: services)
+            let needsVolumes = !swaps.isEmpty
+            let present = needsVolumes ? try? await hosts.ask(VolumesAPI.estate) : nil
+            for stack in stacks {
+                let refusals = swaps.compactMap {
+                    $0.refusal(of: stack, in: design.estate, services: services, present: present)
+                }
+                check.refusals[stack.name] = refusals.first
+            }
+        } catch {
+            for name in deployed {
+                check.refusals[name] = Failure.of(error, while: "checking the stack \(name) for unfinished data swaps")
+            }
+        }
+        return check
+    }
+}

@@ -1,0 +1,118 @@
+package import EngineTypes
+import Estate
+import FoundationEssentials
+
+/// A replacement or a rollback that has stopped services and has not finished yet.
+package struct PendingSwap: Sendable, Hashable, Codable {
+    package enum Kind: String, Sendable, Codable { case replacement, rollback }
+
+    package var kind: Kind
+    /// The volume that is replaced, or the service whose update is rolled back. Earlier releases did not record the service.
+    package var name: String?
+    /// The volume that takes the name in a replacement. Earlier releases did not record it.
+    package var other: String?
+    /// The host that has the replaced volume, where hosts do not share their volumes.
+    package var host: String?
+    package var volumes: [String]
+    package var databases: [String] = []
+    /// The stacks that must not run at all during a rollback.
+    package var stacks: [String] = []
+
+    package static func replacement(of volume: String, by other: String?, on host: String? = nil) -> PendingSwap {
+        PendingSwap(kind: .replacement, name: volume, other: other, host: host, volumes: [volume])
+    }
+
+    package static func rollback(of unit: String?, volumes: [String], databases: [String], stacks: [String])
+        -> PendingSwap
+    {
+        PendingSwap(kind: .rollback, name: unit, volumes: volumes, databases: databases, stacks: stacks)
+    }
+
+    package var title: String { "the \(kind.rawValue) of \(name ?? "an update")" }
+
+    /// The command that finishes the swap.
+    package var command: String {
+        switch kind {
+        case .rollback: "trivet update back \(name ?? "SERVICE") --with-data"
+        case .replacement:
+            "trivet volume replace \(name ?? "VOLUME") \(other ?? "OTHER")" + (host.map { " --host \($0)" } ?? "")
+        }
+    }
+
+    /// Whether the volumes are guessed from a service's mounts, because an earlier release began the swap.
+    package var isGuessed: Bool { kind == .rollback ? name == nil : other == nil }
+
+    /// Whether the end of this swap also ends an earlier one.
+    package func finishes(_ earlier: PendingSwap) -> Bool {
+        guard kind == earlier.kind else { return false }
+        guard earlier.name != nil else {
+            return earlier.stacks.allSatisfy(stacks.contains) || sharesData(with: earlier)
+        }
+        return earlier.name == name && (earlier.host == nil || earlier.host == host)
+    }
+
+    package func sharesData(with other: PendingSwap) -> Bool {
+        volumes.contains(where: other.volumes.contains) || databases.contains(where: other.databases.contains)
+    }
+
+    /// Whether a service or a job can reach the data that is swapped.
+    package func affects(_ service: Docker.Service) -> Bool {
+        stacks.contains(service.spec.labels?[Labels.stack] ?? "")
+            || service.mounts.contains { volumes.contains($0.source ?? "") }
+    }
+
+    package static func all(among services: [Docker.Service]) -> [PendingSwap] {
+        services.sorted { $0.spec.name < $1.spec.name }.flatMap { DataHold($0)?.swaps ?? [] }.unique
+    }
+}
+
+/// Keeps a service stopped until every swap of its data has finished. It is stored in the service's labels, so it outlasts the
+/// command that made it.
+package struct DataHold: Sendable, Equatable, Codable {
+    package var swaps: [PendingSwap]
+    /// Whether the operator has paused the service too, so that the last swap does not start it.
+    package var staysPaused: Bool
+
+    package init(swaps: [PendingSwap], staysPaused: Bool = false) {
+        self.swaps = swaps
+        self.staysPaused = staysPaused
+    }
+
+    /// Returns nil for a service that is not held.
+    package init?(_ service: Docker.Service) {
+        let labels = service.spec.labels ?? [:]
+        guard labels[Labels.paused] != nil, let reason = labels[Labels.held] else { return nil }
+        if let stored = try? JSONDecoder().decode(Self.self, from: Data(labels[Labels.swaps, default: ""].utf8)) {
+            self = stored
+            return
+        }
+        // Earlier releases stored only the reason, so any volume of the service may be affected.
+        let volumes = service.trivetVolumes
+        if HoldReason(rawValue: reason) == .replacement {
+            self.init(swaps: volumes.map { .replacement(of: $0, by: nil) })
+        } else {
+            let stacks = labels[Labels.stack].map { [$0] } ?? []
+            self.init(swaps: [.rollback(of: nil, volumes: volumes, databases: [], stacks: stacks)])
+        }
+    }
+
+    package var hasRollback: Bool { swaps.contains { $0.kind == .rollback } }
+
+    /// The swap to finish first. A rollback needs its volumes in place.
+    package var next: PendingSwap? { swaps.first { $0.kind == .replacement } ?? swaps.first }
+
+    package func labels() throws -> [String: String] {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = .sortedKeys
+        let reason: HoldReason = hasRollback ? .rollback : .replacement
+        return [Labels.held: reason.rawValue, Labels.swaps: String(decoding: try encoder.encode(self), as: UTF8.self)]
+    }
+}
+
+extension Docker.Service {
+    /// The named volumes that the service mounts, except those that name another driver.
+    package var trivetVolumes: [String] {
+        let volumes = mounts.filter { ($0.kind ?? "volume") == "volume" }
+        return volumes.filter { [nil, StackConversion.driver].contains($0.volume?.driver?.name) }.compactMap(\.source)
+    }
+}
