@@ -22,8 +22,8 @@ struct VolumeExchange: DataExchange {
     var pending: PendingSwap? { .replacement(of: name, by: replacement.other, on: host) }
 
     init(_ replacement: Replacement, via access: StoreAccess) async throws {
-        let all = try await access.hosts.ask(VolumesAPI.estate)
         let services = try await access.services()
+        let all = try await Self.volumes(onceFree: replacement.other, services: services, access)
         let earlier = PendingSwap.all(among: services).filter { $0.volumes.contains(replacement.name) }
         let renamed = earlier.first { swap in
             let hasOther = all.volumes.contains { $0.name == replacement.other && $0.host == swap.host }
@@ -42,6 +42,21 @@ struct VolumeExchange: DataExchange {
         self.replacement = replacement
         self.access = access
         existed = has(replacement.name, all)
+    }
+
+    /// Lists the volumes. The containers of a stack that was removed just now get a minute to go away.
+    private static func volumes(onceFree other: String, services: [Docker.Service], _ access: StoreAccess) async throws
+        -> EstateVolumes
+    {
+        let hasOwner = services.contains { $0.mounts(volume: other) }
+        return try await access.time.poll(within: .seconds(60), every: .seconds(1), telling: { access.say($0) }) {
+            let all = try await access.hosts.ask(VolumesAPI.estate)
+            let isUsed = all.volumes.contains { $0.name == other && !$0.users.isEmpty }
+            return isUsed && !hasOwner
+                ? .waiting("waiting for the containers that use \(other) to go away") : .done(all)
+        } late: { _ in
+            try await access.hosts.ask(VolumesAPI.estate)
+        }
     }
 
     /// Returns the volume that is to take the name, unless something may be using it.

@@ -21,13 +21,15 @@ struct StackDataCheck {
         do {
             let services = try await SwarmManager(manager, of: hosts).services()
             let swaps = PendingSwap.all(among: services)
-            let needsVolumes = !swaps.isEmpty
+            let renames = VolumeRenames(design: design, services: services)
+            let needsVolumes = !swaps.isEmpty || !stacks.flatMap(renames.unmountedVolumes).isEmpty
             let present = needsVolumes ? try? await hosts.ask(VolumesAPI.estate) : nil
             for stack in stacks {
                 let refusals = swaps.compactMap {
                     $0.refusal(of: stack, in: design.estate, services: services, present: present)
                 }
                 check.refusals[stack.name] = refusals.first
+                check.warnings += renames.warnings(for: stack, present: present)
             }
         } catch {
             for name in deployed {
