@@ -238,6 +238,11 @@ extension Authority {
         )
     }
 
+    /// Identifies a registry login. Without the estate's secrets, nobody can test a guessed password against it.
+    package func digest(of login: RegistryLogin, password: Secret?) -> String {
+        String(derived("registry login \(login.server) \(login.user):\(password?.reveal() ?? "")").reveal().prefix(16))
+    }
+
     /// The same at every plan and on every host, whatever authority there is, and of no use for finding the seed.
     private func derived(_ purpose: String) -> Secret {
         let code = HMAC<SHA256>.authenticationCode(

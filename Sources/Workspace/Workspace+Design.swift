@@ -42,6 +42,10 @@ extension Workspace {
             cloudflare: estate.edge.cloudflare.map { cloudflare($0, secrets) },
             selection: selection
         )
+        let loginDigests: [String: String] = estate.registries.reduce(into: [:]) { digests, login in
+            digests[login.server] = authority.digest(of: login, password: secrets[login.password.name])
+        }
+        for index in design.stacks.indices { design.stacks[index].loginDigests = loginDigests }
         design.send = { [connector] source, script, host in
             let receiver = connector.command(for: host, script: script)
             return try await Shell.run(VolumeSeeding.sending(absolute(source), to: receiver))

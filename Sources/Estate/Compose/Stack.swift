@@ -27,6 +27,10 @@ package struct Stack: Codable, Sendable, Equatable {
     package var timeout = 300
     /// Docker's `config.json` with the logins of the estate's registries.
     package var logins: SealedText?
+    /// The value of ``Labels/login`` for each registry with a login.
+    package var loginDigests: [String: String]?
+    /// The name and port of the estate's own registry.
+    package var ownRegistry: String?
     /// The MTU of the private network, where the stack's networks must name it.
     package var networkMTU: Int?
 

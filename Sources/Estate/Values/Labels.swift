@@ -36,6 +36,8 @@ package enum Labels {
     package static let held = "trivet.undoing"
     /// Accompanies ``held``. The value is JSON, and lists the data swaps that the service waits for.
     package static let swaps = "trivet.swaps"
+    /// A keyed digest of the registry login that Swarm has stored with the service. Docker does not show the login itself.
+    package static let login = "trivet.login"
     /// `auto`, `notify` or `off`.
     package static let update = "trivet.update"
 }

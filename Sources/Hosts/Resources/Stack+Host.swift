@@ -6,9 +6,12 @@ package import Planning
 extension Stack: HostResource {
     package func observe() async throws -> Observed {
         async let followed = published(services.filter(\.isFollowed))
-        var observed = Observed(services: try await deployed(), published: await followed)
+        async let ofLogins = loginWarnings()
+        var observed = Observed(services: try await deployed())
+        var found = await followed
+        observed.published = found.digests
         observed.refused = observed.services.isEmpty ? nil : try await refused()
-        if !observed.services.isEmpty, change(from: observed, in: PlanContext()) != nil {
+        if !observed.services.isEmpty, deployment(over: observed) != nil {
             let held = try await heldPrivileges(Docker.Client())
             for (index, service) in observed.services.enumerated() {
                 observed.services[index].privileges = held[service.name]
@@ -17,9 +20,9 @@ extension Stack: HostResource {
         // A deployment needs to know of all, but one that only brings the constraint for lost hosts changes no image.
         var plain = observed
         for index in plain.services.indices { plain.services[index].leavesLostHost = nil }
-        if change(from: plain, in: PlanContext()) != nil {
-            observed.published.merge(await published(services.filter { !$0.isFollowed })) { first, _ in first }
-        }
+        if deployment(over: plain) != nil { found.add(await published(services.filter { !$0.isFollowed })) }
+        observed.published = found.digests
+        observed.warnings = found.warnings.union(await ofLogins).sorted()
         return observed
     }
 
@@ -34,6 +37,7 @@ extension Stack: HostResource {
     }
 
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
+        if let names = change.loginUpdates { return try await updateLogins(of: names, Docker.Client()) }
         try? FileManager.default.removeItem(atPath: directory)
         defer { try? FileManager.default.removeItem(atPath: directory) }
         try HostFile.makeDirectory("\(directory)/docker")
@@ -142,6 +146,7 @@ extension Docker.Service {
             healthTimeout: spec.taskTemplate?.containerSpec?.health?.timeout
         )
         observed.hold = hold
+        observed.login = spec.labels?[Labels.login]
         observed.restart = spec.taskTemplate?.restart?.condition ?? "any"
         observed.ended = spec.labels?[Labels.ended]
         observed.restartDelay = spec.taskTemplate?.restart?.delay

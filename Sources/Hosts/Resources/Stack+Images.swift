@@ -3,25 +3,9 @@ import Estate
 import FoundationEssentials
 import Planning
 
-/// Which image a tag leads to is asked by Docker, as it asks before a deployment, and written into what is deployed.
+/// The digests that the plan has found for tags are written into what is deployed.
 /// See docs/design/swarm.md, "Stacks and images".
 extension Stack {
-    /// All at once. A registry that does not answer soon, or does not have the image, says nothing of it.
-    func published(_ services: [Service]) async -> [String: String] {
-        let named = services.map(\.image).filter { ImageReference($0).digest == nil }
-        let images = Set(named + services.compactMap(\.lastImage))
-        guard !images.isEmpty else { return [:] }
-        let docker = Docker.Client(deadline: .seconds(3))
-        let logins = Self.logins(logins?.reveal() ?? "{}")
-        return await withTaskGroup(of: (String, String?).self) { group in
-            for image in images {
-                let login = logins[ImageReference.server(of: image)]
-                group.addTask { (image, try? await docker.publishedDigest(of: image, login: login)) }
-            }
-            return await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
-        }
-    }
-
     /// The digests that updates of this stack have refused.
     func refused() async throws -> [String] {
         struct Memory: Decodable {
@@ -81,6 +65,9 @@ extension Stack {
         var document = try StackDocument(text.reveal())
         document.fit(toDocker: version)
         for (service, image) in images { document.setImage(image, of: service) }
+        for service in services {
+            if let digest = loginDigest(of: service) { document.setLabel(Labels.login, to: digest, of: service.name) }
+        }
         for there in running {
             // Defaults of a newer Trivet would replace the tasks of a service that the plan leaves as it is.
             let stays =

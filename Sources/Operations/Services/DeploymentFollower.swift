@@ -17,7 +17,8 @@ package struct DeploymentFollower: Sendable {
     ) async -> DeploymentFollower {
         var all: [String: RollOutFollower] = [:]
         if let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)) {
-            for name in plan.steps.filter({ $0.resource.kind == Stack.kind }).map(\.resource.name) {
+            let deployments = plan.steps.filter { $0.resource.kind == Stack.kind && $0.change.loginUpdates == nil }
+            for name in deployments.map(\.resource.name) {
                 all[name] = await RollOutFollower.begin(RollOut(stack: name), on: manager, of: hosts, time: time)
             }
         }

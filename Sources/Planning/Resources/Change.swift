@@ -21,6 +21,8 @@ package struct Change: Sendable, Equatable, Codable {
     package var images: [String: String]?
     /// Of a stack: the privileges that its services gain or lose.
     package var privileges: [PrivilegeChange]?
+    /// Of a stack that is not deployed: the services that only get a changed registry login.
+    package var loginUpdates: [String]?
     /// The packages that an installation may remove. It removes no other.
     package var removedPackages: [String]?
 

@@ -31,6 +31,8 @@ extension Stack: ResourceValue {
             /// In nanoseconds.
             package var restartDelay: Int?
             package var leavesLostHost: Bool?
+            /// Its label ``Labels/login``.
+            package var login: String?
             package var hold: DataHold?
             /// Read only when the stack changes.
             package var privileges: [Privilege]?
@@ -60,6 +62,8 @@ extension Stack: ResourceValue {
         package var published: [String: String]
         /// The digests that updates of this stack have refused.
         package var refused: [String]?
+        /// Refused logins and rate limits of registries.
+        package var warnings: [String]?
 
         package init(services: [Service], published: [String: String] = [:]) {
             self.services = services
@@ -68,7 +72,13 @@ extension Stack: ResourceValue {
     }
 
     package func change(from observed: Observed, in context: PlanContext) -> Change? {
+        deployment(over: observed) ?? loginChange(from: observed)
+    }
+
+    /// Returns nil if the stack does not need to be deployed.
+    package func deployment(over observed: Observed) -> Change? {
         guard var change = difference(from: observed) else { return nil }
+        change.details += loginChange(from: observed)?.details ?? []
         let images = images(from: observed)
         if !images.isEmpty { change.images = images }
         let privileges = privilegeChanges(from: observed)

@@ -14,6 +14,7 @@ package enum StacksSystem: System {
         design.stacks.map { stack in
             var stack = stack
             stack.logins = design.logins
+            stack.ownRegistry = design.estate.registry?.server
             stack.networkMTU = SwarmSystem.mtuOfStackNetworks(in: design)
             for (index, service) in stack.services.enumerated() {
                 stack.services[index].isFollowed = isFollowed(service.image, in: design)
@@ -22,12 +23,13 @@ package enum StacksSystem: System {
         }
     }
 
-    /// Whoever builds images pushes them to the estate's registry or one with a login. Public ones are far, and count how often
-    /// they are asked.
+    /// Every plan follows the tags of the operator's own images. Those are in the estate's registry or in one with a login.
+    /// On Docker Hub, only the images under the login's user name count.
     private static func isFollowed(_ image: String, in design: Design) -> Bool {
         let server = ImageReference.server(of: image)
-        let followed = [design.estate.registry?.server] + design.estate.registries.map(\.server)
-        return design.isOfOneStack || followed.contains(server)
+        if design.isOfOneStack || server == design.estate.registry?.server { return true }
+        guard let login = design.estate.registries.first(where: { $0.server == server }) else { return false }
+        return server != ImageReference.hub || ImageReference(image).path.hasBytePrefix("\(login.user)/")
     }
 
     /// Lists the stack of each service that carries the estate's label.

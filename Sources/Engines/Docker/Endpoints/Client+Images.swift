@@ -58,6 +58,22 @@ extension Docker.Client {
         )
     }
 
+    /// Replaces the login with which Swarm pulls a service's image, and sets a label in the same write.
+    ///
+    /// - Parameter value: nil removes the label.
+    package func setLogin(_ login: Docker.Login?, service id: String, label: String, to value: String?) async throws {
+        let service: JSONValue = try await get("/services/\(id)")
+        var spec = service["Spec"]
+        var labels = spec["Labels"].members
+        labels[label] = value.map(JSONValue.string)
+        spec["Labels"] = .object(labels)
+        // Without the header, Swarm would keep the login that it has.
+        let headers = try Self.headers(login ?? Docker.Login(server: "", user: "", password: ""))
+        let query = [("version", "\(service["Version"]["Index"].integer ?? 0)")]
+        let body = Array(try JSONEncoder().encode(spec))
+        _ = try await call(.post, "/services/\(id)/update", query: query, headers: headers, body: body)
+    }
+
     /// A failure stands at the end of an answer that began with 200.
     private func transfer(_ path: String, _ query: [(String, String)], _ login: Docker.Login?) async throws
         -> [JSONValue]

@@ -1,0 +1,114 @@
+import Engines
+import Escaping
+import Estate
+import Planning
+
+extension Stack {
+    /// The responses of registries about images.
+    struct Published: Sendable {
+        var digests: [String: String] = [:]
+        var warnings: Set<String> = []
+
+        mutating func add(_ other: Published) {
+            digests.merge(other.digests) { first, _ in first }
+            warnings.formUnion(other.warnings)
+        }
+    }
+
+    private static let registryDeadline = Duration.seconds(3)
+
+    /// A registry that does not respond soon, or does not have the image, gives no digest.
+    func published(_ services: [Service]) async -> Published {
+        let named = services.map(\.image).filter { ImageReference($0).digest == nil }
+        return await lookUp(Set(named + services.compactMap(\.lastImage)))
+    }
+
+    /// Tries the logins of registries from which no image is followed, each with one image.
+    func loginWarnings() async -> Set<String> {
+        let byServer = Dictionary(grouping: services) { ImageReference.server(of: $0.image) }
+        let untried = byServer.filter { server, services in
+            loginDigests?[server] != nil
+                && !services.contains { $0.isFollowed && ImageReference($0.image).digest == nil }
+        }
+        return await lookUp(Set(untried.values.compactMap { $0.first?.image })).warnings
+    }
+
+    /// Swarm does not replace a running task whose service differs only in its login.
+    func updateLogins(of names: [String], _ docker: Docker.Client) async throws {
+        for service in services where names.contains(service.name) {
+            let fullName = "\(name)_\(service.name)"
+            // Any write would replace the version to which Swarm rolls a failed update back.
+            guard try await docker.service(fullName).updateStatus?.state != .updating else {
+                throw Failure(
+                    .refused,
+                    "\(fullName) did not get its registry login, because it is being updated",
+                    next: "run the same command again when `trivet status` shows that the update has ended"
+                )
+            }
+            let login = login(for: ImageReference.server(of: service.image))
+            try await docker.setLogin(login, service: fullName, label: Labels.login, to: loginDigest(of: service))
+        }
+    }
+
+    private func login(for server: String) -> Docker.Login? { Self.logins(logins?.reveal() ?? "{}")[server] }
+
+    private func lookUp(_ images: Set<String>) async -> Published {
+        await withTaskGroup(of: Published?.self) { group in
+            for (server, images) in Dictionary(grouping: images, by: ImageReference.server(of:)) {
+                group.addTask {
+                    try? await Registry.Client.with(server, login: login(for: server), deadline: Self.registryDeadline)
+                    {
+                        await lookUp(images, with: $0)
+                    }
+                }
+            }
+            return await group.reduce(into: Published()) { $0.add($1 ?? Published()) }
+        }
+    }
+
+    private func lookUp(_ images: [String], with client: Registry.Client) async -> Published {
+        await withTaskGroup(of: Published.self) { group in
+            for image in images {
+                group.addTask {
+                    do { return Published(digests: [image: try await digest(of: image, with: client)]) } catch {
+                        return Published(warnings: warning(of: error, for: image).map { [$0] } ?? [])
+                    }
+                }
+            }
+            return await group.reduce(into: Published()) { $0.add($1) }
+        }
+    }
+
+    /// Other people's registries are asked by `HEAD`. Docker would fetch the manifest, which Docker Hub counts as a pull.
+    private func digest(of image: String, with client: Registry.Client) async throws -> String {
+        let server = ImageReference.server(of: image)
+        if server != ownRegistry {
+            let named = ImageReference(image.bytes(before: "@"))
+            var client = client
+            do {
+                return try await client.digest(of: named.path, ImageReference(image).digest ?? named.version)
+            } catch Registry.Failure.unreachable where server != ImageReference.hub {
+                // Docker may reach it through a proxy, with a client certificate or without TLS.
+            }
+        }
+        let docker = Docker.Client(deadline: Self.registryDeadline)
+        return try await docker.publishedDigest(of: image, login: login(for: server))
+    }
+
+    private func warning(of error: any Error, for image: String) -> String? {
+        let server = ImageReference.server(of: image)
+        switch error as? Registry.Failure {
+        case .loginRefused:
+            return
+                "The registry \(server) refuses the login (401), so hosts cannot pull its images, even after a failover. "
+                + "Correct the user under `registries`, or the password with `trivet secret set`, then run `trivet apply`."
+        case .limited:
+            return "The registry \(server) is limiting requests (429), so hosts may be unable to pull its images. "
+                + "Running services keep theirs. Try again later, or use a login with a higher limit under `registries`."
+        case .missing:
+            return "The registry \(server) does not have \(image), or denies access to it (401, 403 or 404). "
+                + "Check the image's name, and the login under `registries`."
+        default: return nil
+        }
+    }
+}

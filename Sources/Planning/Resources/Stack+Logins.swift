@@ -1,0 +1,40 @@
+package import Estate
+import FoundationEssentials
+
+/// Swarm pulls an image with the login that it has stored with the service, so a changed login must reach every service.
+extension Stack {
+    package func loginDigest(of service: Service) -> String? { loginDigests?[ImageReference.server(of: service.image)] }
+
+    /// Jobs and services that have ended get the login with their next deployment, because Swarm would run them again.
+    func loginChange(from observed: Observed) -> Change? {
+        let outdated = services.filter { service in
+            guard !service.isJob, let there = observed.services.first(where: { $0.name == service.name }) else {
+                return false
+            }
+            return !there.hasEnded && there.login != loginDigest(of: service)
+        }
+        guard !outdated.isEmpty else { return nil }
+        let details = outdated.map { service in
+            let verb = loginDigest(of: service) == nil ? "loses its" : "gets the current"
+            return "\(service.name): \(verb) login for \(ImageReference.server(of: service.image))"
+        }
+        let summary = "update registry logins; only tasks that were moved or whose constraints changed restart"
+        var change = Change(.change, summary, details: details)
+        change.loginUpdates = outdated.map(\.name)
+        return change
+    }
+
+    /// The warnings in the observations of stacks, each once.
+    package static func warnings(in observations: [Observation]) -> [String] {
+        observations.compactMap(\.json).flatMap {
+            (try? JSONDecoder().decode(Observed.self, from: Data($0.utf8)))?.warnings ?? []
+        }.unique
+    }
+}
+
+extension Stack.Observed.Service {
+    fileprivate var hasEnded: Bool {
+        let isIdle = runningTasks == 0 && replicas != 0 && !isPaused
+        return isIdle && (restart == "none" || ended?.isEmpty == false)
+    }
+}
