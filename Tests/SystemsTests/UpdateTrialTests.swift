@@ -54,6 +54,23 @@ import Testing
         )
     }
 
+    @Test(arguments: ["preparing", "running"])
+    func `a long pull or migration does not roll it back within a day`(state: String) throws {
+        let job = try UpdateTests.service("migrate", UpdateTests.new) { $0["Spec"]["Labels"]["trivet.run"] = "1" }
+        let services = [job, try UpdateTests.service()]
+        let run = try UpdateTests.begun(services).0
+        let seen = UpdateTrial.Observation(
+            services: services,
+            tasks: [try UpdateTests.task("migrate", UpdateTests.new, state)]
+        )
+        var trial = UpdateTrial(run, now: .zero)
+        #expect(trial.next(run, seen, now: .seconds(5 * 3600)) == .wait("site_migrate starts"))
+        #expect(
+            trial.next(run, seen, now: .seconds(25 * 3600))
+                == .conclude(.rollBack(reason: "its tasks did not start in time", isSure: false))
+        )
+    }
+
     @Test mutating func `an operator's lock delays an update, but not a rollback`() throws {
         var locked = try seen(UpdateTests.old, "running")
         locked.isLocked = true

@@ -23,7 +23,7 @@ struct ApplyCommand: AsyncParsableCommand {
     @OptionGroup var options: SelectionOptions
     @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
     @Flag(help: "Let names lead here that lead elsewhere at Cloudflare today.") var takeOver = false
-    @Option(help: ArgumentHelp("Timeout until the stack is healthy.", valueName: "seconds")) var timeout = 300
+    @Option(help: ArgumentHelp("Timeout for a stack without progress.", valueName: "seconds")) var timeout = 300
 
     func run() async throws {
         try await EstateChange(

@@ -19,7 +19,7 @@ struct DeployCommand: AsyncParsableCommand {
     @OptionGroup var estate: EstateOption
     @Argument(help: "The stack's name in the estate file.", completion: .estate(.stacks)) var stack: String
     @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
-    @Option(help: ArgumentHelp("Timeout until the stack is healthy.", valueName: "seconds")) var timeout = 300
+    @Option(help: ArgumentHelp("Timeout for a stack without progress.", valueName: "seconds")) var timeout = 300
 
     func run() async throws {
         try await Deployment(estate.context(assumeYes: yes)).deploy(stack, timeout: timeout)

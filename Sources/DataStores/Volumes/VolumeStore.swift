@@ -143,8 +143,13 @@ extension VolumeStore {
             guard reply.snapshots?.contains(point.snapshot) == true else { throw SnapshotExpired() }
         }
         let host = volume.host ?? access.hosts.reachable.first ?? ""
-        let files = try await access.lines(of: point.changedFiles(of: name, since: time), on: host)
-        return files.isEmpty ? "no file was written since" : "written since: \(files.abridged)"
+        do {
+            let files = try await access.lines(of: point.changedFiles(of: name, since: time), on: host)
+            return files.isEmpty ? "no file was written since" : "written since: \(files.abridged)"
+        } catch let failure as Failure where failure.kind == .timeout {
+            // The list only informs the operator, so a volume with very many files is rolled back without it.
+            return "files may have been written since, but listing them took too long"
+        }
     }
 }
 

@@ -77,8 +77,10 @@ extension Stack: HostResource {
     func deploy(_ document: StackDocument, _ options: [String] = [], report: Reporter) async throws {
         try HostFile.write("\(directory)/stack.yaml", Array(document.text.utf8), mode: "0600")
         let deploy = ["stack", "deploy", "--with-registry-auth", "-c", "\(directory)/stack.yaml"] + options + [name]
+        // Docker asks a registry about each service's image in turn.
+        let seconds = 300 + 30 * Double(services.count)
         let said = try await carryOut(
-            Command("docker", ["--config", "\(directory)/docker"] + deploy, timeout: 300)
+            Command("docker", ["--config", "\(directory)/docker"] + deploy, timeout: seconds)
         )
         for image in Self.imagesNotFound(in: said.output + said.errors) {
             await report("the image \(image) is not in its registry, or the registry does not answer")

@@ -59,7 +59,7 @@ extension Stack {
             try await deploy(document, report: report)
         }
         var defeated: String?
-        try await wait(report) {
+        try await wait(for: [whole], docker, report) {
             guard let tasks = try? await docker.tasks(of: whole, labelled: Labels.run, run).newest else {
                 return "Swarm to answer"
             }
@@ -91,7 +91,7 @@ extension Stack {
         guard !needs.isEmpty else { return }
         // An update that was just asked for takes a moment to begin.
         try await Task.sleep(for: .seconds(1))
-        try await wait(report) {
+        try await wait(for: needs, docker, report) {
             guard let all = try? await docker.services().filter({ needs.contains($0.spec.name) }),
                 let tasks = try? await docker.tasks(filters: ["service": needs]).newest
             else { return "Swarm to answer" }
@@ -107,18 +107,47 @@ extension Stack {
         }
     }
 
+    private func activity(of services: [String], _ docker: Docker.Client) async -> JobProgress.Activity {
+        var activity: [String] = []
+        for name in services {
+            guard let service = try? await docker.service(name),
+                let tasks = try? await docker.tasks(filters: ["service": [service.id]]).newest
+            else { continue }
+            if tasks.contains(where: { [.preparing, .starting].contains($0.status?.state) }) { return .starting }
+            guard service.spec.labels?[Labels.run] != nil else { continue }
+            let hasTerminal = service.spec.taskTemplate?.containerSpec?.hasTerminal ?? false
+            for task in tasks where task.status?.state == .running {
+                activity += await docker.lastLines(3, of: task.id, hasTerminal: hasTerminal)
+            }
+        }
+        return .output(activity.sorted())
+    }
+
+    /// Waits until the services have made no progress for the stack's timeout. No task is stopped then, and the next deployment
+    /// goes on waiting for the same run.
+    ///
     /// - Parameter missing: what is still waited for; nil at the end.
-    private func wait(_ report: Reporter, missing: () async throws -> String?) async throws {
-        try await Stopwatch().poll(
+    private func wait(
+        for services: [String],
+        _ docker: Docker.Client,
+        _ report: Reporter,
+        missing: () async throws -> String?
+    ) async throws {
+        let time = Stopwatch()
+        var progress = JobProgress()
+        try await time.poll(
             within: .seconds(timeout),
             every: .milliseconds(700),
             telling: { await report("waiting for \($0)") }
         ) { () -> PollResult<Void> in
-            try await missing().map { .waiting($0) } ?? .done(())
+            guard let what = try await missing() else { return .done(()) }
+            guard progress.isDue(after: time.now()) else { return .waiting(what) }
+            let activity = await activity(of: services, docker)
+            return .waiting(what, isMoving: progress.advances(activity, after: time.now()))
         } late: {
             throw Failure(
                 .timeout,
-                "the deployment of \(name) stops: it has waited \(timeout) s for \($0)",
+                "the deployment of \(name) stops: it has waited \(time.now().components.seconds) s for \($0)",
                 next: "see `trivet logs \(name)`; `trivet deploy \(name) --timeout 3600` waits on"
             )
         }

@@ -1,3 +1,4 @@
+import EngineTypes
 package import Planning
 package import Systems
 
@@ -26,20 +27,24 @@ package struct RollOutFollower: Sendable {
         var complaints: [String: RollOut.Complaint] = [:]
         /// By service.
         var said: [String: RollOut.Said] = [:]
+        var progress = RollOutProgress()
+        /// Whether the last look has shown progress.
+        var isMoving = false
+        var downloadsChecked: Duration
     }
 
     /// Follows to the end, or until it is to stop.
     ///
+    /// - Parameter timeout: the longest time without progress.
     /// - Returns: nil when every service runs as it should; else what failed, with the task's last log lines.
     package func follow(
         timeout: Duration,
         stopping: @Sendable () -> Bool,
         report: @escaping Reporter
     ) async -> Failure? {
-        let end = time.now() + timeout
         // One good look may catch Swarm between two steps; two in a row do not.
         var good = 0
-        var heard = Heard()
+        var heard = Heard(downloadsChecked: time.now())
         do {
             return try await poll(within: timeout, telling: { await report("waiting for \($0)") }) {
                 guard !stopping() else { return .done(rollOut.left) }
@@ -49,12 +54,12 @@ package struct RollOutFollower: Sendable {
                     return good == 2 ? .done(nil) : .waiting(nil)
                 case .waiting(let what):
                     good = 0
-                    return .waiting(what)
+                    return .waiting(what, isMoving: heard.isMoving)
                 case .failed(let defeat):
                     let failure = await failure(defeat, heard)
                     guard defeat.isRolledBack else { return .done(failure) }
                     await report("\(defeat.service) does not come up: Swarm rolls it back")
-                    let lack = try await awaitReturn(of: defeat.service, within: end - time.now(), stopping, report)
+                    let lack = try await awaitReturn(of: defeat.service, within: timeout, stopping, report)
                     return .done(rollOut.rolledBack(failure, lack: lack))
                 }
             } late: {
@@ -104,15 +109,36 @@ package struct RollOutFollower: Sendable {
     private func look(_ heard: inout Heard) async throws -> RollOut.Judgement {
         let swarm = try await manager.listing(where: rollOut.follows)
         heard.complaints.merge(rollOut.complaints(swarm, earlier: earlier)) { $0.followed(by: $1) }
-        for young in rollOut.young(swarm, earlier: earlier) {
-            heard.said[young.service, default: .init()].take(await listen(to: young.task, on: young.node))
+        var activity: [String: String] = [:]
+        if time.now() - heard.downloadsChecked >= .seconds(5) {
+            heard.downloadsChecked = time.now()
+            activity = await downloads(in: swarm)
         }
+        for young in rollOut.young(swarm, earlier: earlier) {
+            let said = await listen(to: young.task, on: young.node)
+            heard.said[young.service, default: .init()].take(said)
+            activity[young.task] = said?.lines
+        }
+        heard.isMoving = heard.progress.advances(swarm, earlier: earlier, activity: activity, now: time.now())
         return rollOut.judge(swarm, earlier: earlier)
     }
 
+    /// Returns the downloads on the host of each task that is pulling its image, by task.
+    private func downloads(in swarm: SwarmListing) async -> [String: String] {
+        var downloads: [String: String] = [:]
+        for (node, tasks) in Dictionary(grouping: swarm.tasks.filter { $0.state == .preparing }, by: \.host) {
+            guard let host = host(of: node) else { continue }
+            let listing = try? await hosts.run(RollOutProgress.downloads, on: host).output
+            for task in tasks { downloads[task.id] = listing }
+        }
+        return downloads
+    }
+
+    private func host(of node: String) -> String? { hosts.reachable.first { hosts.facts(of: $0)?.hostname == node } }
+
     /// What a task's container and its health check say, on their own host.
     private func listen(to task: String, on node: String) async -> RollOut.Said? {
-        guard let host = hosts.reachable.first(where: { hosts.facts(of: $0)?.hostname == node }),
+        guard let host = host(of: node),
             let container = try? await hosts.run(RollOut.container(of: task), on: host).lines.first
         else { return nil }
         let logs = Command("docker", ["logs", "--tail", "8", container], timeout: 10)

@@ -134,6 +134,14 @@ package struct UpdateRun: Sendable, Equatable, Codable {
         return done >= (service.tasks?.desired ?? 1) && !servesOtherImage
     }
 
+    /// Whether a job of this update is running, or a host is pulling the image for a new task.
+    func isWorking(services: [Docker.Service], tasks: [Docker.Task]) -> Bool {
+        let jobs = phase == .updating ? services.filter(\.isJob).map(\.id) : []
+        return tasks.filter { !known.contains($0.id) && $0.desiredState != .shutdown }.contains { task in
+            task.status?.state == .preparing || (task.status?.state == .running && jobs.contains(task.service ?? ""))
+        }
+    }
+
     /// Seconds after which tasks that still do not run count as failed.
     package func deadline(_ all: [Docker.Service]) -> Double {
         all.filter { services.contains($0.spec.name) }.map(Self.secondsToStart).reduce(Timeouts.base, +)

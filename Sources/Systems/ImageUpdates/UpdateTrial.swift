@@ -12,6 +12,8 @@ package struct UpdateTrial: Sendable {
         static let errorGrace = Duration.seconds(2)
         /// The previous image is watched for this long, because it may not run on data that the new one has changed.
         static let rollbackTrial = Duration.seconds(15)
+        /// A migration may wait silently for the database, so it cannot be told from a job that hangs. Either delays other updates.
+        static let longestWork = Duration.seconds(24 * 3600)
     }
 
     package struct Observation: Sendable {
@@ -55,6 +57,8 @@ package struct UpdateTrial: Sendable {
     private let phase: UpdateRun.Phase
     private let began: Duration
     private var servingSince: Duration?
+    /// The last time at which a job ran or an image was being pulled.
+    private var worked: Duration?
     private var probed: Duration?
     private var errors = 0
     private var isDisturbed = false
@@ -77,7 +81,10 @@ package struct UpdateTrial: Sendable {
         case .write(let service): return phase == .updating && seen.isLocked ? .wait(nil) : .write(service: service)
         case .wait(let progress):
             let timeout = Duration.seconds(run.deadline(seen.services) + Double(run.trial))
-            return now - (servingSince ?? began) > timeout
+            if now - began < Timeouts.longestWork, run.isWorking(services: seen.services, tasks: seen.tasks) {
+                worked = now
+            }
+            return now - max(servingSince ?? began, worked ?? began) > timeout
                 ? fail("its tasks did not start in time", isSure: false) : .wait(progress)
         case .serving:
             let since = servingSince ?? now

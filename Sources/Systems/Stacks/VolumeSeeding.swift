@@ -74,7 +74,7 @@ package struct VolumeSeeding: ClusterStep {
             throw Failure(.refused, what, host: host.name, words: Failure.tail(sent.errors), next: next)
         }
         try await work.hosts.run(
-            Self.file.call("publish", place + [action.volume.owner ?? ""], timeout: 3600),
+            Self.file.call("publish", place + [action.volume.owner ?? ""], timeout: 86_400),
             on: host.name,
             what,
             next: next

@@ -1,0 +1,25 @@
+/// Decides whether a job of a deployment, or a service that it needs, is still making progress.
+struct JobProgress {
+    enum Activity: Equatable {
+        /// Docker pulls an image or awaits a first health check, and fails the task if that goes wrong.
+        case starting
+        /// The last log lines of the running jobs.
+        case output([String])
+    }
+
+    private static let interval = Duration.seconds(5)
+    /// The host keeps the estate's lock while it waits, even after the operator has left. A job that logs for ever must not
+    /// keep the lock for ever.
+    private static let limit = Duration.seconds(3000)
+
+    private var last = Activity.output([])
+    private var checked = Duration.zero
+
+    func isDue(after elapsed: Duration) -> Bool { elapsed - checked >= Self.interval && elapsed < Self.limit }
+
+    mutating func advances(_ activity: Activity, after elapsed: Duration) -> Bool {
+        defer { last = activity }
+        checked = elapsed
+        return activity == .starting || activity != last
+    }
+}

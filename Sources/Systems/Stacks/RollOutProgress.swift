@@ -1,0 +1,56 @@
+import EngineTypes
+package import Planning
+
+/// Tells a slow roll-out from one that is stuck.
+///
+/// Only the first new task of each replica counts, so a service that restarts again and again makes no progress.
+package struct RollOutProgress: Sendable {
+    private struct Attempt {
+        var task: String
+        var state: Docker.TaskState?
+        /// The time at which the task was first seen in its state.
+        var since: Duration
+        var activity: String?
+    }
+
+    /// Lists the layers that Docker is downloading or has yet to unpack, with their sizes.
+    package static let downloads = Command(
+        "sh",
+        ["-c", #"stat -c '%n %s' "$(docker info --format '{{.DockerRootDir}}')"/tmp/GetImageBlob*"#],
+        timeout: 10
+    )
+
+    /// By the name of the replica.
+    private var attempts: [String: Attempt] = [:]
+
+    package init() {}
+
+    /// Returns whether a task has reached another state, has shown new activity, or is within its `start_period`.
+    ///
+    /// - Parameter activity: by task, its last log lines or the ``downloads`` of its host.
+    package mutating func advances(
+        _ swarm: SwarmListing,
+        earlier: Set<String>,
+        activity: [String: String],
+        now: Duration
+    ) -> Bool {
+        var hasAdvanced = false
+        for task in swarm.tasks where !earlier.contains(task.id) && task.node != nil && !task.hasEnded {
+            var attempt = attempts[task.name] ?? Attempt(task: task.id, since: now)
+            guard attempt.task == task.id else { continue }
+            if attempt.state != task.state {
+                attempt = Attempt(task: task.id, state: task.state, since: now)
+                hasAdvanced = true
+            }
+            if let latest = activity[task.id], latest != attempt.activity {
+                attempt.activity = latest
+                hasAdvanced = true
+            }
+            let service = swarm.services.first { $0.spec.name == task.service }
+            let startPeriod = Duration.nanoseconds(service?.spec.taskTemplate?.containerSpec?.health?.startPeriod ?? 0)
+            if task.state == .starting, now - attempt.since < startPeriod { hasAdvanced = true }
+            attempts[task.name] = attempt
+        }
+        return hasAdvanced
+    }
+}
