@@ -6,15 +6,16 @@ import Systems
 
 /// Checks that the stacks of a plan will find their data.
 struct StackDataCheck {
-    /// The stacks that cannot be deployed, by name.
+    /// The stacks that cannot be deployed or removed, by name.
     var refusals: [String: Failure] = [:]
     var warnings: [String] = []
 
-    /// - Parameter deployed: the names of the stacks that the plan deploys.
-    static func run(on deployed: Set<String>, in design: Design, _ hosts: any HostAccess) async -> StackDataCheck {
-        let stacks = design.stacks.filter { deployed.contains($0.name) }
+    /// - Parameter changed: the names of the stacks that the plan deploys or removes.
+    static func run(on changed: Set<String>, in design: Design, _ hosts: any HostAccess) async -> StackDataCheck {
+        let stacks = design.stacks.filter { changed.contains($0.name) }
         // A Swarm that is yet to be formed has no services.
-        guard !stacks.isEmpty, let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)) else {
+        guard !changed.isEmpty, let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts))
+        else {
             return StackDataCheck()
         }
         var check = StackDataCheck()
@@ -24,6 +25,9 @@ struct StackDataCheck {
             let renames = VolumeRenames(design: design, services: services)
             let needsVolumes = !swaps.isEmpty || !stacks.flatMap(renames.unmountedVolumes).isEmpty
             let present = needsVolumes ? try? await hosts.ask(VolumesAPI.estate) : nil
+            for name in changed.subtracting(stacks.map(\.name)) {
+                check.refusals[name] = swaps.compactMap { $0.refusal(toRemove: name) }.first
+            }
             for stack in stacks {
                 let refusals = swaps.compactMap {
                     $0.refusal(of: stack, in: design.estate, services: services, present: present)
@@ -32,7 +36,7 @@ struct StackDataCheck {
                 check.warnings += renames.warnings(for: stack, present: present)
             }
         } catch {
-            for name in deployed {
+            for name in changed {
                 check.refusals[name] = Failure.of(error, while: "checking the stack \(name) for unfinished data swaps")
             }
         }

@@ -21,6 +21,17 @@ extension PendingSwap {
         )
     }
 
+    /// A removal would delete the holds, and a later deployment would know nothing of the rollback.
+    package func refusal(toRemove stack: String) -> Failure? {
+        guard stacks.contains(stack) else { return nil }
+        return Failure(
+            .refused,
+            "the stack \(stack) cannot be removed until \(title) has finished",
+            next:
+                "put the stack back and run `\(command)`, or give that up with `trivet service resume` for each held service"
+        )
+    }
+
     package func missingVolume(among present: EstateVolumes) -> String? {
         volumes.first { name in !present.volumes.contains { $0.name == name && (host == nil || $0.host == host) } }
     }
