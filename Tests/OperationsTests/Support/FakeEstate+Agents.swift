@@ -58,6 +58,10 @@ extension FakeEstate.State {
             return VolumeReply(failure: Failure(.invalid, "a volume \(aside) exists already"))
         }
         if volumes.remove(order.volume) != nil { volumes.insert(aside) }
+        if crashesWhileRenaming == order.volume {
+            hasCrashed = true
+            return VolumeReply()
+        }
         volumes.remove(other)
         volumes.insert(order.volume)
         return VolumeReply()

@@ -15,6 +15,7 @@ final class FakeEstate: HostAccess {
     struct Service {
         var replicas = 1
         var volume: String?
+        var moreVolumes: [String] = []
         /// No host can run its tasks.
         var isStuck = false
         /// Restarts and moves make new tasks.
@@ -32,6 +33,8 @@ final class FakeEstate: HostAccess {
         case answerIsLost, requestIsLost
         /// Before the request is heard.
         case death(String)
+        /// The operator's command dies before the request is heard.
+        case crash
     }
     struct State {
         var down: Set<String> = []
@@ -49,6 +52,10 @@ final class FakeEstate: HostAccess {
         var databases: Set<String> = []
         /// So often a volume cannot be replaced yet.
         var usedFor = 0
+        /// The next replacement of this volume crashes between its two renames.
+        var crashesWhileRenaming: String?
+        /// No request is heard any more, as if the operator's command had been killed.
+        var hasCrashed = false
         var jobs: [String: Job] = [:]
         var offers: [BackupItem] = []
         /// Each happens once, at the first request that contains the text.
@@ -175,7 +182,8 @@ final class FakeEstate: HostAccess {
                 let order: VolumeOrder = try AgentBody.decode(body)
                 state.reserved = request.path == "/v1/volumes/fill" ? [order.volume] : []
                 return try text(VolumeReply(path: "/srv/\(order.volume)"))
-            case "/v1/volumes/snapshots?volume=site_pages": return try text(VolumeReply(snapshots: state.snapshots))
+            case _ where request.path.hasPrefix("/v1/volumes/snapshots?"):
+                return try text(VolumeReply(snapshots: state.snapshots))
             default: return "{}"
             }
         }
@@ -196,11 +204,13 @@ final class FakeEstate: HostAccess {
                 state.ghosts[dead] = tasks(state).filter { $0.host == dead }.map(\.name)
                 state.down.insert(dead)
             }
-            guard !state.down.contains(host) else { throw lost }
+            if case .crash = trouble { state.hasCrashed = true }
+            guard !state.down.contains(host), !state.hasCrashed else { throw lost }
             if case .requestIsLost = trouble { throw lost }
             state.heard.append("\(host) \(request)")
             let answer = try body(&state)
             if case .answerIsLost = trouble { throw lost }
+            if state.hasCrashed { throw lost }
             return answer
         }
     }
@@ -249,6 +259,7 @@ extension FakeEstate {
                     replicas: service.replicas,
                     running: count,
                     volume: service.volume,
+                    moreVolumes: service.moreVolumes,
                     labels: service.labels
                 )
             },
