@@ -57,12 +57,19 @@ import Testing
         #expect(try add(["app/compose.yaml": compose], routes: []).0.spec.routes.map(\.hostName) == ["a.example"])
     }
 
-    @Test func `lets services share a volume, one task of each at a time`() throws {
-        let (addition, result) = try add([
-            "app/compose.yaml": "services: { a: &a { image: a, volumes: ['./d:/d'] }, b: *a }"
+    @Test(arguments: [
+        "", "replicas: 2", "mode: global", "update_config: { order: start-first }",
+        "replicas: 2, placement: { max_replicas_per_node: 1 }",
+    ])
+    func `keeps a shared volume exclusive, and its services on one host`(deploy: String) throws {
+        let (_, result) = try add([
+            "app/compose.yaml": "services: { a: &a { image: a, volumes: ['./d:/d'], deploy: { \(deploy) } }, b: *a }"
         ])
+        #expect(result.faults == [])
+        #expect(result.stacks.first?.volumes.map(\.exclusive) == [true])
         #expect(result["b"]?["deploy"]?["update_config"]?["order"]?.text == "stop-first")
-        #expect(addition.remarks.contains { $0.contains("not exclusive") })
+        let constraints = result["b"]?["deploy"]?["placement"]?["constraints"]?.items.map(\.text)
+        #expect(constraints?.first == "node.labels.trivet.volume.app_d==yes")
     }
 
     @Test(arguments: [

@@ -122,7 +122,7 @@ struct BalancePart: AgentPart, Service {
             service.hasMovedToday = moved[name].map { abs($0.timeIntervalSinceNow) < Self.secondsPerDay } ?? false
             return service
         }
-        let balance = Balance(memory: memory, services: services)
+        let balance = Balance(memory: memory, services: services.merging(VolumeGroup.all(among: all)))
         warnings.put(balance.warnings)
         return balance
     }
@@ -156,7 +156,11 @@ struct BalancePart: AgentPart, Service {
         }
         let result = await Result.of {
             try await store.change { $0.moved[move.service] = Date() }
-            let nodes = try await context.docker.nodes()
+            let swarm = try await SwarmSnapshot(of: context.docker)
+            if let group = VolumeGroup.containing(move.service, among: swarm.services) {
+                return try await perform(GroupMove(group, to: move.to, in: swarm))
+            }
+            let nodes = swarm.nodes
             let known = try await context.docker.tasks(filters: ["service": [move.service]])
             try await context.docker.change(service: move.service) { move.begin(&$0, nodes: nodes) }
             try await follow(move, from: nodes.filter { $0.name == move.from }.map(\.id), known: known)
@@ -169,6 +173,16 @@ struct BalancePart: AgentPart, Service {
             subject: move.service,
             detail: "from \(move.from): \(move.why)"
         )
+    }
+
+    private func perform(_ move: GroupMove) async throws {
+        if let command = move.command { try await Shell.check(command) }
+        try await Stopwatch().poll(within: .seconds(Self.moveTimeoutMinutes * 60), every: .milliseconds(500)) {
+            () -> PollResult<Void> in
+            try await move.remainder(in: SwarmSnapshot(of: context.docker)).map { .waiting($0) } ?? .done(())
+        } late: {
+            throw move.unfinished(.timeout, waitingFor: $0)
+        }
     }
 
     /// Waits until the moved tasks are serving.

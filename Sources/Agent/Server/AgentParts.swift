@@ -32,6 +32,7 @@ struct AgentParts {
             space,
             database,
             FailoverPart(context, fence: fence),
+            VolumeGroupsPart(context, fence: fence, volumes: volumes),
             packageUpdates,
             TunnelPart(context),
             monitoring,

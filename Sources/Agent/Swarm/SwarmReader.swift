@@ -23,6 +23,7 @@ struct SwarmReader: Sendable {
         var balancing: [String] = []
         /// Nodes that are marked as lost.
         var marked: [String] = []
+        var snapshot = SwarmSnapshot()
         var isUpdating: Bool { services.contains(where: \.isUpdating) }
         var isSettled: Bool {
             waiting.isEmpty && held.isEmpty && endings.isEmpty && nodes.allSatisfy { $0.state == .ready }
@@ -102,7 +103,8 @@ struct SwarmReader: Sendable {
             held: tasks.compactMap { $0.held(delay: delays[$0.service ?? ""] ?? .zero) },
             endings: services.compactMap { Ending(of: $0, tasks: tasks, nodes: nodes) },
             balancing: services.filter { $0.spec.labels?[Labels.balancing] != nil }.map(\.id),
-            marked: nodes.filter { $0.spec?.labels?[Labels.lost] != nil }.map(\.id)
+            marked: nodes.filter { $0.spec?.labels?[Labels.lost] != nil }.map(\.id),
+            snapshot: SwarmSnapshot(nodes: nodes, services: services, tasks: tasks)
         )
     }
 

@@ -14,6 +14,8 @@ actor TableKeeper {
     nonisolated let wanted = WakeSignal()
     /// Raised when the Swarm has told of itself; ``TaskCare`` waits for it.
     nonisolated let heard = WakeSignal()
+    /// Raised after each reading of the Swarm, for ``VolumeGroupsPart``.
+    nonisolated let snapshotTaken = WakeSignal()
 
     /// When something happened last, here or on another host.
     nonisolated let stirred = NewsBoard(ContinuousClock.now)
@@ -140,6 +142,7 @@ actor TableKeeper {
             if full { lastFull = Timestamped(value: fresh.services) }
             await adopt(fresh)
             problem = nil
+            snapshotTaken.raise()
         } catch let failure as Docker.Failure where failure.code == .notManager {
             reading = nil
             await askPeers(because: failure)

@@ -42,5 +42,5 @@ struct RebalanceCommand: AsyncParsableCommand {
 extension Balance.Move: Listable {
     static let columns = ["SERVICE", "FROM", "TO", "OUTAGE", "WHY"]
 
-    var cells: [String] { [service, from, to, outage == 0 ? "none" : "\(outage) s and its start", why] }
+    var cells: [String] { [title, from, to, outage == 0 ? "none" : "\(outage) s and its start", why] }
 }

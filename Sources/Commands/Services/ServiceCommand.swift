@@ -81,7 +81,7 @@ struct ServiceCommand: AsyncParsableCommand {
             abstract: "Have its tasks run on another host.",
             discussion: """
                 It may leave again when that host fails. What is to stay there always says so in its Compose file:
-                `deploy.placement.constraints`.
+                `deploy.placement.constraints`. Services that share an exclusive volume with it move too.
 
                 EXAMPLES
                   trivet service move site_station merlin

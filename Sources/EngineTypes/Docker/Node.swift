@@ -12,8 +12,12 @@ extension Docker {
         }
 
         package struct Description: Decodable, Sendable, Equatable {
-            enum CodingKeys: String, CodingKey { case hostname = "Hostname" }
+            enum CodingKeys: String, CodingKey {
+                case hostname = "Hostname"
+                case resources = "Resources"
+            }
             package var hostname: String?
+            package var resources: JSONValue?
         }
 
         package struct Status: Decodable, Sendable, Equatable {

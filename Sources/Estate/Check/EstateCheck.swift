@@ -130,8 +130,8 @@ package enum EstateCheck {
                     column: use.column,
                     path: use.path,
                     problem: "`\(use.volume)` is an exclusive volume of `\(owner)`: the two may run on two hosts",
-                    remedy: "write `exclusive: false` for that volume under `\(owner)` in the estate file"
-                        + " when it is shared on purpose, or give each its own"
+                    remedy: "put these services into the stack `\(owner)`, or write `exclusive: false` for that volume"
+                        + " there if it holds no database, such as SQLite"
                 )
             }
         }

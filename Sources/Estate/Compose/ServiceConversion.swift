@@ -11,7 +11,7 @@ package final class ServiceConversion {
     private let entry: MappingCursor.Entry
 
     package var output = YAMLValue.mapping([])
-    var deploy = YAMLValue.mapping([])
+    package var deploy = YAMLValue.mapping([])
     package var mounts: [YAMLValue] = []
     /// The configs that stand for mounts of single files.
     var fileMounts: [YAMLValue] = []

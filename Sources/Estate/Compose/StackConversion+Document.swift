@@ -38,6 +38,7 @@ extension StackConversion {
         checkPorts(of: converted)
         checkTags(of: converted)
         checkExclusive(converted)
+        groupServices(converted)
         guard !faults.budget.isExhausted else { return nil }
         inspect(converted)
         var stack = StackRendering(stack: self, parts: parts, services: converted).render()

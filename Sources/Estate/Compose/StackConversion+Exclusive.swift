@@ -17,43 +17,28 @@ extension ServiceConversion {
 
     fileprivate func mayShare(_ volume: String) -> String {
         "`volumes: { \(volume): { exclusive: false } }` for `\(stack.spec.name)` in the estate file"
-            + " when it is shared on purpose"
+            + " if it holds no database, such as SQLite"
     }
 }
 
 extension StackConversion {
-    /// Two writers on an exclusive volume must never be, so nothing may need it on two hosts.
+    /// Refuses a service that would need an exclusive volume on two hosts at once.
     func checkExclusive(_ services: [ServiceConversion]) {
-        var holders: [String: String] = [:]
         for service in services {
             checkOrder(service)
-            var seen: Set<String> = []
-            for use in service.held where seen.insert(use.volume).inserted {
-                checkCopies(service, use)
-                // A job runs on the host that has the volume.
-                guard !service.isJob else { continue }
-                if let other = holders[use.volume], estate.storage.engine == .ceph {
-                    use.cursor.fault(
-                        "`\(use.volume)` is exclusive and `\(other)` has it: the two may run on two hosts",
-                        "write \(service.mayShare(use.volume)), or give each its own"
-                    )
-                }
-                holders[use.volume] = holders[use.volume] ?? service.name
-            }
+            checkSpread(service)
         }
     }
 
-    private func checkCopies(_ service: ServiceConversion, _ use: VolumeUse) {
-        if let replicas = service.replicas {
-            guard replicas > 1 else { return }
+    private func checkSpread(_ service: ServiceConversion) {
+        // With plain directories, each task of a global service has its own host's volume.
+        let hasVolumePerHost = service.replicas == nil && estate.storage.engine == .directory
+        guard let reason = service.reasonToSpread, !hasVolumePerHost else { return }
+        var seen: Set<String> = []
+        for use in service.held where seen.insert(use.volume).inserted {
             use.cursor.fault(
-                "`\(use.volume)` is exclusive: \(replicas) replicas cannot have it at once",
-                "write \(service.mayShare(use.volume)), or run one replica"
-            )
-        } else if estate.storage.engine == .ceph {
-            use.cursor.fault(
-                "`\(use.volume)` is exclusive: a service that runs on every host cannot have it",
-                "write \(service.mayShare(use.volume)), or run one replica"
+                "`\(use.volume)` is exclusive, so only one host can mount it, but \(reason)",
+                "run one replica, or write \(service.mayShare(use.volume))"
             )
         }
     }

@@ -102,7 +102,7 @@ struct StackRendering {
         )
         // Not a change of the service: nothing is deployed for it alone.
         service.settleHealth()
-        let constraints = service.deploy["placement"]?["constraints"]?.items.compactMap(\.text) ?? []
+        let constraints = service.placementConstraints.filter { Constraint($0)?.volume == nil }
         let leavesLostHost = service.settleFailover()
         if service.settleEnding() { labels[Labels.ended] = "" }
         labels[Labels.configuration] = configuration

@@ -23,8 +23,8 @@ extension StackAddition {
             }
             mountFilesWithSecrets(of: service)
             fillPasswords(of: service, allowsEmpty: allowsEmpty)
+            fitToExclusiveVolumes(service)
         }
-        shareVolumes(services)
     }
 
     func addMount(_ mount: String, to service: ServiceConversion) {
@@ -69,28 +69,25 @@ extension StackAddition {
         }
     }
 
-    /// Marks volumes that several tasks use as not exclusive. On one machine, sharing needs no declaration.
-    func shareVolumes(_ services: [ServiceConversion]) {
-        var holders: [String: [ServiceConversion]] = [:]
-        for service in services where !service.isJob {
-            for volume in service.held.map(\.volume).unique { holders[volume, default: []].append(service) }
-        }
-        for (name, users) in holders.sorted(by: { $0.key < $1.key }) {
-            let isCeph = estate.storage.engine == .ceph
-            let isSharedByServices = users.count > 1 && isCeph
-            // A global service has no replica count. Its tasks share a volume only on Ceph.
-            let isSharedByReplicas = users.contains { user in user.replicas.map { $0 > 1 } ?? isCeph }
-            guard isSharedByServices || isSharedByReplicas else { continue }
-            var volume = VolumeSpec(name: name)
-            volume.exclusive = false
-            spec.volumes.append(volume)
-            for user in users {
-                changes.set(["services", user.name, "deploy", "update_config", "order"], to: .text("stop-first"))
-            }
+    /// Overrides settings that have no effect on one machine, but would need an exclusive volume on two hosts here.
+    func fitToExclusiveVolumes(_ service: ServiceConversion) {
+        guard let volume = service.held.first?.volume else { return }
+        func override(_ path: String..., with value: YAMLValue) {
+            changes.set(["services", service.name, "deploy"] + path, to: value)
             remarks.append(
-                "the volume \(name) is shared by \(users.map(\.name).joined(separator: ", ")), so it is not exclusive: "
-                    + "keep no database on it, unless a constraint holds them on one host"
+                "\(service.name): deploy.\(path.joined(separator: ".")) is now \(value.text ?? ""), "
+                    + "because only one host at a time mounts the volume \(volume)"
             )
+        }
+        for key in ["update_config", "rollback_config"] where service.deploy[key]?["order"]?.text == "start-first" {
+            override(key, "order", with: .text("stop-first"))
+        }
+        let limit = service.deploy["placement"]?["max_replicas_per_node"]?.text.flatMap { Int($0) } ?? 0
+        if let replicas = service.replicas, limit > 0, limit < replicas {
+            override("placement", "max_replicas_per_node", with: .number("\(replicas)"))
+        }
+        if service.replicas == nil, estate.storage.engine == .ceph {
+            override("mode", with: .text(service.isJob ? "replicated-job" : "replicated"))
         }
     }
 }

@@ -94,7 +94,7 @@ package final class StackAddition {
         findRoutes(convert().services)
         let services = convert().services
         services.forEach(dropPorts)
-        shareVolumes(services)
+        services.forEach(fitToExclusiveVolumes)
         _ = convert()
     }
 

@@ -26,7 +26,7 @@ package struct Rebalancer: Workflow {
                     say("\(move.service) stays: \(why)")
                     continue
                 }
-                say("\(move.service) moves from \(move.from)")
+                say("moving \(move.title) from \(move.from)")
                 let failures: [Failure] = try await client.ask(BalanceAPI.move, move, within: 330)
                 if let failure = failures.first { throw failure }
             }

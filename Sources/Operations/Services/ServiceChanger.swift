@@ -55,6 +55,12 @@ package struct ServiceChanger: Sendable {
         let service = try await service(name)
         if let refusal = change.refusal(among: nodes) { throw refusal }
         guard let command = try change.command(for: service) else { return service }
+        if case .move(let host) = change,
+            let group = VolumeGroup.containing(service.name, among: try await manager.services())
+        {
+            try await move(group, to: host, within: timeout, stopping: stopping)
+            return service
+        }
         let rollOut = RollOut(change, of: service.name)
         let follower = await RollOutFollower.begin(rollOut, on: manager.host, of: hosts, time: time)
         guard !stopping() else { throw Failure(.interrupted, "\(service.name) was not changed") }
@@ -73,6 +79,35 @@ package struct ServiceChanger: Sendable {
         if let end = change.end(for: service) { _ = try? await manager.change(end) }
         if let failure { throw failure }
         return service
+    }
+
+    private func move(_ group: VolumeGroup, to host: String, within timeout: Duration, stopping: @Sendable () -> Bool)
+        async throws
+    {
+        let move = try GroupMove(group, to: host, in: try await manager.snapshot())
+        await report("all tasks of \(group.title) move together, because they share a volume")
+        if let command = move.command {
+            let result = try await manager.change(command)
+            guard result.succeeded else {
+                let cause = Failure.tail(result.errors)
+                throw Failure(
+                    .refused,
+                    "Swarm refused the move",
+                    host: manager.host,
+                    words: cause,
+                    next: "trivet status"
+                )
+            }
+        }
+        try await time.poll(within: timeout, every: .milliseconds(700), telling: { await report("waiting for \($0)") })
+        {
+            () -> PollResult<Void> in
+            guard let remainder = try move.remainder(in: try await manager.snapshot()) else { return .done(()) }
+            guard !stopping() else { throw move.unfinished(.interrupted, waitingFor: remainder) }
+            return .waiting(remainder)
+        } late: {
+            throw move.unfinished(.timeout, waitingFor: $0)
+        }
     }
 
     /// Once more where the answer was lost and the service is not as asked.

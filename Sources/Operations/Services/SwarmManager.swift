@@ -22,6 +22,10 @@ package final class SwarmManager: Sendable {
 
     func services() async throws -> [Docker.Service] { try await again { try await hosts.docker(on: $0).services() } }
 
+    func snapshot() async throws -> SwarmSnapshot {
+        try await again { try await SwarmSnapshot(of: hosts.docker(on: $0)) }
+    }
+
     func listing(where isWanted: (Docker.Service) -> Bool = { _ in true }) async throws -> SwarmListing {
         try await again { try await SwarmListing(of: hosts.docker(on: $0), where: isWanted) }
     }

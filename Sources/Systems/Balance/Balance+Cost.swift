@@ -36,7 +36,7 @@ extension Balance {
         var bytes = 0
 
         mutating func addTask(of service: Service) {
-            tasks += 1
+            tasks += service.weight
             bytes += service.memory
         }
     }

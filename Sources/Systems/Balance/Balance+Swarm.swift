@@ -15,7 +15,7 @@ extension Balance.Service {
         volumes: VolumeConfig?
     ) {
         let task = service.spec.taskTemplate
-        let fitting = Self.nodes(nodes, meetingConstraintsOf: service)
+        let fitting = nodes.filter(service.isAllowed)
         self.init(name: service.spec.name, hosts: containers.map(\.host).sorted(), allowed: Set(fitting.map(\.name)))
         let reserved = Int(task?.resources?["Reservations"]["MemoryBytes"].integer ?? 0)
         memory = min(1 << 44, max(reserved, peak / max(1, hosts.count), containers.compactMap(\.memory).max() ?? 0))
@@ -32,20 +32,6 @@ extension Balance.Service {
             mountHindrance(mount.source ?? "its volume", of: service, among: all, volumes: volumes)
         }
         hindrance = mountHindrances.last ?? taskHindrance(of: service, containers: containers)
-    }
-
-    private static func nodes(_ nodes: [Docker.Node], meetingConstraintsOf service: Docker.Service) -> [Docker.Node] {
-        let constraints = (service.spec.taskTemplate?.placement?.constraints ?? []).compactMap(Constraint.init)
-        return nodes.filter { node in
-            constraints.allSatisfy { constraint in
-                constraint.isMet(
-                    hostname: node.name,
-                    role: node.spec?.role?.name,
-                    id: node.id,
-                    labels: node.spec?.labels ?? [:]
-                )
-            }
-        }
     }
 
     private static func usesSlotTemplate(_ service: Docker.Service) -> Bool {
@@ -74,7 +60,7 @@ extension Balance.Service {
         guard volumes?.engine == .ceph, let volume = volumes?.volumes[source] else {
             return "\(source) lies on its host"
         }
-        guard volume.exclusive else { return nil }
+        guard volume.exclusive, !service.groupVolumes.contains(source) else { return nil }
         let hasOtherUsers = all.contains { other in
             other.id != service.id && !other.isJob && other.mounts.contains { $0.source == source }
         }

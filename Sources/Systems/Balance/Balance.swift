@@ -20,6 +20,10 @@ package struct Balance: Sendable {
         package var hasMovedToday = false
         /// Why none of its tasks may move.
         package var hindrance: String?
+        /// The other services of its ``VolumeGroup``.
+        package var companions: [String] = []
+        /// The number of tasks that each entry of `hosts` stands for. It exceeds 1 only for a group.
+        package var weight = 1
     }
 
     package struct Move: Sendable, Equatable, Codable {
@@ -37,6 +41,10 @@ package struct Balance: Sendable {
         /// The estimated outage, in seconds.
         package var outage: Int
         package var why = ""
+        /// The services that move with it, because they share a volume.
+        package var companions: [String]?
+
+        package var title: String { ([service] + (companions ?? [])).joined(separator: ", ") }
     }
 
     package struct Plan: Sendable, Equatable, Codable {
@@ -84,7 +92,9 @@ package struct Balance: Sendable {
     package func plan(isAsked: Bool) -> Plan {
         var state = self
         var plan = Plan()
-        for service in services { plan.stays[service.name] = stays(service, isAsked: isAsked) }
+        for service in services {
+            for name in [service.name] + service.companions { plan.stays[name] = stays(service, isAsked: isAsked) }
+        }
         while plan.moves.count < Self.maximumMoves, let best = state.best(except: plan.stays) {
             plan.moves.append(best.move)
             state = best.after
@@ -167,7 +177,8 @@ package struct Balance: Sendable {
                 from: from,
                 to: to,
                 way: way,
-                outage: Self.outage(of: service)
+                outage: Self.outage(of: service),
+                companions: service.companions.isEmpty ? nil : service.companions
             )
         }
         guard service.hosts.count > 1 else {

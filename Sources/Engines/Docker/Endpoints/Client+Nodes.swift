@@ -3,9 +3,14 @@ internal import FoundationEssentials
 extension Docker.Client {
     /// - Parameter value: nil removes the label.
     package func setLabel(_ label: String, to value: String?, node id: String) async throws {
+        try await setLabels([label], to: value, node: id)
+    }
+
+    /// Gives several labels the same value in one update.
+    package func setLabels(_ keys: [String], to value: String?, node id: String) async throws {
         try await change("/nodes/\(id)") { spec in
             var labels = spec["Labels"].members
-            labels[label] = value.map(JSONValue.string)
+            for key in keys { labels[key] = value.map(JSONValue.string) }
             spec["Labels"] = .object(labels)
         }
     }

@@ -1,0 +1,104 @@
+import AgentAPI
+import EngineTypes
+import Engines
+import Estate
+import Logging
+import Planning
+import Platform
+import ServiceLifecycle
+import Systems
+
+/// Moves the node labels that keep the services of a shared volume together, as ``GroupPlacement`` decides.
+struct VolumeGroupsPart: AgentPart, Service {
+    let system = SystemName("volume-groups")
+    private let context: AgentContext
+    private let fence: Fence
+    private let volumes: VolumesPart
+    private let databaseFiles: DatabaseFileWatch
+    private let obstacles = NewsBoard<[String]>([])
+
+    init(_ context: AgentContext, fence: Fence, volumes: VolumesPart) {
+        self.context = context
+        self.fence = fence
+        self.volumes = volumes
+        databaseFiles = DatabaseFileWatch(context: context, files: volumes.files)
+    }
+
+    var services: [any Service] { [self, databaseFiles] }
+
+    func health() async -> SystemHealth? {
+        let notes = obstacles.value + (await databaseFiles.warnings())
+        return notes.isEmpty ? nil : SystemHealth(notes: notes)
+    }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            let task = LeaderTask(logger: context.logger) { await isResponsible() }
+            await task.run("placing the services that share a volume") {
+                try await Beat.wait(for: context.table.snapshotTaken, .seconds(60))
+            } leading: {
+                try await pass()
+            } following: {
+                obstacles.put([])
+            }
+        }
+    }
+
+    /// Swarm cannot move a group by itself, so the first other manager takes over while the leader's agent is silent.
+    private func isResponsible() async -> Bool {
+        guard await context.table.problem == nil, let nodes = await context.table.lastReading()?.nodes else {
+            return false
+        }
+        let managers = nodes.filter { $0.manager && $0.reachable && !context.suspects.current.contains($0.address) }
+        return (managers.first(where: \.leader) ?? managers.first)?.address == context.settings.address
+    }
+
+    private func pass() async throws {
+        guard let last = await context.table.lastReading()?.snapshot else { return }
+        var plan = await plan(for: last, held: [:])
+        if !plan.changes.isEmpty {
+            // The last reading may predate this agent's own changes, and lacks the tasks that have ended.
+            let swarm = try await SwarmSnapshot(of: context.docker)
+            plan = await self.plan(for: swarm, held: heldVolumes(on: swarm.nodes))
+        }
+        obstacles.put(plan.obstacles)
+        for changes in plan.changes {
+            await context.logger.attempt("moving the label of a shared volume") {
+                for change in changes { try await perform(change) }
+            }
+        }
+    }
+
+    private func plan(for swarm: SwarmSnapshot, held: [String: Set<String>]) async -> GroupPlacement.Plan {
+        let withoutFiles = fence.hostsWithoutFiles.compactMap(context.settings.address(of:))
+        let isCeph = (try? volumes.files.config())?.engine == .ceph
+        var addresses = context.suspects.current.union(withoutFiles)
+        if isCeph, await fence.watch.status.state != .working { addresses.insert(context.settings.address) }
+        return GroupPlacement(
+            swarm,
+            hasSharedFiles: isCeph,
+            impaired: Set(swarm.nodes.filter { addresses.contains($0.status(context.settings).address) }.map(\.id)),
+            held: held
+        ).plan()
+    }
+
+    private func heldVolumes(on nodes: [Docker.Node]) async -> [String: Set<String>] {
+        var byAddress = [context.settings.address: await volumes.keeper.holds().held]
+        for reply in await context.peers.without(context.suspects.current).ask(VolumesAPI.holds) {
+            byAddress[reply.peer.address] = reply.value?.held
+        }
+        return nodes.reduce(into: [:]) { held, node in
+            held[node.id] = byAddress[node.status(context.settings).address].map(Set.init)
+        }
+    }
+
+    private func perform(_ change: GroupPlacement.Change) async throws {
+        let keys = change.volumes.map(VolumeLabel.key(of:))
+        try await context.docker.setLabels(keys, to: change.label?.rawValue, node: change.node.id)
+        guard change.label == .current else { return }
+        for volume in change.volumes {
+            let detail = "the services that share it run on \(change.node.name)"
+            await context.journal.note(what: "volume placed", subject: volume, detail: detail)
+        }
+    }
+}

@@ -1,0 +1,25 @@
+import EngineTypes
+
+extension [Balance.Service] {
+    /// Replaces the services of each group by one that stands for all of them, because they can only move together.
+    package func merging(_ groups: [VolumeGroup]) -> [Balance.Service] {
+        groups.reduce(self) { services, group in
+            let names = Set(group.members.map(\.spec.name))
+            let members = services.filter { names.contains($0.name) }.sorted { $0.name < $1.name }
+            guard var merged = members.first else { return services }
+            let hosts = members.flatMap(\.hosts)
+            merged.companions = members.dropFirst().map(\.name)
+            merged.hosts = [String](hosts.prefix(1))
+            merged.weight = hosts.count
+            merged.memory = members.reduce(0) { $0 + $1.memory * $1.hosts.count }
+            merged.allowed = members.reduce(merged.allowed) { $0.intersection($1.allowed) }
+            merged.ports = Set(members.flatMap(\.ports))
+            merged.startsFirst = false
+            merged.hindrance =
+                members.compactMap { member in
+                    member.hindrance.map { "\(member.name) in its volume's group cannot move: \($0)" }
+                }.first
+            return services.filter { !names.contains($0.name) } + [merged]
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package import EngineTypes
+package import Estate
+
+/// Decides which node carries the labels of each ``VolumeGroup``. All state is in those labels, so any manager can continue.
+/// The fence keeps a second host away from the volumes even if a decision is wrong.
+package struct GroupPlacement: Sendable {
+    /// One atomic update of a node.
+    package struct Change: Sendable, Equatable {
+        package var node: Docker.Node
+        package var volumes: [String]
+        /// Nil removes the volumes' labels.
+        package var label: VolumeLabel?
+    }
+
+    package struct Plan: Sendable {
+        /// The changes for each group, in an order that never lets two nodes start its tasks.
+        package var changes: [[Change]] = []
+        /// Says for each group that cannot start what it is waiting for.
+        package var obstacles: [String] = []
+    }
+
+    private let swarm: SwarmSnapshot
+    private let hasSharedFiles: Bool
+    private let impaired: Set<String>
+    private let held: [String: Set<String>]
+
+    /// - Parameters:
+    ///   - hasSharedFiles: false with plain directories, where a group that moves leaves its files behind.
+    ///   - impaired: the IDs of the nodes that cannot mount a volume now, because their agent or their CephFS mount is down.
+    ///   - held: the volumes that each responding host still has mounted, by node ID.
+    package init(_ swarm: SwarmSnapshot, hasSharedFiles: Bool, impaired: Set<String>, held: [String: Set<String>]) {
+        self.swarm = swarm
+        self.hasSharedFiles = hasSharedFiles
+        self.impaired = impaired
+        self.held = held
+    }
+
+    package func plan() -> Plan {
+        let groups = VolumeGroup.all(among: swarm.services)
+        var plan = Plan()
+        // Groups that leave a host together must not all choose the same target.
+        var arrivals: [String: Int] = [:]
+        for group in groups {
+            guard let target = target(of: group, arrivals: arrivals) else {
+                if group.members.contains(where: { $0.wantedReplicas > 0 }) {
+                    plan.obstacles.append("no available host meets the placement constraints of \(group.title)")
+                }
+                continue
+            }
+            if !isRunning(group, on: target) { arrivals[target.id, default: 0] += group.members.count }
+            let holder = previousHolder(of: group, movingTo: target)
+            if let holder {
+                plan.obstacles.append(
+                    "\(group.title) will start on \(target.name) when \(holder.name) has released "
+                        + group.volumes.joined(separator: ", ")
+                )
+            }
+            let removals = swarm.nodes.filter { $0.id != target.id }.flatMap { set(nil, of: group.volumes, on: $0) }
+            let grant = set(holder == nil ? .current : .next, of: group.volumes, on: target)
+            plan.changes.append(holder == nil ? removals + grant : grant + removals)
+        }
+        plan.changes = (plan.changes + [unusedLabels(besides: groups)]).filter { !$0.isEmpty }
+        return plan
+    }
+
+    private func target(of group: VolumeGroup, arrivals: [String: Int]) -> Docker.Node? {
+        let possible = swarm.nodes.filter(group.mayStart)
+        let suitable = possible.filter { !impaired.contains($0.id) && swarm.hasRoom(for: group, on: $0) }
+        if let requested = suitable.first(where: { group.has(.next, on: $0) }) { return requested }
+        if let home = home(of: group), suitable.isEmpty || !isStuck(group, on: home) { return home }
+        let rank = { (node: Docker.Node) in
+            (swarm.tasks(assignedTo: node).count + arrivals[node.id, default: 0], node.name)
+        }
+        return (suitable.isEmpty ? possible : suitable).min { rank($0) < rank($1) }
+    }
+
+    /// The usable node that has the group's labels. A group that is new starts where its volumes were last written.
+    private func home(of group: VolumeGroup) -> Docker.Node? {
+        let labelled = swarm.nodes.filter { group.has(.current, on: $0) }
+        let usable = (labelled.isEmpty ? swarm.nodes : labelled).filter(group.mayStay)
+        if labelled.count == 1 { return usable.first }
+        let writers = Set(swarm.tasks(mounting: group.volumes, writable: true).map(\.id))
+        let rank = { (task: Docker.Task) in
+            (writers.contains(task.id) ? 1 : 0, task.hasContainer ? 1 : 0, task.created ?? "")
+        }
+        let users = swarm.tasks(mounting: group.volumes).filter { task in usable.contains { $0.id == task.node } }
+        guard let last = users.max(by: { rank($0) < rank($1) }) else { return labelled.first(where: group.mayStay) }
+        return usable.first { $0.id == last.node }
+    }
+
+    /// Swarm would try another host for a single service in these cases.
+    private func isStuck(_ group: VolumeGroup, on node: Docker.Node) -> Bool {
+        guard hasSharedFiles else { return false }
+        if impaired.contains(node.id) || node.spec?.availability == .pause { return !isRunning(group, on: node) }
+        let isWaiting = swarm.tasks.contains { group.contains($0) && $0.isWanted && $0.status?.state == .pending }
+        return isWaiting && !swarm.hasRoom(for: group, on: node)
+    }
+
+    private func isRunning(_ group: VolumeGroup, on node: Docker.Node) -> Bool {
+        swarm.tasks(mounting: group.volumes).contains { $0.node == node.id && $0.hasContainer }
+    }
+
+    /// The fence would refuse the group's new tasks until the slowest old one has stopped, so a move waits for that.
+    private func previousHolder(of group: VolumeGroup, movingTo target: Docker.Node) -> Docker.Node? {
+        let isPlaced = swarm.nodes.contains { group.has(.current, on: $0) || group.has(.next, on: $0) }
+        guard hasSharedFiles, isPlaced, !group.has(.current, on: target) else { return nil }
+        return swarm.nodes.first { node in
+            node.id != target.id && node.isReady && held[node.id]?.isDisjoint(with: group.volumes) == false
+        }
+    }
+
+    private func unusedLabels(besides groups: [VolumeGroup]) -> [Change] {
+        let used = Set(groups.flatMap(\.volumes))
+        return swarm.nodes.flatMap { node in
+            let labelled = (node.spec?.labels ?? [:]).keys.compactMap(VolumeLabel.volume(ofKey:))
+            return set(nil, of: labelled.filter { !used.contains($0) }.sorted(), on: node)
+        }
+    }
+
+    /// Returns no change if the node's labels are right already.
+    private func set(_ label: VolumeLabel?, of volumes: [String], on node: Docker.Node) -> [Change] {
+        let isRight = volumes.allSatisfy { node.spec?.labels?[VolumeLabel.key(of: $0)] == label?.rawValue }
+        return isRight ? [] : [Change(node: node, volumes: volumes, label: label)]
+    }
+}

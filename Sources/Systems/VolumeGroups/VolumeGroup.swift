@@ -1,0 +1,61 @@
+package import EngineTypes
+import Estate
+
+/// Services that share exclusive volumes, and therefore run on one host.
+package struct VolumeGroup: Sendable {
+    /// Sorted by name.
+    package let services: [Docker.Service]
+    /// The volumes whose labels the services require, sorted by name.
+    package let volumes: [String]
+
+    package static func all(among services: [Docker.Service]) -> [VolumeGroup] {
+        VolumeLabel.groups(of: services.sorted { $0.spec.name < $1.spec.name }, volumes: \.groupVolumes).map {
+            VolumeGroup(services: $0, volumes: Set($0.flatMap(\.groupVolumes)).sorted())
+        }
+    }
+
+    package static func containing(_ service: String, among services: [Docker.Service]) -> VolumeGroup? {
+        all(among: services).first { group in group.services.contains { $0.spec.name == service } }
+    }
+
+    /// The services without the jobs, unless only jobs are deployed so far.
+    package var members: [Docker.Service] {
+        let lasting = services.filter { $0.spec.labels?[Labels.run] == nil }
+        return lasting.isEmpty ? services : lasting
+    }
+
+    /// The members' names, for messages.
+    package var title: String { members.map(\.spec.name).joined(separator: ", ") }
+
+    func contains(_ task: Docker.Task) -> Bool { services.contains { $0.id == task.service } }
+
+    func has(_ label: VolumeLabel, on node: Docker.Node) -> Bool {
+        volumes.contains { node.spec?.labels?[VolumeLabel.key(of: $0)] == label.rawValue }
+    }
+
+    /// Whether Swarm would leave the group's tasks running on this node.
+    func mayStay(on node: Docker.Node) -> Bool {
+        node.status?.state != .down && !node.isDrained && members.allSatisfy { $0.isAllowed(on: node) }
+    }
+
+    /// Whether Swarm would start the group's tasks on this node.
+    func mayStart(on node: Docker.Node) -> Bool {
+        node.isReady && node.spec?.availability == .active && mayStay(on: node)
+    }
+}
+
+extension Docker.Service {
+    private var constraints: [Constraint] {
+        (spec.taskTemplate?.placement?.constraints ?? []).compactMap(Constraint.init)
+    }
+
+    /// The volumes that tie this service to a ``VolumeGroup``.
+    package var groupVolumes: Set<String> { Set(constraints.compactMap(\.volume)) }
+
+    /// Whether the node meets the service's constraints, apart from the volume labels that move with its group.
+    package func isAllowed(on node: Docker.Node) -> Bool {
+        constraints.filter { $0.volume == nil }.allSatisfy {
+            $0.isMet(hostname: node.name, role: node.spec?.role?.name, id: node.id, labels: node.spec?.labels ?? [:])
+        }
+    }
+}
