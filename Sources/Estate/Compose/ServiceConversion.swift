@@ -66,6 +66,7 @@ package final class ServiceConversion {
         deployment(mapping)
         ports(mapping["ports"])
         noteForeignRoutes(mapping)
+        noteDeniedMounts(mapping["cap_add"])
         addOwnPorts()
         finish()
         return true
