@@ -1,6 +1,7 @@
 internal import Engines
 internal import Estate
 internal import FoundationEssentials
+internal import Planning
 internal import Systems
 
 /// Keeps runs in the Swarm: one that runs is a service, one that has ended a config. The Swarm gives each name once, so no second
@@ -24,10 +25,14 @@ struct JobRunner: Sendable {
     func start(_ job: Job, id: String, now: Date) async throws -> JobRun {
         var run = JobRun(job: job.name, id: id, start: now)
         let name = "\(job.stack)_\(job.service)"
-        let model = try await docker.services().first { $0.spec.name == name }
-        guard let model, model.spec.labels?[Labels.paused] == nil else {
+        let deployed = try await docker.services()
+        let model = deployed.first { $0.spec.name == name }
+        // The job of a deployment has no hold of its own.
+        let swap = PendingSwap.all(among: deployed).first { model.map($0.affects) ?? false }
+        guard let model, model.spec.labels?[Labels.paused] == nil, swap == nil else {
             run.state = model == nil ? .failed : .skipped
             run.reason = model == nil ? "\(name) is not deployed" : "\(name) is paused"
+            if let swap { run.reason = "\(swap.title) has not finished" }
             run.end = now
             try await record(run)
             return run
