@@ -236,7 +236,7 @@ let package = Package(
             "Commands",
             [
                 "TestSupport", "Import", "Operations", "Workspace", "Trust", "Platform", "Systems", "Hosts", "Engines",
-                "Planning", "Estate", "Escaping", argumentParser,
+                "Planning", "Estate", "EngineTypes", "Escaping", "Lab", argumentParser,
             ]
         ),
         .testTarget(

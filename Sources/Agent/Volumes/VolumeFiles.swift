@@ -91,7 +91,7 @@ struct VolumeFiles: LocalVolumes {
 
     /// What is large takes long; whoever else asks is not held up by it.
     func purge(_ trash: TrashName) async throws {
-        try await succeed("purging \(trash.text)") { $0.keeping("purge", [trash.text], within: 3600) }
+        try await succeed("purging \(trash.text)") { $0.keeping("purge", [trash.text], within: 3600).whileProgressing }
     }
 
     private func perform(_ command: (VolumeScripts) -> Command) async throws -> CommandResult {

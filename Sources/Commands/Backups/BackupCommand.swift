@@ -156,7 +156,7 @@ struct BackupListCommand: AsyncParsableCommand {
             """
     )
 
-    private struct Row: Listable {
+    struct Row: Listable, Decodable {
         var time: Date
         var what: String
         var id: String

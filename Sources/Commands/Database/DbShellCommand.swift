@@ -128,7 +128,7 @@ struct DbUsersCommand: AsyncParsableCommand {
     }
 }
 
-struct DatabaseUserRow: Listable, Sendable {
+struct DatabaseUserRow: Listable, Decodable, Sendable {
     var name: String
     var place: String
     /// Not in the estate file.

@@ -49,6 +49,7 @@ extension Unit: OverviewedResource {
         }
         if let ready {
             await report("waiting for \(name)")
+            if worksBeforeReady == true { try await waitWhileWorking(until: ready) }
             try await wait(for: ready, seconds: 90, "did not become ready")
         }
         if change.oneAtATime, let rejoined {

@@ -110,6 +110,7 @@ extension Resource {
     fileprivate var isLimitedByProgress: Bool {
         switch self {
         case .packages: true
+        case .unit(let unit): unit.worksBeforeReady == true
         default: false
         }
     }

@@ -1,7 +1,7 @@
 package import Systems
 
 /// All that `trivet db status` shows.
-package struct DatabaseReport: Sendable, Encodable {
+package struct DatabaseReport: Sendable, Codable {
     package var estate: String
     package var status: DatabaseStatus
     package var databases: [String] = []

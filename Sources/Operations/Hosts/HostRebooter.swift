@@ -17,6 +17,7 @@ package struct HostRebooter: Sendable {
         var hasDownloaded = false
         /// Since when the database has been busy without a break.
         var databaseBusySince: Duration?
+        var isCephProgressing = false
     }
     /// Runs one look with all hosts that answer now, the host itself by a new connection.
     package typealias Connect = @Sendable (@Sendable (any HostAccess) async throws -> Turn) async throws -> Turn
@@ -64,10 +65,10 @@ package struct HostRebooter: Sendable {
             last = try await connect { [last] hosts in
                 try await advance(hosts, last, followsServices: followsServices, permit: permit, report: report)
             }
+            let isDatabaseWorking = last.databaseBusySince.map { time.now() - $0 >= Self.steadyWork } ?? false
             return switch last.step {
             case .finish: .done(())
-            case .wait(let what):
-                .waiting(what, isMoving: last.databaseBusySince.map { time.now() - $0 >= Self.steadyWork } ?? false)
+            case .wait(let what): .waiting(what, isMoving: isDatabaseWorking || last.isCephProgressing)
             // Each step has its own time.
             default: .again
             }
@@ -121,9 +122,11 @@ package struct HostRebooter: Sendable {
         guard let observed = await look(hosts, after: last) else {
             turn.step = .wait(Self.noManager)
             turn.databaseBusySince = nil
+            turn.isCephProgressing = false
             return turn
         }
         turn.databaseBusySince = observed.databaseWork == nil ? nil : last.databaseBusySince ?? time.now()
+        turn.isCephProgressing = observed.seen.ceph?.isProgressing ?? false
         turn.step = nextStep(observed, followsServices: followsServices)
         if last.isEnding, observed.seen.note == nil { turn.step = .finish(resuming: true) }
         switch turn.step {

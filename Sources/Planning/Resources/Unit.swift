@@ -41,6 +41,8 @@ package struct Unit: ResourceValue {
     package var reloads: [String]
     /// Succeeds once the unit serves; tried until then after a start.
     package var ready: Command?
+    /// Whether the unit has work of any length to finish before it is ready. It is waited for while it makes progress.
+    package var worksBeforeReady: Bool?
     /// Of an engine whose restart is felt elsewhere: succeeds once it is back among the others, and the next host may go.
     package var rejoined: Command?
     /// Succeeds while what the unit made in the kernel when it started is there; only a start makes it again.

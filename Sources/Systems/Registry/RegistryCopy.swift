@@ -11,11 +11,13 @@ enum RegistryCopy {
 
     static func resources(for host: Host) -> [Resource] {
         let mark = "\(SharedRegistry.root)/.copied-from-\(host.name)"
+        var copy = Unit(service, watches: [script, unitPath], ready: Command("test", ["-e", mark]))
+        copy.worksBeforeReady = true
         return [
             .file(File(script, SealedText(copying(to: mark)), mode: "0755")),
             .file(File(unitPath, SealedText(unit))),
             // Stacks are deployed when their images are there.
-            .unit(Unit(service, watches: [script, unitPath], ready: Command("test", ["-e", mark]))),
+            .unit(copy),
         ]
     }
 

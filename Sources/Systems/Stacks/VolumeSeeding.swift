@@ -36,8 +36,8 @@ package struct VolumeSeeding: ClusterStep {
             "send",
             [directory, receiver.executable] + receiver.arguments,
             shell: ["bash", "-o", "pipefail"],
-            timeout: 86_400
-        )
+            timeout: 3600
+        ).whileProgressing
     }
 
     /// The volumes that each host has.
@@ -74,7 +74,7 @@ package struct VolumeSeeding: ClusterStep {
             throw Failure(.refused, what, host: host.name, words: Failure.tail(sent.errors), next: next)
         }
         try await work.hosts.run(
-            Self.file.call("publish", place + [action.volume.owner ?? ""], timeout: 86_400),
+            Self.file.call("publish", place + [action.volume.owner ?? ""], timeout: 3600).whileProgressing,
             on: host.name,
             what,
             next: next
