@@ -30,6 +30,7 @@ package struct Survey: Sendable {
             return Survey(blueprint: Blueprint(stages: []), plan: plan)
         }
         seen.configs = await configs(intent, hosts)
+        seen.routerPasswords = await PasswordChange.read(from: hosts, of: intent.estate)
         let design = seen
         let full = AllSystems.blueprint(design)
         var blueprint = full.selecting(intent.selection)
@@ -53,6 +54,7 @@ package struct Survey: Sendable {
         let warnings =
             await NetworkMTUCheck.warnings(in: design, hosts) + planned.flatMap(\.outsideWarnings).map(\.visible)
             + FirewallSystem.vpnWarnings(about: plan, in: design)
+            + PasswordChange(design).warnings(about: plan)
         plan.warnings = warnings.isEmpty ? nil : warnings
         return Survey(blueprint: blueprint, plan: plan)
     }
