@@ -54,8 +54,8 @@ package struct Survey: Sendable {
         let warnings =
             await NetworkMTUCheck.warnings(in: design, hosts) + planned.flatMap(\.outsideWarnings).map(\.visible)
             + FirewallSystem.vpnWarnings(about: plan, in: design)
-            + PasswordChange(design).warnings(about: plan)
-        plan.warnings = warnings.isEmpty ? nil : warnings
+        let all = warnings + PasswordChange(design).warnings(about: plan) + (plan.warnings ?? [])
+        plan.warnings = all.isEmpty ? nil : all
         return Survey(blueprint: blueprint, plan: plan)
     }
 
@@ -198,8 +198,14 @@ extension Survey {
             ) { first, _ in first }
             .filter { deployed.contains($0.key) }
         }
+        let removed: [ResourceID: String] = items.reduce(into: [:]) { names, item in
+            if case .retired(let retired) = item.resource { names[item.resource.id] = retired.target.name }
+        }
+        let data = await StackDataCheck.run(on: deployed.union(removed.values), in: design, hosts)
+        lacking.merge(data.refusals) { _, swap in swap }
+        plan.warnings = (Stack.warnings(in: observed) + data.warnings).map(\.visible)
         plan.steps += SpaceCheck.permitted(outcome.steps, refusals).filter {
-            $0.change.action == .remove || lacking[$0.resource.name] == nil
+            lacking[removed[$0.resource] ?? $0.resource.name] == nil
         }
         plan.unseen += outcome.failures + refusals + lacking.sorted { $0.key < $1.key }.map(\.value)
     }
