@@ -3,7 +3,7 @@ import FoundationEssentials
 package import Planning
 
 /// A table without a primary key. To apply an `UPDATE` or a `DELETE`, the other members search it once for each changed row.
-package struct KeylessTable: Sendable, Equatable, Encodable {
+package struct KeylessTable: Sendable, Equatable, Codable {
     private struct Row: Decodable {
         var database: String
         var table: String
