@@ -56,6 +56,30 @@ import Testing
         #expect(agent.machine.lost == ["c"])
     }
 
+    @Test(arguments: [true, false])
+    func `a mark that failed or was left out is repeated until the Swarm shows it`(wasListed: Bool) {
+        var agent = Agent(on: "a", leader: "a")
+        agent.miss("c")
+        _ = agent.actions(.done, agreed, .done, wasListed ? ledByA : .nodes(nil), .done)
+        for _ in 1...2 {
+            agent.now += .seconds(1)
+            #expect(agent.actions(.done, .done) == [.mark(nodes: ["c"], host: "c"), alert])
+        }
+        agent.view.marked = ["c"]
+        agent.now += .seconds(1)
+        #expect(agent.actions(.done) == [alert])
+    }
+
+    @Test func `a manager that becomes the leader later marks the host that it knows to be lost`() {
+        var agent = Agent(on: "b", leader: "a")
+        agent.miss("c")
+        _ = agent.actions(.done, agreed, .done, ledByA)
+        agent.now += .seconds(1)
+        #expect(agent.actions(.done) == [alert])
+        agent.view.nodes = Self.nodes(ledBy: "b")
+        #expect(agent.actions(.done) == [.mark(nodes: ["c"], host: "c")])
+    }
+
     @Test func `the first manager calls an election at once, and closes connections only after it`() {
         var agent = Agent(on: "a", leader: "c")
         agent.miss("c")

@@ -21,11 +21,16 @@ struct VolumeReconciler: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             var memory = Memory()
+            var lastProblem: String?
             while !Task.isCancelled {
                 do {
                     try await pass(&memory)
+                    lastProblem = nil
                 } catch {
-                    logger.debug("volumes cannot be compared with containers", metadata: ["problem": "\(error)"])
+                    if !Task.isCancelled, lastProblem != "\(error)" {
+                        logger.warning("volumes cannot be compared with containers", metadata: ["problem": "\(error)"])
+                    }
+                    lastProblem = "\(error)"
                 }
                 guard (try? await pause()) != nil else { return }
             }

@@ -18,6 +18,8 @@ extension Failover {
         /// The time for the remaining nodes to register with a new leader.
         static let nodeRegistration = Duration.seconds(2)
         static let nodeList = Duration.seconds(1)
+        /// The time for a mark to show in the reading of the Swarm, after which it is set again.
+        static let markRetry = Duration.seconds(1)
         /// For this long after a host's return, the managers check that they still have a leader.
         static let returnPeriod = Duration.seconds(30)
         static let leaderAfterReturn = Duration.seconds(2)

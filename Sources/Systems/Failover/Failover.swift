@@ -19,7 +19,7 @@ package struct Failover: Sendable {
         case losing(LostHost, Step)
         case checkingLeaderAfterReturn
         case endingRound
-        case unmarking
+        case correctingMarks
     }
 
     private let address: String
@@ -29,6 +29,8 @@ package struct Failover: Sendable {
     private var gone: Set<String> = []
     /// The time at which `gone` last changed.
     private var changed = Duration.zero
+    /// The time of the last step towards marking a host.
+    private var lastMarking = Duration.zero
     /// The lost hosts that came back with that change.
     private var returned: Set<String> = []
     /// The names of the hosts that all other hosts miss too.
@@ -51,12 +53,14 @@ package struct Failover: Sendable {
         switch state {
         case .watching: action = beginRound(view, now: now)
         case .voting(let own, let known): action = count(event, own: own, known: known, view, now: now)
-        case .losing(let host, let step): action = advance(host, from: step, listed: listed, view)
+        case .losing(let host, let step):
+            lastMarking = now
+            action = advance(host, from: step, listed: listed, view)
         case .checkingLeaderAfterReturn: action = listed == nil ? enter(.endingRound, .callElection) : nil
         case .endingRound: action = nil
-        case .unmarking: action = enter(.watching, .watch(pause))
+        case .correctingMarks: action = enter(.watching, .watch(pause))
         }
-        return action ?? endRound(view, now: now)
+        return action ?? repeatMark(view, now: now) ?? endRound(view, now: now)
     }
 
     private mutating func beginRound(_ view: View, now: Duration) -> Action? {
@@ -123,9 +127,21 @@ package struct Failover: Sendable {
     }
 
     private mutating func mark(_ host: LostHost, among nodes: [Node], _ view: View) -> Action? {
-        let own = nodes.filter { $0.address == host.address && $0.availability == .active && $0.state != .down }
+        let own = nodes.markable(at: host.address)
         guard nodes.isLed(by: address), view.gone.contains(host.name), !own.isEmpty else { return nil }
-        return enter(.endingRound, .mark(nodes: own.map(\.id), host: host.name))
+        return enter(.endingRound, .mark(nodes: own, host: host.name))
+    }
+
+    /// A lost host lacks its mark if Docker refused the update, or if the Swarm had no leader at the time.
+    private mutating func repeatMark(_ view: View, now: Duration) -> Action? {
+        guard view.nodes.isLed(by: address), now - lastMarking >= Timeouts.markRetry else { return nil }
+        for name in lost.intersection(view.gone).sorted() {
+            let unmarked = view.nodes.markable(at: peers[name]).filter { !view.marked.contains($0) }
+            guard !unmarked.isEmpty else { continue }
+            lastMarking = now
+            return enter(.correctingMarks, .mark(nodes: unmarked, host: name))
+        }
+        return nil
     }
 
     /// The leader removes the marks of hosts that work again.
@@ -137,7 +153,7 @@ package struct Failover: Sendable {
         guard now - changed > Timeouts.unmarkDelay, view.nodes.isLed(by: address), !recovered.isEmpty else {
             return enter(.watching, .watch(pause))
         }
-        return enter(.unmarking, .unmark(nodes: recovered.map(\.id)))
+        return enter(.correctingMarks, .unmark(nodes: recovered.map(\.id)))
     }
 
     /// This host's position among the managers that answer; nil on a worker.
@@ -156,4 +172,9 @@ package struct Failover: Sendable {
 
 extension [Failover.Node] {
     fileprivate func isLed(by address: String) -> Bool { contains { $0.isLeader && $0.address == address } }
+
+    /// The IDs of the nodes at this address from which Swarm has not yet moved the tasks by itself.
+    fileprivate func markable(at address: String?) -> [String] {
+        filter { $0.address == address && $0.availability == .active && $0.state != .down }.map(\.id)
+    }
 }
