@@ -19,6 +19,7 @@ struct VPNProbeTests {
             ("wg0", nil, .wireGuard(port: 51820)),
             ("wg0", "[Interface]\n ListenPort = 51820\n", .wireGuard(port: 51820)),
             ("wg0", "[Interface]\n# ListenPort = 51820\n", .outgoing), ("wg1", nil, .unknown), ("tun0", nil, .unknown),
+            ("stopped", "[Interface]\nListenPort = 51821 # office\n", .wireGuard(port: 51821)),
             ("tailscale0", nil, .outgoing),
         ] as [(String, String?, Facts.VPNInterface.Access)]
     )

@@ -16,7 +16,7 @@ enum VPNProbe {
 
     static func interfaces() async throws -> [Facts.VPNInterface] {
         let links = try await Shell.check(Command("ip", ["-oneline", "-details", "link", "show"]))
-        let names = tunnels(in: links.lines)
+        let names = Set(tunnels(in: links.lines) + wireGuardsStartedAtBoot()).sorted()
         guard !names.isEmpty else { return [] }
         // `wg` is missing on hosts without WireGuard, and may be missing where systemd-networkd sets it up.
         let ports = try? await Shell.run(Command("wg", ["show", "all", "listen-port"], timeout: 10))
@@ -26,6 +26,14 @@ enum VPNProbe {
                 name: name,
                 access: access(of: name, listenPorts: ports?.lines ?? [], settings: settings)
             )
+        }
+    }
+
+    /// Their ports must stay open even if they are down during an apply.
+    private static func wireGuardsStartedAtBoot() -> [String] {
+        let units = (try? FileSystem.names(in: "/etc/systemd/system/multi-user.target.wants")) ?? []
+        return units.filter { $0.hasPrefix("wg-quick@") }.map {
+            String($0.trimmingBytePrefix("wg-quick@").dropLast(".service".count))
         }
     }
 
@@ -49,13 +57,14 @@ enum VPNProbe {
     ///   - settings: the interface's file for `wg-quick`, if it has one.
     static func access(of name: String, listenPorts: [String], settings: String?) -> Facts.VPNInterface.Access {
         let row = listenPorts.map { $0.split(whereSeparator: \.isWhitespace) }.first { $0.first == name[...] }
-        guard let port = row?.last.flatMap({ Int($0) }), port > 0 else {
+        let lines = (settings ?? "").lowercased().split(whereSeparator: \.isNewline)
+        let setting = lines.first { $0.drop(while: \.isWhitespace).hasPrefix("listenport") }
+        let configured = setting?.split { !$0.isNumber }.first
+        guard let port = (row?.last ?? configured).flatMap({ Int($0) }), port > 0 else {
             return outgoingPrefixes.contains { name.hasPrefix($0) } ? .outgoing : .unknown
         }
         // Without `ListenPort`, WireGuard takes another port at each start. No peer can rely on it.
-        let hasFixedPort = settings?.lowercased().split(whereSeparator: \.isNewline).contains { line in
-            line.drop(while: \.isWhitespace).hasPrefix("listenport")
-        }
-        return hasFixedPort ?? true ? .wireGuard(port: port) : .outgoing
+        let hasFixedPort = settings == nil || setting != nil
+        return hasFixedPort ? .wireGuard(port: port) : .outgoing
     }
 }
