@@ -37,11 +37,12 @@ extension Stack {
     func updateLogins(of names: [String], _ docker: Docker.Client) async throws {
         for service in services where names.contains(service.name) {
             let fullName = "\(name)_\(service.name)"
-            // Any write would replace the version to which Swarm rolls a failed update back.
-            guard try await docker.service(fullName).updateStatus?.state != .updating else {
+            // Any write would replace the version to which Swarm rolls a failed update back, and resume a paused update.
+            let update = try await docker.service(fullName).updateStatus?.state
+            guard [nil, .completed, .rollbackCompleted].contains(update) else {
                 throw Failure(
                     .refused,
-                    "\(fullName) did not get its registry login, because it is being updated",
+                    "\(fullName) did not get its registry login, because its last update is running or paused",
                     next: "run the same command again when `trivet status` shows that the update has ended"
                 )
             }
@@ -108,6 +109,9 @@ extension Stack {
         case .missing:
             return "The registry \(server) does not have \(image), or denies access to it (401, 403 or 404). "
                 + "Check the image's name, and the login under `registries`."
+        case .unreachable:
+            return "The registry \(server) does not respond, so this plan cannot see new images there. "
+                + "Running services keep theirs. Check that the hosts can reach it without a proxy."
         default: return nil
         }
     }

@@ -17,9 +17,9 @@ package struct DeploymentFollower: Sendable {
     ) async -> DeploymentFollower {
         var all: [String: RollOutFollower] = [:]
         if let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)) {
-            let deployments = plan.steps.filter { $0.resource.kind == Stack.kind && $0.change.loginUpdates == nil }
-            for name in deployments.map(\.resource.name) {
-                all[name] = await RollOutFollower.begin(RollOut(stack: name), on: manager, of: hosts, time: time)
+            for step in plan.steps where step.resource.kind == Stack.kind {
+                let rollOut = RollOut(stack: step.resource.name, services: step.change.loginUpdates)
+                all[step.resource.name] = await RollOutFollower.begin(rollOut, on: manager, of: hosts, time: time)
             }
         }
         return DeploymentFollower(hosts: hosts, time: time, rollOuts: all)

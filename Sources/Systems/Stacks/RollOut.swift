@@ -40,14 +40,18 @@ package struct RollOut: Sendable {
 
     package func follows(_ service: Docker.Service) -> Bool {
         switch subject {
-        case .stack(let name): service.spec.labels?[Labels.stack] == name
+        case .stack(let name):
+            service.spec.labels?[Labels.stack] == name && (services?.contains(short(service.spec.name)) ?? true)
         case .service(let name, _): service.spec.name == name
         }
     }
 
     package let subject: Subject
+    private var services: [String]?
 
-    package init(stack: String) {
+    /// - Parameter services: limits it to these services of the stack.
+    package init(stack: String, services: [String]? = nil) {
+        self.services = services
         subject = .stack(stack)
     }
 
