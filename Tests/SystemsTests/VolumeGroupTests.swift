@@ -136,6 +136,40 @@ private struct GroupWorld {
         #expect(world.plan.obstacles == ["no available host meets the placement constraints of web, worker"])
     }
 
+    @Test func `a half-deployed change of the constraints moves the group, so that the deployment can go on`() throws {
+        var world = try GroupWorld()
+        world.swarm.services[0].spec.taskTemplate?.placement?.constraints?.append("node.hostname==a")
+        world.swarm.services[1].spec.taskTemplate?.placement?.constraints?.append("node.hostname==c")
+        world.swarm.services[1].updated = "2026-01-01T00:00:00Z"
+        #expect(world.step() == ["a -", "c yes"])
+    }
+
+    @Test(arguments: [true, false])
+    func `a group leaves a host that rejects its tasks, unless a member still serves`(isServing: Bool) throws {
+        var world = try GroupWorld()
+        world.swarm.tasks = []
+        for index in 0...1 {
+            world.run("worker", on: "a", state: "rejected")
+            world.swarm.tasks[index].desiredState = .shutdown
+        }
+        if isServing { world.run("web", on: "a") }
+        #expect(world.step() == (isServing ? [] : ["a -", "b yes"]))
+    }
+
+    @Test func `a move is refused if Swarm would not start a member again`() throws {
+        var world = try GroupWorld()
+        let decoder = JSONDecoder()
+        world.swarm.services[1].tasks = try decoder.decode(
+            Docker.Service.Tasks.self,
+            from: Data(#"{"RunningTasks":1}"#.utf8)
+        )
+        world.swarm.services[1].spec.taskTemplate?.restart = try decoder.decode(
+            Docker.Service.TaskTemplate.RestartPolicy.self,
+            from: Data(#"{"Condition":"none"}"#.utf8)
+        )
+        #expect(throws: Failure.self) { try world.move(to: "b") }
+    }
+
     @Test func `of two labelled hosts, the one that runs the group keeps it`() throws {
         var world = try GroupWorld(runningOnA: false)
         world.run("web", on: "c")

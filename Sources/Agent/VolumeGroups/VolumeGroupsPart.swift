@@ -2,6 +2,7 @@ import AgentAPI
 import EngineTypes
 import Engines
 import Estate
+import Hummingbird
 import Logging
 import Planning
 import Platform
@@ -26,6 +27,10 @@ struct VolumeGroupsPart: AgentPart, Service {
 
     var services: [any Service] { [self, databaseFiles] }
 
+    func addRoutes(to router: Router<BasicRequestContext>) {
+        router.serve(VolumeGroupsAPI.isSupported) { _ in true }
+    }
+
     func health() async -> SystemHealth? {
         let notes = obstacles.value + (await databaseFiles.warnings())
         return notes.isEmpty ? nil : SystemHealth(notes: notes)
@@ -33,29 +38,28 @@ struct VolumeGroupsPart: AgentPart, Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            let task = LeaderTask(logger: context.logger) { await isResponsible() }
-            await task.run("placing the services that share a volume") {
-                try await Beat.wait(for: context.table.snapshotTaken, .seconds(60))
-            } leading: {
-                try await pass()
-            } following: {
-                obstacles.put([])
+            while (try? await Beat.wait(for: context.table.snapshotTaken, .seconds(60))) != nil {
+                await context.logger.attempt("placing the services that share a volume") { try await pass() }
             }
         }
     }
 
-    /// Swarm cannot move a group by itself, so the first other manager takes over while the leader's agent is silent.
-    private func isResponsible() async -> Bool {
-        guard await context.table.problem == nil, let nodes = await context.table.lastReading()?.nodes else {
-            return false
-        }
-        let managers = nodes.filter { $0.manager && $0.reachable && !context.suspects.current.contains($0.address) }
-        return (managers.first(where: \.leader) ?? managers.first)?.address == context.settings.address
+    /// The leader's agent acts. Swarm cannot move a group by itself, so the next manager by name takes over from an agent
+    /// that is silent or not upgraded yet.
+    private func isResponsible(among nodes: [HostStatus.Node]) async -> Bool {
+        let managers = nodes.filter(\.leader) + nodes.filter { $0.manager && $0.reachable }
+        let earlier = managers.map(\.address).prefix { $0 != context.settings.address }
+        let excluded = Set(context.peers.all.map(\.address)).subtracting(earlier).union(context.suspects.current)
+        return await context.peers.without(excluded).first(VolumeGroupsAPI.isSupported) != true
     }
 
     private func pass() async throws {
-        guard let last = await context.table.lastReading()?.snapshot else { return }
-        var plan = await plan(for: last, held: [:])
+        guard await context.table.problem == nil, let reading = await context.table.lastReading() else {
+            return obstacles.put([])
+        }
+        var plan = await plan(for: reading.snapshot, held: [:])
+        let isSettled = plan.changes.isEmpty && plan.obstacles.isEmpty
+        guard !isSettled, await isResponsible(among: reading.nodes) else { return obstacles.put([]) }
         if !plan.changes.isEmpty {
             // The last reading may predate this agent's own changes, and lacks the tasks that have ended.
             let swarm = try await SwarmSnapshot(of: context.docker)

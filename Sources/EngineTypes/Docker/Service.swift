@@ -151,6 +151,7 @@ extension Docker {
         enum CodingKeys: String, CodingKey {
             case id = "ID"
             case created = "CreatedAt"
+            case updated = "UpdatedAt"
             case spec = "Spec"
             case endpoint = "Endpoint"
             case previousSpec = "PreviousSpec"
@@ -159,6 +160,7 @@ extension Docker {
         }
         package var id: String
         package var created: String?
+        package var updated: String?
         package var spec: Spec
         package var endpoint: Endpoint?
         /// What it is rolled back to.

@@ -82,6 +82,8 @@ extension Stack {
         package var privileges: [Privilege] = []
         /// Swarm's, such as `node.labels.disk == ssd`.
         package var constraints: [String] = []
+        /// The volumes whose ``VolumeLabel`` it requires. Nil if there are none.
+        package var groupVolumes: [String]?
         /// It has the constraint ``Labels/notLost``.
         package var leavesLostHost = false
         /// It runs to its end in each deployment of its stack.

@@ -122,6 +122,8 @@ struct StackRendering {
         described.isJob = service.isJob
         described.needs = service.needs.map(\.service)
         described.constraints = constraints.map(stack.secrets.shown)
+        let groupVolumes = service.placementConstraints.compactMap { Constraint($0)?.volume }
+        described.groupVolumes = groupVolumes.isEmpty ? nil : groupVolumes
         described.leavesLostHost = leavesLostHost
         return (sorted(service.output), described)
     }

@@ -20,7 +20,8 @@ struct StackDataCheck {
         }
         var check = StackDataCheck()
         do {
-            let services = try await SwarmManager(manager, of: hosts).services()
+            let swarm = SwarmManager(manager, of: hosts)
+            let services = try await swarm.services()
             let swaps = PendingSwap.all(among: services)
             let renames = VolumeRenames(design: design, services: services)
             let needsVolumes = !swaps.isEmpty || !stacks.flatMap(renames.unmountedVolumes).isEmpty
@@ -32,7 +33,8 @@ struct StackDataCheck {
                 let refusals = swaps.compactMap {
                     $0.refusal(of: stack, in: design.estate, services: services, present: present)
                 }
-                check.refusals[stack.name] = refusals.first
+                let grouping = try await VolumeGroupCheck.refusal(of: stack, in: design, swarm, hosts)
+                check.refusals[stack.name] = refusals.first ?? grouping
                 check.warnings += renames.warnings(for: stack, present: present)
             }
         } catch {

@@ -16,7 +16,8 @@ extension [Balance.Service] {
             merged.ports = Set(members.flatMap(\.ports))
             merged.startsFirst = false
             merged.hindrance =
-                members.compactMap { member in
+                group.obstacleToMoving
+                ?? members.compactMap { member in
                     member.hindrance.map { "\(member.name) in its volume's group cannot move: \($0)" }
                 }.first
             return services.filter { !names.contains($0.name) } + [merged]

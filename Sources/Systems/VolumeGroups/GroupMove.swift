@@ -25,6 +25,9 @@ package struct GroupMove: Sendable {
         guard swarm.hasRoom(for: group, on: target) else {
             throw refusal("other services there have the ports or resources that they need", next: "trivet ps \(host)")
         }
+        if let obstacle = group.obstacleToMoving {
+            throw refusal(obstacle, next: "write `restart: always` in its Compose file, or pause it for the move")
+        }
         let ready = Set(swarm.nodes.filter { $0.isReady && $0.id != target.id }.map(\.id))
         let users = swarm.tasks(mounting: group.volumes).filter { $0.hasContainer && ready.contains($0.node ?? "") }
         let outsiders = Set(users.compactMap(\.service)).subtracting(group.members.map(\.id))

@@ -36,7 +36,7 @@ package struct GroupPlacement: Sendable {
     }
 
     package func plan() -> Plan {
-        let groups = VolumeGroup.all(among: swarm.services)
+        let groups = VolumeGroup.all(among: swarm.services).map { $0.resolvingConflicts(among: swarm.nodes) }
         var plan = Plan()
         // Groups that leave a host together must not all choose the same target.
         var arrivals: [String: Int] = [:]
@@ -65,7 +65,7 @@ package struct GroupPlacement: Sendable {
 
     private func target(of group: VolumeGroup, arrivals: [String: Int]) -> Docker.Node? {
         let possible = swarm.nodes.filter(group.mayStart)
-        let suitable = possible.filter { !impaired.contains($0.id) && swarm.hasRoom(for: group, on: $0) }
+        let suitable = possible.filter { !cannotStart(group, on: $0) && swarm.hasRoom(for: group, on: $0) }
         if let requested = suitable.first(where: { group.has(.next, on: $0) }) { return requested }
         if let home = home(of: group), suitable.isEmpty || !isStuck(group, on: home) { return home }
         let rank = { (node: Docker.Node) in
@@ -91,9 +91,20 @@ package struct GroupPlacement: Sendable {
     /// Swarm would try another host for a single service in these cases.
     private func isStuck(_ group: VolumeGroup, on node: Docker.Node) -> Bool {
         guard hasSharedFiles else { return false }
-        if impaired.contains(node.id) || node.spec?.availability == .pause { return !isRunning(group, on: node) }
+        if cannotStart(group, on: node) || node.spec?.availability == .pause { return !isRunning(group, on: node) }
         let isWaiting = swarm.tasks.contains { group.contains($0) && $0.isWanted && $0.status?.state == .pending }
         return isWaiting && !swarm.hasRoom(for: group, on: node)
+    }
+
+    /// A host rejects a task when it lacks the image, a bound path or disk space. One rejection may be a passing fault.
+    private func cannotStart(_ group: VolumeGroup, on node: Docker.Node) -> Bool {
+        if impaired.contains(node.id) { return true }
+        return group.members.contains { member in
+            let attempts = swarm.tasks.filter { $0.service == member.id && (!$0.isWanted || $0.hasContainer) }
+            let latest = attempts.sorted { $0.created ?? "" < $1.created ?? "" }.suffix(2)
+            let rejected = latest.filter { $0.status?.state == .rejected && $0.cause != .constraintNoLongerMet }
+            return rejected.count { $0.node == node.id } == 2
+        }
     }
 
     private func isRunning(_ group: VolumeGroup, on node: Docker.Node) -> Bool {

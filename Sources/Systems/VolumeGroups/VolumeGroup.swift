@@ -4,7 +4,7 @@ import Estate
 /// Services that share exclusive volumes, and therefore run on one host.
 package struct VolumeGroup: Sendable {
     /// Sorted by name.
-    package let services: [Docker.Service]
+    package private(set) var services: [Docker.Service]
     /// The volumes whose labels the services require, sorted by name.
     package let volumes: [String]
 
@@ -26,6 +26,25 @@ package struct VolumeGroup: Sendable {
 
     /// The members' names, for messages.
     package var title: String { members.map(\.spec.name).joined(separator: ", ") }
+
+    /// A stack with jobs is deployed in parts, so members can have old and new constraints that exclude each other.
+    /// Then the member that was deployed last decides.
+    func resolvingConflicts(among nodes: [Docker.Node]) -> VolumeGroup {
+        let isSatisfiable = nodes.contains { node in members.allSatisfy { $0.isAllowed(on: node) } }
+        guard !isSatisfiable, let newest = members.max(by: { $0.updated ?? "" < $1.updated ?? "" }) else { return self }
+        var resolved = self
+        for index in services.indices {
+            resolved.services[index].spec.taskTemplate?.placement = newest.spec.taskTemplate?.placement
+        }
+        return resolved
+    }
+
+    /// Swarm replaces the tasks that a move ends only as far as their restart policy allows.
+    var obstacleToMoving: String? {
+        members.first { $0.spec.taskTemplate?.restart?.condition == "none" && ($0.tasks?.running ?? 0) > 0 }.map {
+            "\($0.spec.name) has `restart: \"no\"` and would not start again"
+        }
+    }
 
     func contains(_ task: Docker.Task) -> Bool { services.contains { $0.id == task.service } }
 
