@@ -116,13 +116,23 @@ import Testing
 
     @Test func `what a killed Docker left over goes though another container uses the volume`() {
         var held = Self.held("a", "b")
+        let look = HeldVolumes.Look(uses: ["site_pages": ["c1"]], dockerStarted: Self.start + .seconds(100))
         held.take("site_pages", id: "c", at: Self.start + .seconds(200))
-        held.reconcile(with: Self.used(by: "c1"), after: Self.nothing, at: Self.start + .seconds(119))
+        held.reconcile(with: look, after: Self.nothing, at: Self.start + .seconds(119))
         #expect(held.holds(of: "site_pages") == ["a", "b", "c"])
-        held.reconcile(with: Self.used(by: "c1"), after: Self.nothing, at: Self.start + .seconds(120))
+        held.reconcile(with: look, after: Self.nothing, at: Self.start + .seconds(120))
         #expect(held.holds(of: "site_pages") == ["c"])
-        held.reconcile(with: Self.used(by: "c1"), after: Self.nothing, at: Self.start + .seconds(1e6))
+        held.reconcile(with: look, after: Self.nothing, at: Self.start + .seconds(1e6))
         #expect(held.holds(of: "site_pages") == ["c"])
+    }
+
+    @Test func `a running container keeps the volume held while another one starts and stops beside it`() {
+        var held = Self.held("web")
+        let look = HeldVolumes.Look(uses: ["site_pages": ["web"]], dockerStarted: .zero)
+        held.take("site_pages", id: "worker", at: Self.start + .seconds(600))
+        held.reconcile(with: look, after: look, at: Self.start + .seconds(601))
+        held.drop("site_pages", id: "worker")
+        #expect(held.holds(of: "site_pages") == ["web"])
     }
 
     @Test func `what some process has mounted is kept though Docker knows of no use`() {

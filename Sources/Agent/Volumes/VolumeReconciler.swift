@@ -53,7 +53,7 @@ struct VolumeReconciler: Service {
         let look = HeldVolumes.Look(
             uses: uses,
             mounted: isAsked ? mounted() : [],
-            dockerStarted: isAsked ? dockerStarted() : nil,
+            dockerStarted: started,
             named: containers.reduce(into: []) { $0.formUnion($1.trivetVolumes) },
             isMaking: isMaking
         )

@@ -93,11 +93,15 @@ package struct HeldVolumes: Sendable, Equatable, Codable {
         for volume in volumes.keys { volumes[volume] = [:] }
     }
 
-    /// More holds than containers are left over from a Docker that was killed: the oldest go, so that the volume is let go
-    /// as soon as its last container is. One stays whatever happens while there is a container.
-    private mutating func thin(_ volume: String, to users: Int, at now: Duration) {
-        guard users > 0, let holds = volumes[volume], holds.count > users else { return }
-        let old = holds.filter { now - $0.value.since >= Self.patience && $0.value.container == nil }
+    /// Drops the surplus holds that a killed Docker has left, so that the volume is released with its last container.
+    ///
+    /// Holds of the running Docker stay. They also outnumber the containers while one of several is starting, and dropping
+    /// the oldest would later release the fence under a running container.
+    private mutating func thin(_ volume: String, to users: Int, dockerStarted: Duration?, at now: Duration) {
+        guard users > 0, let dockerStarted, let holds = volumes[volume], holds.count > users else { return }
+        let old = holds.filter { _, hold in
+            hold.since < dockerStarted && now - hold.since >= Self.patience && hold.container == nil
+        }
         let oldest = old.sorted { ($0.value.since, $0.key) < ($1.value.since, $1.key) }
         for (id, _) in oldest.prefix(holds.count - users) { volumes[volume]?[id] = nil }
     }
@@ -114,7 +118,7 @@ package struct HeldVolumes: Sendable, Equatable, Codable {
                 let isStale = id != Self.copy && look.isStale(volume, since: hold.since, at: now)
                 return isUsed || !isStale && (look.isMaking || now - hold.since < Self.patience)
             }
-            thin(volume, to: users.count, at: now)
+            thin(volume, to: users.count, dockerStarted: look.dockerStarted, at: now)
         }
         for (volume, users) in look.uses where !isHeld(volume) {
             for user in users.intersection(before.uses[volume] ?? []) {
