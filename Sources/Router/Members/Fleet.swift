@@ -84,6 +84,8 @@ final class Fleet: Sendable {
         for bell in bells { bell.ring() }
     }
 
+    var isClusterIdle: Bool { state.withLock { MemberReport.areIdle($0.reports.values.map(\.report)) } }
+
     func isReadableInCluster(_ index: Int) -> Bool {
         state.withLock { $0.view.isReadable(index) && $0.reports[index]?.report.isClustered == true }
     }

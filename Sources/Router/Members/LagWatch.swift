@@ -9,15 +9,21 @@ struct LagWatch: Sendable {
 
     /// Longer than the members' `repl.causal_read_timeout`.
     private static let answerTimeout = Duration.seconds(5)
+    /// Each measurement is a message to all members, so an idle cluster is measured only in one of this many rounds.
+    /// That is still often enough to know of a lag before a read times out.
+    private static let idleRounds = 7
 
     func run() async {
         var connection: QueryConnection?
+        var skippedRounds = 0
         while !Task.isCancelled, watch.fleet.bell(of: watch.index) != nil {
             let settings = watch.config.rules.settings.watch
-            if watch.fleet.isReadableInCluster(watch.index) {
-                await measure(&connection, deadline: .seconds(settings.deadline))
-            } else {
+            let isIdle = watch.fleet.isClusterIdle && !watch.fleet.view.members[watch.index].isLagging
+            skippedRounds = isIdle ? (skippedRounds + 1) % Self.idleRounds : 0
+            if !watch.fleet.isReadableInCluster(watch.index) {
                 note(isLagging: false)
+            } else if skippedRounds == 0 {
+                await measure(&connection, deadline: .seconds(settings.deadline))
             }
             try? await Task.sleep(for: .seconds(settings.every))
         }
@@ -60,6 +66,14 @@ struct LagWatch: Sendable {
             isLagging ? "member lags" : "member has caught up",
             metadata: ["name": "\(watch.member.name)"]
         )
+    }
+}
+
+extension MemberReport {
+    /// Whether all members have committed the same changes, and none is running a schema change.
+    static func areIdle(_ reports: [MemberReport]) -> Bool {
+        Set(reports.map { $0.values["wsrep_last_committed"] }).count == 1
+            && reports.allSatisfy { $0.values["wsrep_open_connections"] == "0" }
     }
 }
 
