@@ -19,9 +19,9 @@ enum FsyncGuardLog {
         }
     }
 
-    /// Lists the entries from the second of `time` on, or all entries of this boot.
+    /// Lists the entries from the second of `time` on, or those of the last day.
     static func command(since time: Int?) -> Command {
-        let start = time.map { "--since=@\($0 / 1_000_000)" } ?? "--boot"
+        let start = time.map { "--since=@\($0 / 1_000_000)" } ?? "--since=-1d"
         let format = ["--quiet", "--output=json", "--output-fields=MESSAGE"]
         return Command("journalctl", format + [start, "_SYSTEMD_UNIT=\(FsyncGuard.unit)"], timeout: 60)
     }
