@@ -13,7 +13,7 @@ extension EndToEnd.Storage {
             try await lab.trivet("apply", "--yes").expect(0).says("run on one host and move together")
             try await notes.write { host in
                 let other = try #require(lab.names.first { $0 != host })
-                try await lab.trivet("service", "move", "notes_worker", other).expect(0).says("move together")
+                try await lab.trivet("service", "move", "jotter_worker", other).expect(0).says("move together")
                 #expect(try await notes.hosts() == [other, other])
             }
             try await notes.write { host in
@@ -33,14 +33,14 @@ extension EndToEnd.Storage {
         try await lab.restoring {
             let notes = try await NotesApplication.add(to: lab)
             let unsafeLine = "    volumes: { data: { exclusive: false } }\n"
-            try lab.edit("trivet.yaml", "  notes:\n", "  notes:\n" + unsafeLine)
+            try lab.edit("trivet.yaml", "  jotter:\n", "  jotter:\n" + unsafeLine)
             try await lab.trivet("apply", "--yes").expect(0)
             if let host = try await notes.commonHost() {
                 let other = try #require(lab.names.first { $0 != host })
-                try await lab.trivet("service", "move", "notes_web", other).expect(0)
+                try await lab.trivet("service", "move", "jotter_web", other).expect(0)
             }
             try await eventually("status warns", within: .seconds(180), every: .seconds(3)) {
-                try await lab.trivet("status").words.contains("notes_data contains the database file notes.sqlite3")
+                try await lab.trivet("status").words.contains("jotter_data contains the database file notes.sqlite3")
             }
             try lab.edit("trivet.yaml", unsafeLine, "")
             try await lab.trivet("apply", "--yes").expect(0)
@@ -50,7 +50,7 @@ extension EndToEnd.Storage {
     }
 }
 
-/// `Tests/Applications/notes`, and the notes that it has acknowledged.
+/// `Tests/Applications/jotter`, and the notes that it has acknowledged.
 private actor NotesApplication {
     private let lab: TestLab
     /// By the path of the service that wrote them.
@@ -68,13 +68,13 @@ private actor NotesApplication {
               | docker import - \(image) && docker push -q \(image)
             """
         try await lab.on(lab.names[0], build).expect(0)
-        try await Shell.check(Command("rm", ["-rf", "\(lab.directory)/stacks/notes"]))
-        let source = "\(UnderTest.project)/Tests/Applications/notes"
-        try await lab.trivet("add", source, "--route", "notes.example=web:80", "--yes").expect(0)
+        try await Shell.check(Command("rm", ["-rf", "\(lab.directory)/stacks/jotter"]))
+        let source = "\(UnderTest.project)/Tests/Applications/jotter"
+        try await lab.trivet("add", source, "--route", "jotter.example=web:80", "--yes").expect(0)
         return NotesApplication(lab: lab)
     }
 
-    func hosts() async throws -> [String] { try await lab.containers().filter { $0.stack == "notes" }.map(\.host) }
+    func hosts() async throws -> [String] { try await lab.containers().filter { $0.stack == "jotter" }.map(\.host) }
 
     /// Nil unless both services run, and on the same host.
     func commonHost() async throws -> String? {
@@ -96,9 +96,9 @@ private actor NotesApplication {
         }
         let newHost = try #require(try await commonHost())
         #expect(newHost != host)
-        let stored = try await lab.ask("notes.example", edge: edge).body.split(separator: " ").map(String.init)
+        let stored = try await lab.ask("jotter.example", edge: edge).body.split(separator: " ").map(String.init)
         #expect(Set(acknowledged.values.joined()).subtracting(stored) == [])
-        #expect(try await lab.ask("notes.example", path: "/check", edge: edge).body == "ok")
+        #expect(try await lab.ask("jotter.example", path: "/check", edge: edge).body == "ok")
     }
 
     private func keepWriting(to path: String, through edge: String) async throws {
@@ -106,7 +106,7 @@ private actor NotesApplication {
         var outage = Duration.zero
         try await eventually("the event has passed", within: .seconds(600), every: .milliseconds(100)) {
             let note = String(UInt64.random(in: 0 ... .max), radix: 36)
-            if try await lab.ask("notes.example", path: path + note, edge: edge).body == "saved" {
+            if try await lab.ask("jotter.example", path: path + note, edge: edge).body == "saved" {
                 acknowledged[path]?.insert(note)
                 outage = max(outage, .now - lastSuccess)
                 lastSuccess = .now
