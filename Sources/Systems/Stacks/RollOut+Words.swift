@@ -1,3 +1,4 @@
+import EngineTypes
 package import Planning
 
 /// What people are told of one that did not end well.
@@ -56,10 +57,12 @@ extension RollOut {
                 )
             case .service: (service, "`trivet logs \(service)` and `trivet ps \(service) --all` tell more")
             }
+        let wasUnhealthy = words.contains { Docker.Task.Cause(error: $0) == .unhealthy }
+        let hint = "If it was still starting or migrating, give its health check a longer `start_period`."
         return Failure(
             .refused,
             "the service \(name) does not come up",
-            words: words.joined(separator: "\n"),
+            words: (words + (wasUnhealthy ? [hint] : [])).joined(separator: "\n"),
             next: next
         )
     }
