@@ -233,12 +233,12 @@ import Testing
     // MARK: The stage
 
     /// A router for users `u` and `v` that may have one connection to its member for each event loop.
-    private func withFewConnections(queue: Double = 2, _ body: (RouterStage) async throws -> Void) async throws {
+    private func withFewConnections(queue: Double? = nil, _ body: (RouterStage) async throws -> Void) async throws {
         let members = try await RouterStage.members(["a"])
         var settings = RouterStage.settings(members, host: "a")
         settings.users.append(.init(name: "v", password: "p"))
         settings.limits.backends = 1
-        settings.limits.queue = queue
+        if let queue { settings.limits.queue = queue }
         let stage = try RouterStage(settings)
         try await stage.run { try await body(stage) }
         for member in members { await member.die() }
