@@ -3,13 +3,13 @@ internal import Planning
 internal import Systems
 
 extension DatabaseKeeper {
-    /// What it touches.
+    /// The commands and probes that the keeper uses. Tests replace them.
     struct Dependencies: Sendable {
         var run: @Sendable (Command) async throws -> CommandResult = { try await Shell.run($0) }
         var look: @Sendable () async -> HostDatabase? = { try? await MemberLook().read() }
         /// The server's process; nil when there is none. Asked every second, so it must cost nothing.
         var pulse: @Sendable () -> Int? = { ServerPulse.read() }
-        /// What the other members say of themselves; who does not answer is absent.
+        /// The state that each other member reports. Members that do not respond are left out.
         var others: @Sendable () async -> [String: HostDatabase]
         /// Asks a member for its vote; nil when it does not answer.
         var ask: @Sendable (String, DatabaseVoteRequest) async -> DatabaseVote?

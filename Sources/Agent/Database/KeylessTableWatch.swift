@@ -7,7 +7,7 @@ internal import Systems
 /// Looks for large tables without a primary key in the background, so that `trivet status` never waits for the search.
 struct KeylessTableWatch: Service {
     private static let shortestPause = Duration.seconds(60)
-    /// With thousands of tables a search takes seconds. The pause after it is so many times as long.
+    /// The pause after a search, as a multiple of its duration. Searching thousands of tables takes seconds.
     private static let pauseFactor = 200
 
     /// Only the writer of a Galera cluster searches, so that the estate has one warning.

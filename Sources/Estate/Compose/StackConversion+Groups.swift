@@ -22,7 +22,7 @@ extension StackConversion {
         return Set(services.flatMap(\.held).map(\.volume)).filter { tasks[$0, default: 0] > 1 }
     }
 
-    /// With plain directories, each host has its own volume of a name, and a Compose file may rely on that.
+    /// Without CephFS, a volume is a separate directory on each host, and a Compose file may rely on that.
     private func isSpreadOnPurpose(_ group: [ServiceConversion]) -> Bool {
         let placements = Set(group.map { Set($0.placementConstraints) }.filter { !$0.isEmpty })
         return placements.count > 1 || group.contains { $0.reasonToSpread != nil }

@@ -21,7 +21,7 @@ enum VolumeGroupCheck {
         return refusal(toGather: stack, in: try await manager.listing())
     }
 
-    /// With plain directories, a service that changes its host leaves all its volumes behind.
+    /// Without CephFS, a service that changes its host leaves all its volumes behind.
     static func refusal(toGather stack: Stack, in swarm: SwarmListing) -> Failure? {
         for group in VolumeLabel.groups(of: stack.services, volumes: { Set($0.groupVolumes ?? []) }) {
             let names = Set(group.map { "\(stack.name)_\($0.name)" })
