@@ -15,6 +15,15 @@ start() {
   set +m
 }
 
+# start_idle NAME COMMAND…: like start, but the command gets only the processor time that nothing else uses.
+# Linux shares time between sessions and cgroups before it considers a process's nice value. With nice alone, the command would get as
+# much time as a whole lab host. It therefore runs in a session of its own, and lowers the priority of that session too.
+start_idle() {
+  setsid sh -c '[ ! -w /proc/self/autogroup ] || echo 19 > /proc/self/autogroup; exec nice -n 19 "$@"' sh "${@:2}" \
+    > "$logs/$1.log" 2>&1 < /dev/null &
+  job_ids[$1]=$!
+}
+
 # finish NAME: waits for the job. Prints its summary, or what failed.
 finish() {
   local log=$logs/$1.log status=0

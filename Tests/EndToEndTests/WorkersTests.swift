@@ -6,7 +6,9 @@ extension EndToEnd.Workers {
         let lab = try await Labs.up(Labs.four, "--hosts", "4")
         let worker = try #require(lab.names.last)
         try await lab.trivet("init").expect(0)
-        try await lab.trivet("apply", "--yes", "--skip", "stacks").expect(0).says("\(worker) joins as worker")
+        try await lab.trivet("apply", "--yes", "--skip", "stacks", timeout: 600).expect(0).says(
+            "\(worker) joins as worker"
+        )
         try await lab.addHello()
         try await lab.onAll("docker pull --quiet registry.internal:5000/hello:1")
         try await lab.trivet("apply", "--yes").expect(0)

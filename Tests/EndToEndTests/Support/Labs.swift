@@ -67,7 +67,7 @@ actor Labs {
         for secret in ["station-key", "blog-db", "blog-admin"] {
             try await check(lab.trivet("secret", "set", secret, input: "\(secret)-of-the-tests"))
         }
-        try await check(lab.trivet("apply", "--yes", "--skip", "stacks"))
+        try await check(lab.trivet("apply", "--yes", "--skip", "stacks", timeout: 600))
         let push = "\(UnderTest.project)/examples/weather/images/push"
         try await Shell.check(
             Command(push, [lab.directory], environment: TestLab.surroundings(three), timeout: 600),
