@@ -1,5 +1,5 @@
-internal import Glibc
-internal import Timeouts
+import Glibc
+import Timeouts
 
 /// A connection to a Unix socket. It blocks its thread, for no longer than one deadline for all that is said.
 package struct LocalSocket: ~Copyable {

@@ -1,9 +1,9 @@
 package import AsyncHTTPClient
-internal import Escaping
-internal import NIOCore
-internal import NIOHTTP1
-internal import Synchronization
-internal import Timeouts
+import Escaping
+import NIOCore
+import NIOHTTP1
+import Synchronization
+import Timeouts
 
 /// HTTP to one server, such as an engine on a Unix socket; what all clients are built on.
 package struct Wire: Sendable {

@@ -1,7 +1,7 @@
-internal import AsyncHTTPClient
-internal import NIOCore
-internal import NIOPosix
-internal import SystemPackage
+import AsyncHTTPClient
+import NIOCore
+import NIOPosix
+import SystemPackage
 
 /// A library's error in the words that people know, such as `Connection refused`.
 enum WireWords {

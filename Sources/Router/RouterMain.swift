@@ -1,10 +1,10 @@
-internal import FoundationEssentials
-internal import Glibc
-internal import Logging
-internal import NIOCore
-internal import NIOPosix
-internal import RouterProtocol
-internal import ServiceLifecycle
+import FoundationEssentials
+import Glibc
+import Logging
+import NIOCore
+import NIOPosix
+import RouterProtocol
+import ServiceLifecycle
 
 /// The way to the database: one process a host, between applications and the members.
 package enum RouterMain {

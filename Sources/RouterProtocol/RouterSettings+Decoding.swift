@@ -1,4 +1,4 @@
-internal import FoundationEssentials
+import FoundationEssentials
 
 extension RouterSettings: Decodable {
     package init(from decoder: any Decoder) throws {

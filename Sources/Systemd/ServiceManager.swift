@@ -1,4 +1,4 @@
-internal import Glibc
+import Glibc
 
 /// What systemd hands a program and what the program tells it, by the environment and a socket named there.
 package enum ServiceManager {

@@ -1,5 +1,5 @@
-internal import Glibc
-internal import Synchronization
+import Glibc
+import Synchronization
 
 /// The factor by which this process stretches its timeouts, for hosts that are much slower than a rented server.
 ///

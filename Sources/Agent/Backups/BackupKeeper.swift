@@ -1,12 +1,12 @@
-internal import DataStores
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-@unsafe @preconcurrency internal import Glibc
-internal import Hosts
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import DataStores
+import Engines
+import Estate
+import FoundationEssentials
+@unsafe @preconcurrency import Glibc
+import Hosts
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// A peer's backups. The answer is nil if the peer has not responded.
 struct PeerBackups {

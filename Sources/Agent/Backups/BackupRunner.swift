@@ -1,10 +1,10 @@
-internal import DataStores
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import Systems
+import DataStores
+import Engines
+import Estate
+import FoundationEssentials
+import Hosts
+import Planning
+import Systems
 
 /// The backups of this host: a unit of systemd beside the agent, which goes on when the agent restarts. One job at a time, and
 /// its log tells how it went.

@@ -1,10 +1,10 @@
-internal import EngineTypes
-internal import Escaping
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import Systems
-internal import Timeouts
+import EngineTypes
+import Escaping
+import FoundationEssentials
+import Hosts
+import Planning
+import Systems
+import Timeouts
 
 /// The one unit in which a host's backup jobs run.
 protocol BackupUnit: Sendable {

@@ -1,13 +1,13 @@
-internal import AgentAPI
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Hummingbird
-internal import Logging
-internal import NIOCore
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import AgentAPI
+import Estate
+import FoundationEssentials
+import Hosts
+import Hummingbird
+import Logging
+import NIOCore
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// Backups as this host makes them, and as the leader's agent has all hosts make them.
 struct BackupsPart: AgentPart {

@@ -1,7 +1,7 @@
-internal import Logging
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import Logging
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// Removes the repository's stale locks when a job on another host waits for one.
 ///

@@ -1,15 +1,15 @@
-internal import AgentAPI
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Hummingbird
-internal import Logging
-internal import NIOCore
-internal import Planning
-internal import Platform
-internal import ServiceLifecycle
-internal import Systems
+import AgentAPI
+import Engines
+import Estate
+import FoundationEssentials
+import Hosts
+import Hummingbird
+import Logging
+import NIOCore
+import Planning
+import Platform
+import ServiceLifecycle
+import Systems
 
 /// Moves tasks back after a host has returned, and warns if a host's failure would leave too little memory.
 /// Only the Swarm's leader does this.

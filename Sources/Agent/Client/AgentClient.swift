@@ -1,8 +1,8 @@
 package import AsyncHTTPClient
-internal import Engines
-internal import FoundationEssentials
-internal import NIOCore
-internal import Systems
+import Engines
+import FoundationEssentials
+import NIOCore
+import Systems
 
 /// The agent of this very host, through its Unix socket.
 package struct AgentClient: Sendable {

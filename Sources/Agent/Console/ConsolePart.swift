@@ -1,13 +1,13 @@
-internal import AgentAPI
-internal import Estate
-internal import FoundationEssentials
-internal import HTTPTypes
-internal import Hosts
-internal import Hummingbird
-internal import NIOCore
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import AgentAPI
+import Estate
+import FoundationEssentials
+import HTTPTypes
+import Hosts
+import Hummingbird
+import NIOCore
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// The console that this host serves: who may open it, and what they may change.
 struct ConsolePart: AgentPart {

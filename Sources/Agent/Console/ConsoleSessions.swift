@@ -1,7 +1,7 @@
-internal import AgentAPI
-internal import FoundationEssentials
-internal import Planning
-internal import Systems
+import AgentAPI
+import FoundationEssentials
+import Planning
+import Systems
 
 extension ConsolePeople: SharedContent {}
 

@@ -1,9 +1,9 @@
-internal import AgentAPI
-internal import Crypto
-internal import CryptoExtras
-internal import Escaping
-internal import FoundationEssentials
-internal import Planning
+import AgentAPI
+import Crypto
+import CryptoExtras
+import Escaping
+import FoundationEssentials
+import Planning
 
 extension PasskeyAnswer {
     /// By which it is known here, whatever stands in its id.

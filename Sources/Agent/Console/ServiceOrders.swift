@@ -1,10 +1,10 @@
-internal import AgentAPI
-internal import Engines
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import Platform
-internal import Systems
+import AgentAPI
+import Engines
+import FoundationEssentials
+import Hosts
+import Planning
+import Platform
+import Systems
 
 /// What people ask of services on the console: the command that they would type, on the host that leads the Swarm, so that two cannot
 /// change one service at once.

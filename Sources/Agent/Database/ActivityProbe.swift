@@ -1,5 +1,5 @@
-internal import Hosts
-internal import Systems
+import Hosts
+import Systems
 
 /// Reads from `/proc` how much work MariaDB has done.
 struct ActivityProbe {

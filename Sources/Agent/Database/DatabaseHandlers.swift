@@ -1,8 +1,8 @@
-internal import FoundationEssentials
-internal import Hummingbird
-internal import NIOCore
-internal import Planning
-internal import Systems
+import FoundationEssentials
+import Hummingbird
+import NIOCore
+import Planning
+import Systems
 
 /// What the agent answers about the member and the router of its host, and about all routers.
 struct DatabaseHandlers: Sendable {

@@ -1,6 +1,6 @@
-internal import Hosts
-internal import Planning
-internal import Systems
+import Hosts
+import Planning
+import Systems
 
 extension DatabaseKeeper {
     /// The commands and probes that the keeper uses. Tests replace them.

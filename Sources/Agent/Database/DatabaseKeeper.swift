@@ -1,11 +1,11 @@
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import RouterProtocol
-internal import ServiceLifecycle
-internal import Systems
+import Estate
+import FoundationEssentials
+import Hosts
+import Logging
+import Planning
+import RouterProtocol
+import ServiceLifecycle
+import Systems
 
 /// Keeps this host's member in the cluster: starts it when it is known from whom it gets what it lacks, and brings the
 /// cluster back when all of it was down. Every agent looks at all members and decides by the same rules

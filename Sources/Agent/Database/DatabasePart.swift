@@ -1,15 +1,15 @@
-internal import AsyncHTTPClient
-internal import EngineTypes
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Hummingbird
-internal import Logging
-internal import Planning
-internal import Platform
-internal import RouterProtocol
-internal import ServiceLifecycle
-internal import Systems
+import AsyncHTTPClient
+import EngineTypes
+import Estate
+import FoundationEssentials
+import Hosts
+import Hummingbird
+import Logging
+import Planning
+import Platform
+import RouterProtocol
+import ServiceLifecycle
+import Systems
 
 /// The host's member of the database, its router, and what both are told.
 struct DatabasePart: AgentPart {

@@ -1,8 +1,8 @@
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import Hosts
+import Logging
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// Looks for large tables without a primary key in the background, so that `trivet status` never waits for the search.
 struct KeylessTableWatch: Service {

@@ -1,11 +1,11 @@
-internal import Dispatch
-internal import EngineTypes
-internal import FoundationEssentials
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import Router
-internal import Systems
+import Dispatch
+import EngineTypes
+import FoundationEssentials
+import Hosts
+import Logging
+import Planning
+import Router
+import Systems
 
 /// Reads how this host's MariaDB is: from systemd, from Galera's files and from the server.
 struct MemberLook: Sendable {

@@ -1,10 +1,10 @@
-internal import AsyncHTTPClient
-internal import Engines
-internal import FoundationEssentials
-internal import Logging
-internal import NIOCore
-internal import RouterProtocol
-internal import Systems
+import AsyncHTTPClient
+import Engines
+import FoundationEssentials
+import Logging
+import NIOCore
+import RouterProtocol
+import Systems
 
 /// This host's router, by its control socket (docs/router.md).
 struct RouterClient: Sendable {

@@ -1,5 +1,5 @@
-internal import ServiceLifecycle
-internal import Systems
+import ServiceLifecycle
+import Systems
 
 /// Hears this host's router for as long as the agent runs.
 struct RouterLink: Service {

@@ -1,4 +1,4 @@
-internal import Hosts
+import Hosts
 
 /// Whether the server's process is there, from the file in which it notes itself.
 enum ServerPulse {

@@ -1,5 +1,5 @@
-internal import Router
-internal import Systems
+import Router
+import Systems
 
 /// The threads of the local MariaDB that apply changes or run a schema change.
 struct ServerThreads: Sendable {

@@ -1,8 +1,8 @@
-internal import FoundationEssentials
-internal import Planning
-internal import RouterProtocol
-internal import ServiceLifecycle
-internal import Systems
+import FoundationEssentials
+import Planning
+import RouterProtocol
+import ServiceLifecycle
+import Systems
 
 /// Sees to it that all routers write to the same member. Each agent hears its own router and, by their heartbeats, the
 /// others' ones; the Swarm's leader decides by ``WriterAgreement``, and each hands the newest assignment to its own

@@ -1,9 +1,9 @@
-internal import AgentAPI
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import NIOSSL
-internal import Systems
+import AgentAPI
+import Estate
+import FoundationEssentials
+import Hosts
+import NIOSSL
+import Systems
 
 /// Certificates as they lie on this host: where Caddy keeps what it orders, with what other hosts ordered beside it. The directory
 /// is Caddy's own, so all is read and written with the rights of its user.

@@ -1,12 +1,12 @@
-internal import AgentAPI
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import ServiceLifecycle
-internal import Synchronization
-internal import Systems
+import AgentAPI
+import Estate
+import FoundationEssentials
+import Hosts
+import Logging
+import Planning
+import ServiceLifecycle
+import Synchronization
+import Systems
 
 /// Sees to it that all hosts have the same certificates: one host's Caddy orders and renews them, the others take them over.
 struct CertificateKeeper: Service {

@@ -1,8 +1,8 @@
-internal import AgentAPI
-internal import FoundationEssentials
-internal import NIOSSL
-internal import SwiftASN1
-internal import X509
+import AgentAPI
+import FoundationEssentials
+import NIOSSL
+import SwiftASN1
+import X509
 
 /// Which of two certificates for a name counts, when hosts compare theirs. Pure.
 struct CertificateRank: Equatable {

@@ -1,7 +1,7 @@
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import Synchronization
+import FoundationEssentials
+import Hosts
+import Planning
+import Synchronization
 
 /// Why an authority gave no certificate, from Caddy's log.
 final class CertificateRefusals: Sendable {

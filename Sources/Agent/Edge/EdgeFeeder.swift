@@ -1,9 +1,9 @@
-internal import Engines
-internal import Hosts
-internal import Logging
-internal import ServiceLifecycle
-internal import Synchronization
-internal import Systems
+import Engines
+import Hosts
+import Logging
+import ServiceLifecycle
+import Synchronization
+import Systems
 
 /// Keeps the local Caddy serving the routes: loads them when they changed, and again when Caddy restarted.
 struct EdgeFeeder: Service {

@@ -1,14 +1,14 @@
-internal import AgentAPI
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Hummingbird
-internal import Planning
-internal import Platform
-internal import ServiceLifecycle
-internal import Synchronization
-internal import Systems
+import AgentAPI
+import Engines
+import Estate
+import FoundationEssentials
+import Hosts
+import Hummingbird
+import Planning
+import Platform
+import ServiceLifecycle
+import Synchronization
+import Systems
 
 /// Caddy on this host, which serves the routes, and what it asks for their tasks.
 struct EdgePart: AgentPart, StatusContributor {

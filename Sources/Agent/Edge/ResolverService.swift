@@ -1,12 +1,12 @@
-internal import CNIOLinux
-internal import Dispatch
-internal import FoundationEssentials
-internal import Glibc
-internal import Logging
-internal import ServiceLifecycle
-internal import Synchronization
-internal import Systemd
-internal import Systems
+import CNIOLinux
+import Dispatch
+import FoundationEssentials
+import Glibc
+import Logging
+import ServiceLifecycle
+import Synchronization
+import Systemd
+import Systems
 
 /// Answers Caddy's questions on a UDP port of the loopback address. systemd keeps the socket while the agent restarts, so
 /// that questions wait there for the answer, and the requests behind them too.

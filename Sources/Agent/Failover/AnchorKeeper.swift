@@ -1,11 +1,11 @@
-internal import Engines
-internal import Escaping
-internal import Estate
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import Engines
+import Escaping
+import Estate
+import Hosts
+import Logging
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// Keeps every host in the networks of the estate's services, so that none has to join one when it takes over a task. Docker keeps a
 /// host in a network only while a container there uses it. See docs/design/failover.md.

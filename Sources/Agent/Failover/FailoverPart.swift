@@ -1,12 +1,12 @@
-internal import AgentAPI
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import Platform
-internal import ServiceLifecycle
-internal import Systems
+import AgentAPI
+import Engines
+import Estate
+import FoundationEssentials
+import Hosts
+import Planning
+import Platform
+import ServiceLifecycle
+import Systems
 
 /// Runs ``Failover`` on this host, and reports what would slow the next failover down.
 struct FailoverPart: AgentPart, Service {

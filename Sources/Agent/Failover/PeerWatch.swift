@@ -1,7 +1,7 @@
-internal import RouterProtocol
-internal import ServiceLifecycle
-internal import Synchronization
-internal import Systems
+import RouterProtocol
+import ServiceLifecycle
+import Synchronization
+import Systems
 
 /// Hears from each peer every second. One that falls silent is a suspect, and so is one whose agent cannot be reached
 /// twice in a row. A suspect is gone for as long as its kernel answers no knock.

@@ -1,7 +1,7 @@
-internal import Engines
-internal import Hosts
-internal import Planning
-internal import Systems
+import Engines
+import Hosts
+import Planning
+import Systems
 
 extension CephOrder {
     /// Ceph takes no whole number of seconds there.

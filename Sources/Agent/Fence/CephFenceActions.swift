@@ -1,6 +1,6 @@
-internal import Engines
-internal import FoundationEssentials
-internal import Systems
+import Engines
+import FoundationEssentials
+import Systems
 
 /// What the gate does to the real Ceph, and asks the neighbours.
 struct CephFenceActions: FenceActions {

@@ -1,6 +1,6 @@
-internal import Estate
-internal import Planning
-internal import Systems
+import Estate
+import Planning
+import Systems
 
 /// The fence: an exclusive volume is used by this host only while its lock in Ceph is this host's.
 ///

@@ -1,4 +1,4 @@
-internal import Systems
+import Systems
 
 /// What the gate does and sees; the decisions are ``Handover``'s.
 protocol FenceActions: Sendable {

@@ -1,10 +1,10 @@
-internal import AgentAPI
-internal import FoundationEssentials
-internal import Hummingbird
-internal import Logging
-internal import NIOCore
-internal import RouterProtocol
-internal import Systems
+import AgentAPI
+import FoundationEssentials
+import Hummingbird
+import Logging
+import NIOCore
+import RouterProtocol
+import Systems
 
 /// What the agent answers about the fence, to its peers.
 struct FenceHandlers: Sendable {

@@ -1,13 +1,13 @@
-internal import AgentAPI
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Hummingbird
-internal import Logging
-internal import Planning
-internal import RouterProtocol
-internal import ServiceLifecycle
-internal import Systems
+import AgentAPI
+import Engines
+import Estate
+import FoundationEssentials
+import Hummingbird
+import Logging
+import Planning
+import RouterProtocol
+import ServiceLifecycle
+import Systems
 
 /// Sees to it that a volume never has two writers.
 struct Fence: Sendable {

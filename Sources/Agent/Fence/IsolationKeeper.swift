@@ -1,10 +1,10 @@
-internal import AgentAPI
-internal import FoundationEssentials
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import AgentAPI
+import FoundationEssentials
+import Hosts
+import Logging
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// Takes this host off the private network while the others are better off without it (``Isolation``).
 struct IsolationKeeper: Service {

@@ -1,7 +1,7 @@
-internal import Escaping
-internal import Estate
-internal import Synchronization
-internal import Systems
+import Escaping
+import Estate
+import Synchronization
+import Systems
 
 /// What other hosts had of Ceph when they last answered: the client of their mount, their OSDs.
 final class KnownFiles: Sendable {

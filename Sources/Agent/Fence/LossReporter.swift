@@ -1,9 +1,9 @@
-internal import Engines
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import Engines
+import Hosts
+import Logging
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// Tells Ceph of a host that is lost, so that nobody waits until Ceph has found out by itself: its OSDs are down, its
 /// metadata server has a successor, its clients are blocklisted and what they had opened is free.

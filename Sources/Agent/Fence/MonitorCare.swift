@@ -1,10 +1,10 @@
-internal import Engines
-internal import FoundationEssentials
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import Engines
+import FoundationEssentials
+import Hosts
+import Logging
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// Restarts this host's Ceph monitor when it never finishes the report of a lost OSD.
 ///

@@ -1,7 +1,7 @@
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import Systems
+import Hosts
+import Logging
+import Planning
+import Systems
 
 /// Frees the kernel's CephFS client from the monitor of a lost host.
 ///

@@ -1,6 +1,6 @@
-internal import Logging
-internal import ServiceLifecycle
-internal import Systems
+import Logging
+import ServiceLifecycle
+import Systems
 
 /// Looks after this host's mount. A client that others have blocklisted never comes back: when that is seen, whatever uses
 /// volumes here is ended, and the files are remounted, as another client. Until then nobody gets a volume.

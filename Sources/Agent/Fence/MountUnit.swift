@@ -1,7 +1,7 @@
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import Systems
+import Hosts
+import Logging
+import Planning
+import Systems
 
 /// The unit that mounts the files.
 protocol MountUnit: Sendable {

@@ -1,10 +1,10 @@
-internal import AgentAPI
-internal import Engines
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import Platform
-internal import Systems
+import AgentAPI
+import Engines
+import FoundationEssentials
+import Hosts
+import Planning
+import Platform
+import Systems
 
 /// What the fence asks the other agents.
 struct Neighbours: Sendable {

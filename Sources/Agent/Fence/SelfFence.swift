@@ -1,10 +1,10 @@
-internal import Engines
-internal import Estate
-internal import Hosts
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
-internal import Timeouts
+import Engines
+import Estate
+import Hosts
+import Planning
+import ServiceLifecycle
+import Systems
+import Timeouts
 
 /// The cut-off side of the fence: ends what has exclusive volumes here before others start it elsewhere.
 struct SelfFence: Service {

@@ -1,6 +1,6 @@
-internal import FoundationEssentials
-internal import Planning
-internal import Systems
+import FoundationEssentials
+import Planning
+import Systems
 
 /// Reports why earlier agents of this host ended. The agent's unit writes that down, because a killed agent cannot.
 struct AgentStops: AgentPart {

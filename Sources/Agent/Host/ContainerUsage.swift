@@ -1,5 +1,5 @@
-internal import FoundationEssentials
-internal import Hosts
+import FoundationEssentials
+import Hosts
 
 /// What a container takes of its host, as the kernel counts it.
 struct ContainerUsage: Sendable, Equatable {

@@ -1,8 +1,8 @@
-internal import Engines
-internal import Hosts
-internal import Planning
-internal import Platform
-internal import Systems
+import Engines
+import Hosts
+import Planning
+import Platform
+import Systems
 
 /// What this host's Docker says of itself and of the Swarm.
 struct DockerReader: Sendable {

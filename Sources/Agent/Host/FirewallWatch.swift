@@ -1,8 +1,8 @@
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import Hosts
+import Logging
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// Brings the firewall back when somebody flushed its rules, such as another program's start.
 struct FirewallWatch: Service {

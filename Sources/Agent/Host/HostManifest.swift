@@ -1,5 +1,5 @@
-internal import Hosts
-internal import Planning
+import Hosts
+import Planning
 
 /// What Trivet has made on this host, read again only after an apply has changed it.
 enum HostManifest {

@@ -1,6 +1,6 @@
-internal import Glibc
-internal import Hosts
-internal import ServiceLifecycle
+import Glibc
+import Hosts
+import ServiceLifecycle
 
 /// Lets go of the pages of the program that its start and rare work have brought in. Those in use come back from the kernel's cache.
 struct MemoryTrim: Service {

@@ -1,7 +1,7 @@
-internal import EngineTypes
-internal import Hosts
-internal import Planning
-internal import Systems
+import EngineTypes
+import Hosts
+import Planning
+import Systems
 
 /// Whether what Trivet set up on this host runs: the units of its manifest, and the firewall's rules.
 struct UnitHealth: Sendable {

@@ -1,8 +1,8 @@
-internal import AgentAPI
-internal import Logging
-internal import ServiceLifecycle
-internal import Systemd
-internal import Timeouts
+import AgentAPI
+import Logging
+import ServiceLifecycle
+import Systemd
+import Timeouts
 
 /// Tells systemd that the agent does its work. When that stops, systemd restarts the agent.
 struct Watchdog: Service {

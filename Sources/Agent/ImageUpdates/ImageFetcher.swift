@@ -1,13 +1,13 @@
-internal import AgentAPI
-internal import Engines
-internal import Escaping
-internal import Estate
-internal import FoundationEssentials
-internal import Hummingbird
-internal import Logging
-internal import NIOCore
-internal import Planning
-internal import Systems
+import AgentAPI
+import Engines
+import Escaping
+import Estate
+import FoundationEssentials
+import Hummingbird
+import Logging
+import NIOCore
+import Planning
+import Systems
 
 /// Brings images to hosts, and copies them to the estate's registry.
 struct ImageFetcher: Sendable {

@@ -1,13 +1,13 @@
-internal import AgentAPI
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Hummingbird
-internal import NIOCore
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import AgentAPI
+import Engines
+import Estate
+import FoundationEssentials
+import Hosts
+import Hummingbird
+import NIOCore
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// New images of the estate's services.
 struct ImageUpdatesPart: AgentPart {

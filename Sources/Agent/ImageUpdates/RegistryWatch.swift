@@ -1,9 +1,9 @@
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Logging
-internal import Planning
-internal import Systems
+import Engines
+import Estate
+import FoundationEssentials
+import Logging
+import Planning
+import Systems
 
 /// Asks registries what the tags of the estate's images lead to. One registry is asked one question at a time, so that a wrong login is tried
 /// once.

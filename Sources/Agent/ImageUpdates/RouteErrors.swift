@@ -1,11 +1,11 @@
-internal import AgentAPI
-internal import Engines
-internal import Escaping
-internal import FoundationEssentials
-internal import Hosts
-internal import Hummingbird
-internal import Planning
-internal import Systems
+import AgentAPI
+import Engines
+import Escaping
+import FoundationEssentials
+import Hosts
+import Hummingbird
+import Planning
+import Systems
 
 /// The server errors that visitors of routes got, at the edges of all hosts.
 struct RouteErrors: Sendable {

@@ -1,11 +1,11 @@
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import Engines
+import Estate
+import FoundationEssentials
+import Hosts
+import Logging
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// The pace of updates, while this host's Docker leads the Swarm. Looking, preparing and judging go side by side: each may take minutes.
 struct UpdateKeeper: Service {

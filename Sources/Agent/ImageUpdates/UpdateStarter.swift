@@ -1,13 +1,13 @@
-internal import AgentAPI
-internal import DataStores
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import Platform
-internal import Systems
+import AgentAPI
+import DataStores
+import Engines
+import Estate
+import FoundationEssentials
+import Hosts
+import Logging
+import Planning
+import Platform
+import Systems
 
 /// Chooses the next update, and prepares all that it and the way back need.
 struct UpdateStarter: Sendable {

@@ -1,9 +1,9 @@
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Logging
-internal import Systems
+import Engines
+import Estate
+import FoundationEssentials
+import Hosts
+import Logging
+import Systems
 
 /// Keeps ``UpdateMemory`` in a config of the Swarm. Each change makes the one with the next number, which the Swarm gives once: a leader that
 /// was replaced overwrites nothing.

@@ -1,9 +1,9 @@
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Logging
-internal import ServiceLifecycle
-internal import Systems
+import Estate
+import FoundationEssentials
+import Hosts
+import Logging
+import ServiceLifecycle
+import Systems
 
 /// Starts jobs at their times and sees them to their ends, while this host's Docker leads the Swarm.
 struct JobClock: Service {

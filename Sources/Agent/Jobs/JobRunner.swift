@@ -1,8 +1,8 @@
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Planning
-internal import Systems
+import Engines
+import Estate
+import FoundationEssentials
+import Planning
+import Systems
 
 /// Keeps runs in the Swarm: one that runs is a service, one that has ended a config. The Swarm gives each name once, so no second
 /// leader begins the same run.

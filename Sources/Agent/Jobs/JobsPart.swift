@@ -1,11 +1,11 @@
-internal import AgentAPI
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Hummingbird
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import AgentAPI
+import Engines
+import Estate
+import FoundationEssentials
+import Hummingbird
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// Jobs by the clock.
 struct JobsPart: AgentPart {

@@ -1,5 +1,5 @@
 package import FoundationEssentials
-internal import Logging
+import Logging
 package import Systems
 
 /// The host's history in SQLite: who did what to what, and when. Only the newest entries are kept.

@@ -1,9 +1,9 @@
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import Engines
+import Estate
+import FoundationEssentials
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// What the leader's agent does about alerts: it writes their starts and ends into the journal, and keeps those of a drained host quiet.
 struct AlertKeeper: Service {

@@ -1,7 +1,7 @@
-internal import AsyncHTTPClient
-internal import Engines
-internal import Hosts
-internal import Systems
+import AsyncHTTPClient
+import Engines
+import Hosts
+import Systems
 
 /// The Alertmanagers: any that answers will do.
 struct Alertmanagers: Sendable {

@@ -1,9 +1,9 @@
-internal import Engines
-internal import Escaping
-internal import Estate
-internal import FoundationEssentials
-internal import Planning
-internal import Systems
+import Engines
+import Escaping
+import Estate
+import FoundationEssentials
+import Planning
+import Systems
 
 extension AlertsReport {
     /// What Alertmanager says, beside what is known to be so now.

@@ -1,8 +1,8 @@
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import FoundationEssentials
+import Hosts
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// What disks say of themselves, once an hour: SMART, by smartctl.
 /// Debian's collectors for Prometheus need five timers and four more packages, and leave failed units on hosts without such disks. Sectors

@@ -1,7 +1,7 @@
-internal import FoundationEssentials
-internal import Hosts
-internal import ServiceLifecycle
-internal import Systems
+import FoundationEssentials
+import Hosts
+import ServiceLifecycle
+import Systems
 
 /// Looks how old things are that must change now and then. What cannot be read is a failure, never silence.
 struct FreshnessKeeper: Service {

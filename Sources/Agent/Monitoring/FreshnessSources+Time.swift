@@ -1,4 +1,4 @@
-internal import FoundationEssentials
+import FoundationEssentials
 
 /// Points in time as other programs write them.
 extension FreshnessSources {

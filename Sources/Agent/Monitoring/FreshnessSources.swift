@@ -1,9 +1,9 @@
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import Systems
+import Engines
+import Estate
+import FoundationEssentials
+import Hosts
+import Planning
+import Systems
 
 /// When a file, a page or a table last changed.
 struct FreshnessSources: Sendable {

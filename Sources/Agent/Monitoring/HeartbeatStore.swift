@@ -1,8 +1,8 @@
-internal import AgentAPI
-internal import FoundationEssentials
-internal import Hosts
-internal import ServiceLifecycle
-internal import Systems
+import AgentAPI
+import FoundationEssentials
+import Hosts
+import ServiceLifecycle
+import Systems
 
 extension [String: JobRecord]: SharedContent {
     mutating func merge(_ other: Self) {

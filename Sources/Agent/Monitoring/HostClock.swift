@@ -1,4 +1,4 @@
-internal import Hosts
+import Hosts
 
 /// Whose clock this host goes by.
 enum HostClock {

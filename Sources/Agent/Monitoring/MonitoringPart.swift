@@ -1,15 +1,15 @@
-internal import AgentAPI
-internal import AsyncHTTPClient
-internal import Engines
-internal import Escaping
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Hummingbird
-internal import NIOCore
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import AgentAPI
+import AsyncHTTPClient
+import Engines
+import Escaping
+import Estate
+import FoundationEssentials
+import Hosts
+import Hummingbird
+import NIOCore
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// Alerts of the estate as this host can tell of them, and what no exporter looks at: whether things are fresh, jobs report
 /// and disks will last.

@@ -1,5 +1,5 @@
-internal import ServiceLifecycle
-internal import Systems
+import ServiceLifecycle
+import Systems
 
 /// How the files are, for the numbers: the leader's agent looks once a minute.
 struct StorageLook: Service {

@@ -1,7 +1,7 @@
-internal import Hosts
-internal import Logging
-internal import ServiceLifecycle
-internal import Systems
+import Hosts
+import Logging
+import ServiceLifecycle
+import Systems
 
 /// Tells this host's Prometheus where the tasks are that give their own numbers.
 struct TaskTargets: Service {

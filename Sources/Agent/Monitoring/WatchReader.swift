@@ -1,8 +1,8 @@
-internal import AgentAPI
-internal import Engines
-internal import FoundationEssentials
-internal import Hosts
-internal import Systems
+import AgentAPI
+import Engines
+import FoundationEssentials
+import Hosts
+import Systems
 
 /// How everything is that the estate file watches: the prober asks for pages, ports and names, the leader's agent how old things
 /// are, and all agents hear of jobs.

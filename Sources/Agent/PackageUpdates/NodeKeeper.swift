@@ -1,13 +1,13 @@
-internal import AgentAPI
-internal import Engines
-internal import FoundationEssentials
-internal import Hosts
-internal import Hummingbird
-internal import Logging
-internal import NIOCore
-internal import Planning
-internal import Platform
-internal import Systems
+import AgentAPI
+import Engines
+import FoundationEssentials
+import Hosts
+import Hummingbird
+import Logging
+import NIOCore
+import Planning
+import Platform
+import Systems
 
 /// Drains nodes for hosts that upgrade themselves, and makes them active again. Only the Swarm's leader does it, one host at a
 /// time: so two never go at once.

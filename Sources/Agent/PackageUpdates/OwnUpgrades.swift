@@ -1,13 +1,13 @@
-internal import AgentAPI
-internal import Estate
-internal import FoundationEssentials
-@unsafe @preconcurrency internal import Glibc
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import Platform
-internal import ServiceLifecycle
-internal import Systems
+import AgentAPI
+import Estate
+import FoundationEssentials
+@unsafe @preconcurrency import Glibc
+import Hosts
+import Logging
+import Planning
+import Platform
+import ServiceLifecycle
+import Systems
 
 /// Upgrades this host at the estate's time, as `trivet host upgrade` does: the same steps, asked for by its own agent. What is
 /// noted in the Swarm outlives a restart of the agent and of the host.

@@ -1,10 +1,10 @@
-internal import FoundationEssentials
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import Platform
-internal import ServiceLifecycle
-internal import Systems
+import FoundationEssentials
+import Hosts
+import Logging
+import Planning
+import Platform
+import ServiceLifecycle
+import Systems
 
 /// Asks APT which updates wait: when the agent starts, and whenever Debian's package lists or the installed packages have
 /// changed, so once a day and after each upgrade.

@@ -1,10 +1,10 @@
-internal import AgentAPI
-internal import FoundationEssentials
-internal import Hummingbird
-internal import Planning
-internal import Platform
-internal import ServiceLifecycle
-internal import Systems
+import AgentAPI
+import FoundationEssentials
+import Hummingbird
+import Planning
+import Platform
+import ServiceLifecycle
+import Systems
 
 /// Debian's updates: which wait, and their installation at the estate's time.
 struct PackageUpdatesPart: AgentPart {

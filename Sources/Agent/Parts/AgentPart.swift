@@ -1,11 +1,11 @@
-internal import AsyncHTTPClient
-internal import Engines
-internal import Hosts
-internal import Hummingbird
-internal import Logging
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import AsyncHTTPClient
+import Engines
+import Hosts
+import Hummingbird
+import Logging
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// One system's part of the agent: what runs, what it answers, and how it is. The agent is the sum of its parts.
 protocol AgentPart: Sendable {

@@ -1,8 +1,8 @@
-internal import Engines
-internal import FoundationEssentials
-internal import Hummingbird
-internal import NIOCore
-internal import Systems
+import Engines
+import FoundationEssentials
+import Hummingbird
+import NIOCore
+import Systems
 
 /// Refuses orders that no agent gives another.
 struct PeersOnly: RouterMiddleware {

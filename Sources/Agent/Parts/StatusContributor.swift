@@ -1,4 +1,4 @@
-internal import Platform
+import Platform
 
 /// A part of the agent that has fields of its own in the host's status.
 protocol StatusContributor {

@@ -1,8 +1,8 @@
-internal import FoundationEssentials
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOCore
-internal import Systems
+import FoundationEssentials
+import HTTPTypes
+import Hummingbird
+import NIOCore
+import Systems
 
 /// How the agent answers: JSON, and `{"message": …}` when something is wrong.
 enum Answers {

@@ -1,12 +1,12 @@
-internal import AgentAPI
-internal import AsyncHTTPClient
-internal import Engines
-internal import FoundationEssentials
-internal import NIOCore
-internal import RouterProtocol
-internal import Synchronization
-internal import Systems
-internal import Timeouts
+import AgentAPI
+import AsyncHTTPClient
+import Engines
+import FoundationEssentials
+import NIOCore
+import RouterProtocol
+import Synchronization
+import Systems
+import Timeouts
 
 /// An agent tells each peer that listens every second that it lives, by a line; a line that is not empty says what has
 /// changed on its host. That costs both sides far less than questions and answers.

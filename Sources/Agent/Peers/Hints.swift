@@ -1,7 +1,7 @@
-internal import AgentAPI
-internal import FoundationEssentials
-internal import ServiceLifecycle
-internal import Synchronization
+import AgentAPI
+import FoundationEssentials
+import ServiceLifecycle
+import Synchronization
 
 /// Collects hints and sends them at once; those that come while one is under way go together in the next.
 struct HintSender: Service {

@@ -1,8 +1,8 @@
-internal import FoundationEssentials
-internal import Hosts
-internal import Logging
-internal import Synchronization
-internal import Systems
+import FoundationEssentials
+import Hosts
+import Logging
+import Synchronization
+import Systems
 
 /// Peers whose certificates are of format 1: called after their host, and so the same for all that runs there. During an upgrade such a
 /// peer is taken for an agent until it has shown that it has an agent's certificate; never again after that.

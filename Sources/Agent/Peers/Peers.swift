@@ -1,10 +1,10 @@
-internal import AsyncHTTPClient
-internal import Engines
-internal import FoundationEssentials
-internal import Logging
-internal import NIOCore
-internal import Systems
-internal import Timeouts
+import AsyncHTTPClient
+import Engines
+import FoundationEssentials
+import Logging
+import NIOCore
+import Systems
+import Timeouts
 
 /// The agents on the other hosts.
 struct Peers: Sendable {

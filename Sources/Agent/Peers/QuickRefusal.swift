@@ -1,6 +1,6 @@
-internal import Hosts
-internal import Logging
-internal import Planning
+import Hosts
+import Logging
+import Planning
 
 /// Refuses connections to the gossip port of a silent peer at once, instead of letting them hang.
 ///

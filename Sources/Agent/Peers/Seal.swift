@@ -1,7 +1,7 @@
-internal import Crypto
-internal import Estate
-internal import FoundationEssentials
-internal import Planning
+import Crypto
+import Estate
+import FoundationEssentials
+import Planning
 
 /// Words that a host of this estate alone can have written, such as `a1b2.3.1766260000.MAC`.
 struct Seal: Sendable {

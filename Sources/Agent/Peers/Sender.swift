@@ -1,6 +1,6 @@
-internal import Hummingbird
-internal import NIOCore
-internal import Systems
+import Hummingbird
+import NIOCore
+import Systems
 
 /// The host whose agent gives an order over the network, by the certificate that it has shown. It speaks for its own host alone: a thief of
 /// one host's certificate disturbs that host, and no other.

@@ -1,8 +1,8 @@
-internal import FoundationEssentials
-internal import Hosts
-internal import Logging
-internal import ServiceLifecycle
-internal import Systems
+import FoundationEssentials
+import Hosts
+import Logging
+import ServiceLifecycle
+import Systems
 
 /// What two agents know of the same thing becomes one.
 protocol SharedContent: Codable, Sendable, Equatable {

@@ -1,4 +1,4 @@
-internal import Synchronization
+import Synchronization
 
 /// Private addresses of hosts whose agent has stopped answering. Swarm needs many seconds to call a host down; until then each dial to it
 /// would cost a request its time.

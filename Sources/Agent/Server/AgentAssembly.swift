@@ -1,11 +1,11 @@
-internal import AsyncHTTPClient
-internal import Engines
-internal import FoundationEssentials
-internal import HummingbirdTLS
-internal import Logging
-internal import Platform
-internal import ServiceLifecycle
-internal import Systems
+import AsyncHTTPClient
+import Engines
+import FoundationEssentials
+import HummingbirdTLS
+import Logging
+import Platform
+import ServiceLifecycle
+import Systems
 
 /// An agent: what all systems share, and the part of each.
 struct AgentAssembly {

@@ -1,12 +1,12 @@
-internal import AsyncHTTPClient
-internal import Engines
-internal import FoundationEssentials
-internal import Glibc
-internal import Logging
-internal import NIOCore
-internal import ServiceLifecycle
-internal import Systems
-internal import Timeouts
+import AsyncHTTPClient
+import Engines
+import FoundationEssentials
+import Glibc
+import Logging
+import NIOCore
+import ServiceLifecycle
+import Systems
+import Timeouts
 
 /// What runs on every host: watches Docker, feeds Caddy, answers for the host and the estate.
 package enum AgentMain {

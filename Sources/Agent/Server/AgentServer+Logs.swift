@@ -1,5 +1,5 @@
-internal import Hummingbird
-internal import NIOCore
+import Hummingbird
+import NIOCore
 
 extension AgentServer {
     /// A reader that goes away while nothing is logged would otherwise hold its connection to Docker for ever.

@@ -1,10 +1,10 @@
-internal import AgentAPI
-internal import Engines
-internal import FoundationEssentials
-internal import Hummingbird
-internal import NIOCore
-internal import Platform
-internal import Systems
+import AgentAPI
+import Engines
+import FoundationEssentials
+import Hummingbird
+import NIOCore
+import Platform
+import Systems
 
 /// What an agent answers, on its Unix socket and to its peers alike.
 struct AgentServer: Sendable {

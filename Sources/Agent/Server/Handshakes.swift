@@ -1,6 +1,6 @@
-internal import NIOCore
-internal import NIOTLS
-internal import Synchronization
+import NIOCore
+import NIOTLS
+import Synchronization
 
 /// The connections to the agent that have not shown a certificate yet.
 ///

@@ -1,7 +1,7 @@
-internal import Engines
-internal import FoundationEssentials
+import Engines
+import FoundationEssentials
 package import Planning
-internal import Systems
+import Systems
 
 /// Answers what a session asks about a host's engines, in the session's own process.
 package enum HostLooks {

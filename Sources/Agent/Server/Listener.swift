@@ -1,16 +1,16 @@
-internal import FoundationEssentials
-internal import Hosts
-internal import Hummingbird
-internal import HummingbirdCore
-internal import HummingbirdTLS
-internal import Logging
-internal import NIOCore
-internal import NIOSSL
-internal import Planning
-internal import ServiceLifecycle
-internal import SwiftASN1
-internal import Systems
-internal import X509
+import FoundationEssentials
+import Hosts
+import Hummingbird
+import HummingbirdCore
+import HummingbirdTLS
+import Logging
+import NIOCore
+import NIOSSL
+import Planning
+import ServiceLifecycle
+import SwiftASN1
+import Systems
+import X509
 
 /// One place where the agent listens; when it cannot be bound yet, such as an address that is not there, it tries on.
 /// Its queue stays at the 256 connections of the library: in a longer one more peers would wait in vain behind silent clients.

@@ -1,12 +1,12 @@
-internal import AgentAPI
-internal import AsyncHTTPClient
-internal import Engines
-internal import Escaping
-internal import FoundationEssentials
-internal import HTTPTypes
-internal import NIOCore
-internal import Synchronization
-internal import Systems
+import AgentAPI
+import AsyncHTTPClient
+import Engines
+import Escaping
+import FoundationEssentials
+import HTTPTypes
+import NIOCore
+import Synchronization
+import Systems
 
 /// Log lines of a service or a container, wherever they run, as JSON lines.
 struct LogSource: Sendable {

@@ -1,9 +1,9 @@
-internal import AgentAPI
-internal import Engines
-internal import FoundationEssentials
-internal import Hummingbird
-internal import Synchronization
-internal import Systems
+import AgentAPI
+import Engines
+import FoundationEssentials
+import Hummingbird
+import Synchronization
+import Systems
 
 /// What no exporter has, in Prometheus' text format. Every manager exports the Swarm's numbers: use `max`, not `sum`.
 struct Metrics: Sendable {

@@ -1,10 +1,10 @@
-internal import AgentAPI
-internal import Engines
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import Platform
-internal import Systems
+import AgentAPI
+import Engines
+import FoundationEssentials
+import Hosts
+import Planning
+import Platform
+import Systems
 
 /// This host's own status, and the whole estate's.
 struct StatusReader: Sendable {

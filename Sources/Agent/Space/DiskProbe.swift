@@ -1,8 +1,8 @@
-internal import Engines
-internal import FoundationEssentials
-internal import Hosts
-internal import Platform
-internal import Systems
+import Engines
+import FoundationEssentials
+import Hosts
+import Platform
+import Systems
 
 /// A disk that may fill up, and what of Trivet's concern lies on it.
 struct WatchedDisk: Sendable, Equatable {

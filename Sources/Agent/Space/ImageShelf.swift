@@ -1,9 +1,9 @@
-internal import AgentAPI
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Platform
-internal import Systems
+import AgentAPI
+import Engines
+import Estate
+import FoundationEssentials
+import Platform
+import Systems
 
 /// The images on this host, who needs them, and the way out for one that nobody needs.
 struct ImageShelf: Sendable {

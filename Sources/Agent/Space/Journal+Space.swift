@@ -1,6 +1,6 @@
-internal import FoundationEssentials
-internal import Platform
-internal import Systems
+import FoundationEssentials
+import Platform
+import Systems
 
 /// How full the disks were, and how long images have lain here: both bounded, and neither worth more than a forecast.
 extension Journal {

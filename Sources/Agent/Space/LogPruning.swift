@@ -1,7 +1,7 @@
 import Estate
-internal import Hosts
-internal import Planning
-internal import Systems
+import Hosts
+import Planning
+import Systems
 
 /// The host's journal is the only log that Trivet's engines write.
 enum LogPruning {

@@ -1,9 +1,9 @@
 import Estate
-internal import FoundationEssentials
-internal import Logging
-internal import Platform
-internal import ServiceLifecycle
-internal import Systems
+import FoundationEssentials
+import Logging
+import Platform
+import ServiceLifecycle
+import Systems
 
 /// Watches how full the host's disks are. Past the threshold it removes what nothing needs, one thing after the other until
 /// there is room: old logs, what builds keep, images. Never a volume, never a container.

@@ -1,11 +1,11 @@
-internal import AgentAPI
-internal import Engines
-internal import FoundationEssentials
-internal import Hummingbird
-internal import Planning
-internal import Platform
-internal import ServiceLifecycle
-internal import Systems
+import AgentAPI
+import Engines
+import FoundationEssentials
+import Hummingbird
+import Planning
+import Platform
+import ServiceLifecycle
+import Systems
 
 /// The room on this host: a guard that keeps disks from filling up.
 struct SpacePart: AgentPart {

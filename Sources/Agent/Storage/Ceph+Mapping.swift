@@ -1,5 +1,5 @@
-internal import Engines
-internal import Systems
+import Engines
+import Systems
 
 extension Ceph.Status {
     var storage: StorageStatus {

@@ -1,8 +1,8 @@
-internal import EngineTypes
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import Systems
+import EngineTypes
+import FoundationEssentials
+import Hosts
+import Planning
+import Systems
 
 /// Reads what this host has of Ceph, at the places where `ceph.sh` puts it.
 struct CephLook: Sendable {

@@ -1,6 +1,6 @@
-internal import FoundationEssentials
-internal import Planning
-internal import Systems
+import FoundationEssentials
+import Planning
+import Systems
 
 /// Reads what the fsync guard has written to systemd's journal.
 enum FsyncGuardLog {

@@ -1,10 +1,10 @@
-internal import EngineTypes
-internal import FoundationEssentials
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import ServiceLifecycle
-internal import Systems
+import EngineTypes
+import FoundationEssentials
+import Hosts
+import Logging
+import Planning
+import ServiceLifecycle
+import Systems
 
 /// Reports whether the fsync guard runs, and records each process that it kills as an event.
 struct FsyncGuardPart: AgentPart, Service {

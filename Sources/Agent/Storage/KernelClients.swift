@@ -1,6 +1,6 @@
-internal import Hosts
-internal import Synchronization
-internal import Systems
+import Hosts
+import Synchronization
+import Systems
 
 /// Finds the client of this host's mount among the kernel's CephFS clients.
 ///

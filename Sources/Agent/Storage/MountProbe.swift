@@ -1,8 +1,8 @@
-internal import Engines
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import Systems
+import Engines
+import FoundationEssentials
+import Hosts
+import Planning
+import Systems
 
 /// What can be seen of this host's mount.
 protocol MountProbe: Sendable {

@@ -1,5 +1,5 @@
-internal import FoundationEssentials
-internal import Systems
+import FoundationEssentials
+import Systems
 
 /// Knows how this host's mount is, looked at again by ``MountCare``.
 actor MountWatch {

@@ -1,5 +1,5 @@
-internal import Synchronization
-internal import Systems
+import Synchronization
+import Systems
 
 /// Keeps what Ceph said last. Asking it starts a program, while the counts of this host's monitor cost next to nothing.
 final class StorageMemo: Sendable {

@@ -1,9 +1,9 @@
-internal import AgentAPI
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Systems
+import AgentAPI
+import Engines
+import Estate
+import FoundationEssentials
+import Hosts
+import Systems
 
 /// How the files are kept, asked of Ceph when somebody wants to know.
 struct StorageReader: Sendable {

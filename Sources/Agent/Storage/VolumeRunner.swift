@@ -1,7 +1,7 @@
-internal import Hosts
-internal import Planning
-internal import ServiceLifecycle
-internal import Synchronization
+import Hosts
+import Planning
+import ServiceLifecycle
+import Synchronization
 
 /// All that changes the file system of the volumes, as child processes with a deadline. The caller waits no longer than
 /// that: a child that not even a signal ends, because the file system hangs, is waited for by nobody but this service.

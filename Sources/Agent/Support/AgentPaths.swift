@@ -1,4 +1,4 @@
-internal import Systems
+import Systems
 
 /// Where the agent finds and leaves things; tests use a directory of their own.
 struct AgentPaths: Sendable {

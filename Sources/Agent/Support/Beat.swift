@@ -1,5 +1,5 @@
-internal import Dispatch
-internal import Synchronization
+import Dispatch
+import Synchronization
 
 /// All that looks every second or two does so at the same instants and by one timer: the process is woken once for all of it, and
 /// that costs more than the looks themselves.

@@ -1,4 +1,4 @@
-internal import FoundationEssentials
+import FoundationEssentials
 
 /// Docker writes RFC 3339 with up to nine digits of fraction, always in UTC from its API.
 enum DockerTime {

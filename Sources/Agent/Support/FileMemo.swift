@@ -1,5 +1,5 @@
-internal import Hosts
-internal import Synchronization
+import Hosts
+import Synchronization
 
 /// What a file says, read again only once another was put in its place.
 final class FileMemo<Value: Sendable>: Sendable {

@@ -1,8 +1,8 @@
-internal import Escaping
-internal import FoundationEssentials
-internal import Glibc
-internal import Hosts
-internal import Systems
+import Escaping
+import FoundationEssentials
+import Glibc
+import Hosts
+import Systems
 
 /// What the kernel tells of this host.
 struct HostFacts: Sendable {

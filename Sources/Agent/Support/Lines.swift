@@ -1,6 +1,6 @@
-internal import AsyncHTTPClient
-internal import Engines
-internal import NIOCore
+import AsyncHTTPClient
+import Engines
+import NIOCore
 
 extension Wire.Body {
     /// Each line as it comes, without its end.

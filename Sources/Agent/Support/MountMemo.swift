@@ -1,6 +1,6 @@
-internal import Glibc
-internal import Hosts
-internal import Synchronization
+import Glibc
+import Hosts
+import Synchronization
 
 /// What one wants to know of this process's mounts. The kernel says by itself when they have changed, and only then they
 /// are read again: on a host with many containers the list is long.

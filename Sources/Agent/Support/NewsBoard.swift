@@ -1,4 +1,4 @@
-internal import Synchronization
+import Synchronization
 
 /// A value that several wait for to change.
 final class NewsBoard<Value: Sendable & Equatable>: Sendable {

@@ -1,6 +1,6 @@
-internal import Dispatch
-internal import Glibc
-internal import ServiceLifecycle
+import Dispatch
+import Glibc
+import ServiceLifecycle
 
 /// Ends a service group gracefully when systemd, or somebody at the keyboard, asks for it.
 enum Signals {

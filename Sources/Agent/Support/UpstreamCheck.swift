@@ -1,8 +1,8 @@
-internal import FoundationEssentials
-internal import Glibc
-internal import NIOCore
-internal import NIOPosix
-internal import Systems
+import FoundationEssentials
+import Glibc
+import NIOCore
+import NIOPosix
+import Systems
 
 /// Does what a route leads to take connections? Swarm calls a task without a health check running as soon as its process
 /// is, whatever port it listens on.

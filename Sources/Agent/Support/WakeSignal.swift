@@ -1,4 +1,4 @@
-internal import Synchronization
+import Synchronization
 
 /// Wakes one waiting loop. Raised any number of times while nobody waits, it wakes the next wait once.
 final class WakeSignal: Sendable {

@@ -1,10 +1,10 @@
-internal import Engines
-internal import Escaping
-internal import Estate
-internal import FoundationEssentials
-internal import Platform
-internal import Planning
-internal import Systems
+import Engines
+import Escaping
+import Estate
+import FoundationEssentials
+import Platform
+import Planning
+import Systems
 
 extension Docker.Node {
     func address(_ settings: AgentSettings) -> String? {

@@ -1,6 +1,6 @@
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
+import Engines
+import Estate
+import FoundationEssentials
 
 /// A task that ended well, and that Swarm therefore does not replace. Most servers end well too when their Docker stops: those must
 /// run again. Pure.

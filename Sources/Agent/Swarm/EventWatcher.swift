@@ -1,8 +1,8 @@
-internal import Engines
-internal import FoundationEssentials
-internal import Logging
-internal import ServiceLifecycle
-internal import Systems
+import Engines
+import FoundationEssentials
+import Logging
+import ServiceLifecycle
+import Systems
 
 /// Listens to Docker's events for ever; a Docker that restarts is found again.
 struct EventWatcher: Service {

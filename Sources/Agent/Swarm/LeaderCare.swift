@@ -1,9 +1,9 @@
-internal import EngineTypes
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import Platform
-internal import ServiceLifecycle
+import EngineTypes
+import Hosts
+import Logging
+import Planning
+import Platform
+import ServiceLifecycle
 
 /// Restarts this host's Docker when it leads the Swarm in name alone, and makes hosts register again that the leader has overlooked.
 ///

@@ -1,4 +1,4 @@
-internal import Systems
+import Systems
 
 /// The last tasks of a route that were told to end serve on until shortly before they do. Docker begins a second after the
 /// order, and then gives a container's networks two seconds to hear of its end before it sends the signal: three seconds in

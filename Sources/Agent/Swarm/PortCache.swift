@@ -1,6 +1,6 @@
-internal import AgentAPI
-internal import Engines
-internal import Systems
+import AgentAPI
+import Engines
+import Systems
 
 /// Which host ports tasks have. Swarm's store forgets them when its leadership changes: the tasks that go on running are
 /// reported again with an empty PortStatus. A task's ports never change, and its container knows them.

@@ -1,6 +1,6 @@
-internal import EngineTypes
-internal import Platform
-internal import Systems
+import EngineTypes
+import Platform
+import Systems
 
 /// What happened between two readings, for the journal.
 enum SwarmChanges {

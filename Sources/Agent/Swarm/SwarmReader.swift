@@ -1,7 +1,7 @@
-internal import Engines
-internal import Estate
-internal import Platform
-internal import Systems
+import Engines
+import Estate
+import Platform
+import Systems
 
 /// What a manager's Docker says of the Swarm, in Trivet's own values.
 struct SwarmReader: Sendable {

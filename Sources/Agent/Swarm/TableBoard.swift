@@ -1,11 +1,11 @@
-internal import Dispatch
-internal import FoundationEssentials
-internal import Glibc
-internal import Logging
-internal import ServiceLifecycle
-internal import Synchronization
-internal import Systemd
-internal import Systems
+import Dispatch
+import FoundationEssentials
+import Glibc
+import Logging
+import ServiceLifecycle
+import Synchronization
+import Systemd
+import Systems
 
 /// The table as the resolver sees it, without waiting for anybody.
 final class TableBoard: Sendable {

@@ -1,8 +1,8 @@
-internal import AgentAPI
-internal import Engines
-internal import Logging
-internal import Platform
-internal import Systems
+import AgentAPI
+import Engines
+import Logging
+import Platform
+import Systems
 
 /// Knows the routing table: from the local manager, else from a peer, else what it was last.
 actor TableKeeper {

@@ -1,4 +1,4 @@
-internal import ServiceLifecycle
+import ServiceLifecycle
 
 /// Asks the Swarm at the pace the keeper wants, and right after something happened.
 struct TableRefresher: Service {

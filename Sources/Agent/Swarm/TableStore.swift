@@ -1,6 +1,6 @@
-internal import FoundationEssentials
-internal import Logging
-internal import Systems
+import FoundationEssentials
+import Logging
+import Systems
 
 /// The last routing table on disk, so that a host that comes up without a Swarm still serves what it can.
 struct TableStore: Sendable {

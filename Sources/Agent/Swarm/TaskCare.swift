@@ -1,11 +1,11 @@
-internal import AgentAPI
-internal import Engines
-internal import Estate
-internal import FoundationEssentials
-internal import Logging
-internal import Platform
-internal import ServiceLifecycle
-internal import Systems
+import AgentAPI
+import Engines
+import Estate
+import FoundationEssentials
+import Logging
+import Platform
+import ServiceLifecycle
+import Systems
 
 /// Starts again what Swarm has forgotten, holds back for nothing or let end, as ``StuckTasks``, ``HeldTasks`` and ``Ending`` decide.
 struct TaskCare: Service {

@@ -1,13 +1,13 @@
-internal import AsyncHTTPClient
-internal import Engines
-internal import FoundationEssentials
-internal import Hosts
-internal import Hummingbird
-internal import Logging
-internal import Planning
-internal import ServiceLifecycle
-internal import Synchronization
-internal import Systems
+import AsyncHTTPClient
+import Engines
+import FoundationEssentials
+import Hosts
+import Hummingbird
+import Logging
+import Planning
+import ServiceLifecycle
+import Synchronization
+import Systems
 
 /// Cloudflare's connector on this host, which runs only while the host's Caddy answers.
 struct TunnelPart: AgentPart {

@@ -1,4 +1,4 @@
-internal import FoundationEssentials
+import FoundationEssentials
 
 /// Docker's folders of its containers. One that is being made has a folder and no settings in it yet.
 struct ContainerFolders {

@@ -1,6 +1,6 @@
-internal import FoundationEssentials
-internal import Hosts
-internal import Systems
+import FoundationEssentials
+import Hosts
+import Systems
 
 /// Where it is remembered across restarts which volumes this host holds.
 protocol HeldStore: Sendable {

@@ -1,6 +1,6 @@
-internal import Escaping
-internal import FoundationEssentials
-internal import Systems
+import Escaping
+import FoundationEssentials
+import Systems
 
 /// What is mounted where, as the kernel tells it; reading it touches no file system.
 struct MountTable: Sendable, Equatable {

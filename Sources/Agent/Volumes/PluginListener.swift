@@ -1,8 +1,8 @@
-internal import Glibc
-internal import Hosts
-internal import Hummingbird
-internal import Logging
-internal import ServiceLifecycle
+import Glibc
+import Hosts
+import Hummingbird
+import Logging
+import ServiceLifecycle
 
 /// Where Docker finds the volume driver. Should something else take its place, such as what stood in for the agent while
 /// it was away, the agent takes it back.

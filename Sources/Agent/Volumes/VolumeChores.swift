@@ -1,8 +1,8 @@
-internal import Estate
-internal import FoundationEssentials
-internal import Logging
-internal import ServiceLifecycle
-internal import Systems
+import Estate
+import FoundationEssentials
+import Logging
+import ServiceLifecycle
+import Systems
 
 /// What must be done once and not by every host: purging, quotas of the estate, scheduled snapshots. The agent beside the
 /// Swarm's leader does it; where each host has volumes of its own, each does it.

@@ -1,6 +1,6 @@
 import Estate
-internal import Planning
-internal import Systems
+import Planning
+import Systems
 
 /// The agent as Docker's volume driver.
 struct VolumeDriverAnswers: VolumeAnswers {

@@ -1,9 +1,9 @@
-internal import DataStores
-internal import Escaping
-internal import Estate
-internal import Hosts
-internal import Planning
-internal import Systems
+import DataStores
+import Escaping
+import Estate
+import Hosts
+import Planning
+import Systems
 
 /// What is asked again and again is read by system calls.
 extension VolumeFiles {

@@ -1,8 +1,8 @@
-internal import DataStores
-internal import Estate
-internal import Hosts
-internal import Planning
-internal import Systems
+import DataStores
+import Estate
+import Hosts
+import Planning
+import Systems
 
 extension VolumeFiles {
     /// Volume → its snapshots in the order of their names.

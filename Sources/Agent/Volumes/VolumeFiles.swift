@@ -1,9 +1,9 @@
-internal import DataStores
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import Systems
+import DataStores
+import Estate
+import FoundationEssentials
+import Hosts
+import Planning
+import Systems
 
 /// The directories of the volumes, changed through ``VolumeRunner`` alone.
 struct VolumeFiles: LocalVolumes {

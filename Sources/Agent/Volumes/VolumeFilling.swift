@@ -1,6 +1,6 @@
-internal import Estate
-internal import Planning
-internal import Systems
+import Estate
+import Planning
+import Systems
 
 /// Lets a copy have a volume that nobody uses: it is made where the estate wants it, and no container gets it meanwhile.
 struct VolumeFilling: Sendable {

@@ -1,11 +1,11 @@
-internal import AgentAPI
-internal import Estate
-internal import FoundationEssentials
-internal import Hummingbird
-internal import Logging
-internal import NIOCore
-internal import Planning
-internal import Systems
+import AgentAPI
+import Estate
+import FoundationEssentials
+import Hummingbird
+import Logging
+import NIOCore
+import Planning
+import Systems
 
 /// What the agent answers about volumes.
 struct VolumeHandlers: Sendable {

@@ -1,8 +1,8 @@
-internal import FoundationEssentials
-internal import Hosts
-internal import Logging
-internal import Planning
-internal import Systems
+import FoundationEssentials
+import Hosts
+import Logging
+import Planning
+import Systems
 
 /// Counts who uses which volume on this host, and stands at the gate: the first mount acquires, the last unmount releases.
 /// Each step is written down before the next is taken, so that an agent that is killed between any two loses nothing:

@@ -1,8 +1,8 @@
-internal import FoundationEssentials
-internal import Hosts
-internal import Logging
-internal import ServiceLifecycle
-internal import Systems
+import FoundationEssentials
+import Hosts
+import Logging
+import ServiceLifecycle
+import Systems
 
 /// How large the volumes are, and how fast they grow. CephFS knows it; a plain directory must be walked through, and
 /// nobody waits for that.

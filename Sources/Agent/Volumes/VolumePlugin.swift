@@ -1,9 +1,9 @@
-internal import FoundationEssentials
-internal import Hummingbird
-internal import Logging
-internal import NIOCore
-internal import Planning
-internal import Systems
+import FoundationEssentials
+import Hummingbird
+import Logging
+import NIOCore
+import Planning
+import Systems
 
 /// Docker's protocol for volume drivers: POST alone, and what went wrong in `Err` with status 200
 /// (docs.docker.com/engine/extend/plugins_volume). A question whose answer was lost may be asked again, and then without

@@ -1,11 +1,11 @@
-internal import AgentAPI
-internal import Engines
-internal import Escaping
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Planning
-internal import Systems
+import AgentAPI
+import Engines
+import Escaping
+import Estate
+import FoundationEssentials
+import Hosts
+import Planning
+import Systems
 
 /// What this host knows of volumes, and through its peers the estate.
 struct VolumeReader: Sendable {

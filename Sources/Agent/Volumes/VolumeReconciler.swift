@@ -1,7 +1,7 @@
-internal import Engines
-internal import Logging
-internal import ServiceLifecycle
-internal import Systems
+import Engines
+import Logging
+import ServiceLifecycle
+import Systems
 
 /// Compares again and again what is held with what Docker runs, and sees that Docker has loaded the driver.
 struct VolumeReconciler: Service {

@@ -1,13 +1,13 @@
-internal import AgentAPI
-internal import AsyncHTTPClient
-internal import Engines
-internal import FoundationEssentials
-internal import Glibc
-internal import Logging
-internal import Planning
-internal import ServiceLifecycle
-internal import Systemd
-internal import Systems
+import AgentAPI
+import AsyncHTTPClient
+import Engines
+import FoundationEssentials
+import Glibc
+import Logging
+import Planning
+import ServiceLifecycle
+import Systemd
+import Systems
 
 /// Answers Docker in the place of an agent that is down, so that Docker starts without waiting for it: what there is, yes;
 /// a mount, no. It leaves as soon as the agent answers, and the agent takes the place back.

@@ -1,8 +1,8 @@
-internal import AgentAPI
-internal import Estate
-internal import FoundationEssentials
-internal import Planning
-internal import Systems
+import AgentAPI
+import Estate
+import FoundationEssentials
+import Planning
+import Systems
 
 /// Removing is moving to the trash, from where a volume can be restored until it is purged. What somebody holds, or what
 /// a container refers to, is never moved.

@@ -1,10 +1,10 @@
-internal import Engines
-internal import Escaping
-internal import FoundationEssentials
-internal import Glibc
-internal import Hosts
-internal import Planning
-internal import Systems
+import Engines
+import Escaping
+import FoundationEssentials
+import Glibc
+import Hosts
+import Planning
+import Systems
 
 /// Ends what uses volumes on this host: its containers through Docker, and where that does not help every process that
 /// has the volume in its mounts.

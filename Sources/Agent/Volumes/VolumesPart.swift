@@ -1,10 +1,10 @@
-internal import Engines
-internal import Hummingbird
-internal import Logging
-internal import Planning
-internal import Platform
-internal import ServiceLifecycle
-internal import Systems
+import Engines
+import Hummingbird
+import Logging
+import Planning
+import Platform
+import ServiceLifecycle
+import Systems
 
 /// The volumes on this host: Docker's driver, their sizes, snapshots and trash.
 struct VolumesPart: AgentPart, StatusContributor {

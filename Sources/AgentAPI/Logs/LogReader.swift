@@ -1,5 +1,5 @@
 package import Platform
-internal import Synchronization
+import Synchronization
 package import Systems
 
 /// Reads logs in the order of time: what was said so far, then what is said from there on.

@@ -1,10 +1,10 @@
-internal import AgentAPI
-internal import ArgumentParser
-internal import Estate
-internal import Hosts
-internal import Operations
-internal import Planning
-internal import Systems
+import AgentAPI
+import ArgumentParser
+import Estate
+import Hosts
+import Operations
+import Planning
+import Systems
 
 /// `trivet rebalance`
 struct RebalanceCommand: AsyncParsableCommand {

@@ -1,8 +1,8 @@
-internal import ArgumentParser
-internal import Estate
-internal import Import
-internal import Operations
-internal import Planning
+import ArgumentParser
+import Estate
+import Import
+import Operations
+import Planning
 
 /// `trivet db check`
 struct DbCheckCommand: AsyncParsableCommand {

@@ -1,9 +1,9 @@
-internal import ArgumentParser
-internal import Estate
-internal import Hosts
-internal import Operations
-internal import Planning
-internal import Systems
+import ArgumentParser
+import Estate
+import Hosts
+import Operations
+import Planning
+import Systems
 
 /// `trivet host install`
 struct HostInstallCommand: AsyncParsableCommand {

@@ -1,10 +1,10 @@
-internal import ArgumentParser
-internal import Estate
-internal import FoundationEssentials
-internal import Operations
-internal import Planning
-internal import Systems
-internal import Workspace
+import ArgumentParser
+import Estate
+import FoundationEssentials
+import Operations
+import Planning
+import Systems
+import Workspace
 
 /// `trivet update`
 struct UpdateCommand: AsyncParsableCommand {

@@ -1,11 +1,11 @@
-internal import ArgumentParser
-internal import Escaping
-internal import Estate
-internal import Hosts
-internal import Import
-internal import Operations
-internal import Planning
-internal import Trust
+import ArgumentParser
+import Escaping
+import Estate
+import Hosts
+import Import
+import Operations
+import Planning
+import Trust
 
 /// `trivet adopt`
 struct AdoptCommand: AsyncParsableCommand {

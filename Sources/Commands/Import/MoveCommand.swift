@@ -1,13 +1,13 @@
-internal import ArgumentParser
-internal import Escaping
-internal import Estate
-internal import FoundationEssentials
-internal import Hosts
-internal import Import
-internal import Operations
-internal import Planning
-internal import Systems
-internal import Trust
+import ArgumentParser
+import Escaping
+import Estate
+import FoundationEssentials
+import Hosts
+import Import
+import Operations
+import Planning
+import Systems
+import Trust
 
 /// `trivet move`
 struct MoveCommand: AsyncParsableCommand {

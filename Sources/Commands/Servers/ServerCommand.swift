@@ -1,11 +1,11 @@
-internal import ArgumentParser
-internal import Estate
-internal import Hosts
-internal import Operations
-internal import Planning
-internal import Platform
-internal import Systems
-internal import Trust
+import ArgumentParser
+import Estate
+import Hosts
+import Operations
+import Planning
+import Platform
+import Systems
+import Trust
 
 /// `trivet server`
 struct ServerCommand: AsyncParsableCommand {

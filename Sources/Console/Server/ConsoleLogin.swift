@@ -1,6 +1,6 @@
-internal import Escaping
-internal import HTTPTypes
-internal import Hummingbird
+import Escaping
+import HTTPTypes
+import Hummingbird
 
 /// Who looks at a page.
 package struct Visitor: Sendable, Equatable {

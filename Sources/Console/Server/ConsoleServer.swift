@@ -1,12 +1,12 @@
-internal import Escaping
-internal import FoundationEssentials
-internal import HTTPTypes
-internal import Hosts
-internal import Hummingbird
-internal import Logging
-internal import NIOCore
+import Escaping
+import FoundationEssentials
+import HTTPTypes
+import Hosts
+import Hummingbird
+import Logging
+import NIOCore
 package import Planning
-internal import Synchronization
+import Synchronization
 package import Systems
 
 /// Where the pages get what they show, and what does what their buttons say.

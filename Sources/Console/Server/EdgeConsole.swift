@@ -1,13 +1,13 @@
-internal import AgentAPI
-internal import AsyncHTTPClient
-internal import Engines
-internal import Escaping
-internal import Glibc
-internal import HTTPTypes
-internal import Hummingbird
-internal import Logging
-internal import NIOCore
-internal import Systems
+import AgentAPI
+import AsyncHTTPClient
+import Engines
+import Escaping
+import Glibc
+import HTTPTypes
+import Hummingbird
+import Logging
+import NIOCore
+import Systems
 
 /// What people and jobs ask of Trivet itself through the edge. It reads strangers' bytes without any privilege, and the agent
 /// hears of what is in order alone.

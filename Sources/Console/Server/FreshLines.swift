@@ -1,4 +1,4 @@
-internal import Systems
+import Systems
 
 /// Lines of a log on their way to a browser. When a program says more than anybody can read, the newest are kept.
 struct FreshLines {

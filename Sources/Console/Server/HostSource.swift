@@ -1,11 +1,11 @@
-internal import AgentAPI
-internal import AsyncHTTPClient
-internal import Engines
-internal import FoundationEssentials
-internal import NIOCore
-internal import Planning
-internal import Platform
-internal import Systems
+import AgentAPI
+import AsyncHTTPClient
+import Engines
+import FoundationEssentials
+import NIOCore
+import Planning
+import Platform
+import Systems
 
 /// The estate as the agent of this host tells of it.
 struct HostSource: ConsoleSource {

@@ -1,8 +1,8 @@
-internal import FoundationEssentials
-internal import HTTPTypes
-internal import Hummingbird
-internal import Logging
-internal import NIOCore
+import FoundationEssentials
+import HTTPTypes
+import Hummingbird
+import Logging
+import NIOCore
 
 /// The console on the operator's machine, for as long as its command runs.
 package enum LocalConsole {

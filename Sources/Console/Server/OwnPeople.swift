@@ -1,8 +1,8 @@
-@unsafe @preconcurrency internal import Glibc
-internal import Hosts
-internal import Hummingbird
-internal import Logging
-internal import NIOCore
+@unsafe @preconcurrency import Glibc
+import Hosts
+import Hummingbird
+import Logging
+import NIOCore
 
 /// A request, and the end of the connection that it came by.
 struct Visit: RequestContext {

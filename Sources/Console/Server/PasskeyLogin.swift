@@ -1,10 +1,10 @@
-internal import AgentAPI
-internal import Engines
-internal import FoundationEssentials
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOCore
-internal import Systems
+import AgentAPI
+import Engines
+import FoundationEssentials
+import HTTPTypes
+import Hummingbird
+import NIOCore
+import Systems
 
 /// On hosts: a passkey lets people in. The agent knows them; this only hands on what their browsers say.
 struct PasskeyLogin: ConsoleLogin {

@@ -1,8 +1,8 @@
-internal import FoundationEssentials
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOCore
-internal import Planning
+import FoundationEssentials
+import HTTPTypes
+import Hummingbird
+import NIOCore
+import Planning
 
 extension ConsoleServer {
     func addRoutes(of terminals: Terminals, to router: Router<Visit>) {

@@ -1,6 +1,6 @@
-internal import Escaping
-internal import Hosts
-internal import Planning
+import Escaping
+import Hosts
+import Planning
 
 /// Shells that the console opened, kept by tmux on this machine: neither a reload, nor a sleeping laptop, nor the end of the console
 /// ends one.

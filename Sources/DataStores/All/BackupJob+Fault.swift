@@ -1,6 +1,6 @@
-internal import Engines
-internal import Escaping
-internal import Systems
+import Engines
+import Escaping
+import Systems
 
 /// Names and paths of a job become arguments of programs that root runs. People type them, peers send them, and each host can write
 /// them into the repository, from which `trivet restore --all` takes them.

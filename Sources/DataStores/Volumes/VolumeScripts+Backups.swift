@@ -1,6 +1,6 @@
-internal import Engines
-internal import Escaping
-internal import Estate
+import Engines
+import Escaping
+import Estate
 package import Planning
 package import Systems
 

@@ -1,4 +1,4 @@
-internal import Estate
+import Estate
 package import Planning
 package import Systems
 

@@ -1,4 +1,4 @@
-internal import FoundationEssentials
+import FoundationEssentials
 
 extension Ceph {
     /// The socket through which a daemon or client on this host tells of itself: no monitor and no key is needed. A word

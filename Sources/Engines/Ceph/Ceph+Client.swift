@@ -1,5 +1,5 @@
-internal import FoundationEssentials
-internal import Timeouts
+import FoundationEssentials
+import Timeouts
 
 extension Ceph {
     /// How a program ended.

@@ -1,5 +1,5 @@
 package import AsyncHTTPClient
-internal import FoundationEssentials
+import FoundationEssentials
 
 extension Cloudflare {
     package static let address = "https://api.cloudflare.com"

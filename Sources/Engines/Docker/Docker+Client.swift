@@ -1,7 +1,7 @@
 package import AsyncHTTPClient
-internal import Escaping
-internal import FoundationEssentials
-internal import NIOCore
+import Escaping
+import FoundationEssentials
+import NIOCore
 
 extension Docker {
     package struct Client: SwarmSource {

@@ -1,6 +1,6 @@
-internal import AsyncHTTPClient
-internal import FoundationEssentials
-internal import NIOCore
+import AsyncHTTPClient
+import FoundationEssentials
+import NIOCore
 
 extension Docker {
     package struct Event: Decodable, Sendable, Equatable {

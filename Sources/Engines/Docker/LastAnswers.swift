@@ -1,4 +1,4 @@
-internal import Synchronization
+import Synchronization
 
 /// The last answers to what is asked again and again. In a Swarm at rest each is the same as the one before, byte by byte,
 /// and reading sixty tasks again costs more than all else that a question does.

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 extension Docker {
     /// Takes Docker's log stream apart: an 8-byte head with the stream's number and the length, then the bytes. With a

@@ -1,5 +1,5 @@
-internal import AsyncHTTPClient
-internal import NIOCore
+import AsyncHTTPClient
+import NIOCore
 
 extension Docker {
     package struct LogOptions: Sendable, Equatable {

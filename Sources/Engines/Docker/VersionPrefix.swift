@@ -1,4 +1,4 @@
-internal import Synchronization
+import Synchronization
 
 extension Docker {
     /// The version of the API that all calls ask for. What is decoded here was written for 1.41; a daemon that no longer

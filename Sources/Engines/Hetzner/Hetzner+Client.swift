@@ -1,5 +1,5 @@
-internal import AsyncHTTPClient
-internal import FoundationEssentials
+import AsyncHTTPClient
+import FoundationEssentials
 
 /// Hetzner Cloud's API (docs.hetzner.cloud).
 package enum Hetzner {

@@ -1,5 +1,5 @@
 package import AsyncHTTPClient
-internal import FoundationEssentials
+import FoundationEssentials
 
 extension Prometheus {
     package struct Failure: Error, Sendable, CustomStringConvertible { package var description: String }

@@ -1,9 +1,9 @@
-internal import AsyncHTTPClient
-internal import Escaping
-internal import FoundationEssentials
-internal import NIOCore
-internal import NIOSSL
-internal import Timeouts
+import AsyncHTTPClient
+import Escaping
+import FoundationEssentials
+import NIOCore
+import NIOSSL
+import Timeouts
 
 extension Registry {
     /// Lives for one round of questions.

@@ -1,5 +1,5 @@
 package import AsyncHTTPClient
-internal import FoundationEssentials
+import FoundationEssentials
 
 /// A bot at Telegram, as its operator sees it. Messages are sent by Alertmanager.
 package enum Telegram {

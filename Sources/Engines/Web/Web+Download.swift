@@ -1,6 +1,6 @@
-internal import AsyncHTTPClient
-internal import NIOCore
-internal import NIOHTTPCompression
+import AsyncHTTPClient
+import NIOCore
+import NIOHTTPCompression
 
 extension Web {
     package struct TooLarge: Error {}

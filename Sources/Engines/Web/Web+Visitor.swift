@@ -1,5 +1,5 @@
-internal import AsyncHTTPClient
-internal import NIOSSL
+import AsyncHTTPClient
+import NIOSSL
 
 /// Sites, as somebody on the Internet sees them.
 package enum Web {

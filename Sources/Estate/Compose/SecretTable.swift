@@ -1,5 +1,5 @@
-internal import Crypto
-internal import Escaping
+import Crypto
+import Escaping
 
 /// Stands in for secret values while a Compose file is worked on: the text holds marks, the values stay here.
 package final class SecretTable {

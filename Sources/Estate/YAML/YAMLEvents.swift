@@ -1,4 +1,4 @@
-internal import CYAML
+import CYAML
 
 /// The parts of a YAML text in their order, as libyaml reads them.
 @safe

@@ -1,5 +1,5 @@
-internal import Planning
-internal import Synchronization
+import Planning
+import Synchronization
 
 /// Runs `body`, and throws what `onExpiry` says when it takes longer: even where it cannot be stopped, such as a child that
 /// waits in the kernel for a file system that is gone, out of the reach of signals. That is left to end by itself.

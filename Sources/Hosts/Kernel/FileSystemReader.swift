@@ -1,9 +1,9 @@
 import CLinux
-internal import Dispatch
+import Dispatch
 import Glibc
 import Planning
 import Synchronization
-internal import Timeouts
+import Timeouts
 
 /// Reads from a file system that may hang, each time on a thread that can be left behind.
 ///

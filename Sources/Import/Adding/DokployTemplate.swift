@@ -1,6 +1,6 @@
-internal import Escaping
-internal import Estate
-internal import FoundationEssentials
+import Escaping
+import Estate
+import FoundationEssentials
 
 /// Fills in `${variable}` and helpers such as `${password:32}`. Any other stays as it is.
 struct DokployTemplate {

@@ -1,5 +1,5 @@
-internal import Estate
-internal import FoundationEssentials
+import Estate
+import FoundationEssentials
 
 /// Knows secrets by the names of their variables, and makes them.
 enum Passwords {

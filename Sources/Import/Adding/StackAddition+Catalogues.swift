@@ -1,5 +1,5 @@
-internal import Escaping
-internal import Estate
+import Escaping
+import Estate
 
 /// What Umbrel, Coolify and Dokploy do for the files of their catalogues. Each reader says whether the file is one of its own.
 extension StackAddition {

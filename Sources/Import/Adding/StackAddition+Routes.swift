@@ -1,4 +1,4 @@
-internal import Estate
+import Estate
 
 /// Finds the sites of a new stack and asks for their host names.
 extension StackAddition {

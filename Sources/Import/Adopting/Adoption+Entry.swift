@@ -1,4 +1,4 @@
-internal import Estate
+import Estate
 
 extension Adoption {
     /// The report on one application of the old server.

@@ -1,7 +1,7 @@
-internal import EngineTypes
-internal import Escaping
-internal import Estate
-internal import Planning
+import EngineTypes
+import Escaping
+import Estate
+import Planning
 
 extension Adoption {
     /// `MOVING.md`

@@ -1,6 +1,6 @@
-internal import Escaping
+import Escaping
 package import Estate
-internal import FoundationEssentials
+import FoundationEssentials
 
 /// Computes the files and secrets that an old server's applications add to an estate, without writing them.
 /// An application that cannot move is only reported.

@@ -1,7 +1,7 @@
-internal import EngineTypes
-internal import Escaping
-internal import Estate
-internal import FoundationEssentials
+import EngineTypes
+import Escaping
+import Estate
+import FoundationEssentials
 
 /// Turns containers into a stack. Their own Compose files are used if they still match the running containers.
 /// Otherwise, a Compose file is generated.

@@ -1,7 +1,7 @@
-internal import EngineTypes
-internal import Escaping
-internal import Estate
-internal import FoundationEssentials
+import EngineTypes
+import Escaping
+import Estate
+import FoundationEssentials
 
 /// Carries over the volumes, files, configs and secrets that an old service mounts.
 extension Application {

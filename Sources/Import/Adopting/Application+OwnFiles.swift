@@ -1,5 +1,5 @@
-internal import Escaping
-internal import Estate
+import Escaping
+import Estate
 
 /// An application keeps the Compose files that people wrote, with one file over them for images, volumes and ports.
 extension Application {

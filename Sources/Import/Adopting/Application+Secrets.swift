@@ -1,5 +1,5 @@
-internal import Escaping
-internal import Estate
+import Escaping
+import Estate
 
 extension KnownSecrets {
     /// The estate's secrets, and every password that was found on the old server.

@@ -1,5 +1,5 @@
-internal import Escaping
-internal import Estate
+import Escaping
+import Estate
 
 /// A site that the web server serves itself becomes an image with the old server's own Apache and PHP. Its files stay as they are, so they can go back.
 extension Application {

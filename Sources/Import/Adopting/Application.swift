@@ -1,5 +1,5 @@
-internal import Escaping
-internal import Estate
+import Escaping
+import Estate
 
 /// One application of an old server, on its way to a stack.
 struct Application {

@@ -1,4 +1,4 @@
-internal import Escaping
+import Escaping
 package import Estate
 
 /// What belongs to one application on an old server: `moving.json` beside its Compose file. See docs/moving-in.md.

@@ -1,5 +1,5 @@
-internal import Escaping
-internal import Estate
+import Escaping
+import Estate
 
 /// A converted service without the differences of notation, to tell whether a Compose file says the same as a running container.
 struct ServiceMeaning: Equatable {

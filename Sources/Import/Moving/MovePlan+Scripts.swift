@@ -1,6 +1,6 @@
 package import Estate
-internal import Planning
-internal import Systems
+import Planning
+import Systems
 
 extension MovePlan {
     /// A function of the script that reads an old server.

@@ -1,5 +1,5 @@
-internal import Escaping
-internal import Estate
+import Escaping
+import Estate
 
 /// A line of a crontab.
 struct CronLine: Equatable {

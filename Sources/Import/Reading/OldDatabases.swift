@@ -1,7 +1,7 @@
-internal import Crypto
-internal import Escaping
-internal import Estate
-internal import Planning
+import Crypto
+import Escaping
+import Estate
+import Planning
 
 /// The MariaDB or MySQL of an old server.
 package struct OldDatabases: Sendable {

@@ -1,6 +1,6 @@
-internal import EngineTypes
-internal import Estate
-internal import FoundationEssentials
+import EngineTypes
+import Estate
+import FoundationEssentials
 
 /// What was read on an old server. It holds passwords, and is never written down.
 package struct OldServer: Sendable {

@@ -1,6 +1,6 @@
-internal import EngineTypes
-internal import Escaping
-internal import Estate
+import EngineTypes
+import Escaping
+import Estate
 
 /// Translates the output of `docker inspect` into Compose keys. The keys are written in the order in which they are set.
 extension OldService {

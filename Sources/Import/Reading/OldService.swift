@@ -1,6 +1,6 @@
-internal import EngineTypes
-internal import Escaping
-internal import Estate
+import EngineTypes
+import Escaping
+import Estate
 
 /// A container or Swarm service of an old server, described by the Compose keys in which it differs from its image.
 struct OldService {

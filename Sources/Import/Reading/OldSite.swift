@@ -1,5 +1,5 @@
-internal import Escaping
-internal import Estate
+import Escaping
+import Estate
 
 /// A virtual host of Apache, or a server of nginx.
 struct OldSite: Equatable {

@@ -1,5 +1,5 @@
-internal import EngineTypes
-internal import Systems
+import EngineTypes
+import Systems
 
 /// When the estate may change itself, by an update or for balance.
 extension EstateStatus {

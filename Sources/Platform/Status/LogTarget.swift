@@ -1,5 +1,5 @@
-internal import Escaping
-internal import Planning
+import Escaping
+import Planning
 package import Systems
 
 /// One log that an agent has, and whose lines of it are wanted.

@@ -1,4 +1,4 @@
-internal import Estate
+import Estate
 package import FoundationEssentials
 
 /// A moment to the nanosecond, as lines of logs have it. A `Date` is too coarse to tell two of them apart.

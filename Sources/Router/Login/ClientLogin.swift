@@ -1,5 +1,5 @@
-internal import NIOCore
-internal import RouterProtocol
+import NIOCore
+import RouterProtocol
 
 /// The router's side of a client's login: verifies who it is. Pure: packets in, actions out.
 struct ClientLogin: Sendable {

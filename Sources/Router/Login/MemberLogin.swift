@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// The router's login to a member. Pure: packets in, actions out.
 struct MemberLogin: Sendable {

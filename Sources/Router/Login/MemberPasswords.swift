@@ -1,4 +1,4 @@
-internal import RouterProtocol
+import RouterProtocol
 
 /// Remembers which of a user's passwords to try on each member. Members get a new password later than the routers do.
 struct MemberPasswords {

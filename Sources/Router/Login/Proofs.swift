@@ -1,4 +1,4 @@
-internal import Crypto
+import Crypto
 
 /// How a password is proven without being sent, by the methods a proxy that knows the password can take part in.
 /// `client_ed25519` is not among them. Its key is half of the SHA-512 of a password of any length, and swift-crypto takes seeds of 32 bytes

@@ -1,5 +1,5 @@
-internal import NIOCore
-internal import Synchronization
+import NIOCore
+import Synchronization
 
 /// Ends a pause early; rung while nobody pauses, it ends the next one.
 final class Bell: Sendable {

@@ -1,8 +1,8 @@
-internal import Escaping
-internal import NIOCore
-internal import NIOPosix
-internal import NIOSSL
-internal import SystemPackage
+import Escaping
+import NIOCore
+import NIOPosix
+import NIOSSL
+import SystemPackage
 
 /// Why a connection failed, in words that people know and a search finds; never a library's.
 enum FailureWords {

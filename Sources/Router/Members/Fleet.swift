@@ -1,6 +1,6 @@
-internal import NIOCore
-internal import RouterProtocol
-internal import Synchronization
+import NIOCore
+import RouterProtocol
+import Synchronization
 
 /// The members as all event loops see them. The watchers write it; each loop gets its copy.
 final class Fleet: Sendable {

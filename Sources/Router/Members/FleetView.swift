@@ -1,4 +1,4 @@
-internal import RouterProtocol
+import RouterProtocol
 
 /// What a router knows of all members at one moment; each event loop has its copy.
 struct FleetView: Sendable, Equatable {

@@ -1,5 +1,5 @@
-internal import Logging
-internal import RouterProtocol
+import Logging
+import RouterProtocol
 
 /// Measures how long `wsrep_sync_wait` takes on one member, so that sessions do not each find out by waiting.
 ///

@@ -1,5 +1,5 @@
-internal import NIOCore
-internal import NIOPosix
+import NIOCore
+import NIOPosix
 
 /// The MariaDB of this host, asked by its root on its Unix socket.
 package enum LocalServer {

@@ -1,8 +1,8 @@
-internal import Logging
-internal import NIOCore
-internal import NIOSSL
-internal import RouterProtocol
-internal import ServiceLifecycle
+import Logging
+import NIOCore
+import NIOSSL
+import RouterProtocol
+import ServiceLifecycle
 
 /// Watches the members there are, and those that come while the router runs.
 struct MembersWatch: Service {

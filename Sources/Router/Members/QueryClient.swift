@@ -1,7 +1,7 @@
-internal import NIOCore
-internal import NIOPosix
-internal import NIOSSL
-internal import RouterProtocol
+import NIOCore
+import NIOPosix
+import NIOSSL
+import RouterProtocol
 
 /// A connection of the router's own to one member, for a few small questions; not for the sessions' statements.
 final class QueryClient: ChannelInboundHandler {

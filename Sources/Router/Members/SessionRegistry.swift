@@ -1,5 +1,5 @@
-internal import RouterProtocol
-internal import Synchronization
+import RouterProtocol
+import Synchronization
 
 /// The sessions of all event loops: their numbers, and how many each user has.
 final class SessionRegistry: Sendable {

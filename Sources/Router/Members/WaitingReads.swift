@@ -1,4 +1,4 @@
-internal import Synchronization
+import Synchronization
 
 /// Reads that wait until ``CommitPositions`` shows that a lagging member has all acknowledged writes. All event loops share it.
 final class WaitingReads: Sendable {

@@ -1,4 +1,4 @@
-internal import RouterProtocol
+import RouterProtocol
 
 /// Which member takes the writes: who is told so, else who was it, else the first that can. Pure.
 ///

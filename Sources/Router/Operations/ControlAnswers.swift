@@ -1,6 +1,6 @@
-internal import FoundationEssentials
-internal import NIOCore
-internal import RouterProtocol
+import FoundationEssentials
+import NIOCore
+import RouterProtocol
 
 /// What the router says of itself on its control socket.
 struct ControlAnswers: Sendable {

@@ -1,10 +1,10 @@
-internal import Glibc
-internal import Logging
-internal import NIOCore
-internal import NIOHTTP1
-internal import NIOPosix
-internal import RouterProtocol
-internal import ServiceLifecycle
+import Glibc
+import Logging
+import NIOCore
+import NIOHTTP1
+import NIOPosix
+import RouterProtocol
+import ServiceLifecycle
 
 /// HTTP on a Unix socket, for the agent, `trivet db` and whoever collects metrics.
 struct ControlSocket: Service {

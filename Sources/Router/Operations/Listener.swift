@@ -1,11 +1,11 @@
-internal import FoundationEssentials
-internal import Glibc
-internal import Logging
-internal import NIOCore
-internal import NIOPosix
-internal import RouterProtocol
-internal import ServiceLifecycle
-internal import Systemd
+import FoundationEssentials
+import Glibc
+import Logging
+import NIOCore
+import NIOPosix
+import RouterProtocol
+import ServiceLifecycle
+import Systemd
 
 /// Where clients come in.
 struct Listener: Service {

@@ -1,5 +1,5 @@
-internal import Escaping
-internal import RouterProtocol
+import Escaping
+import RouterProtocol
 
 /// The router's numbers in Prometheus' text format. Pure.
 struct MetricsPage {

@@ -1,8 +1,8 @@
-internal import Logging
-internal import NIOCore
-internal import RouterProtocol
-internal import ServiceLifecycle
-internal import UnixSignals
+import Logging
+import NIOCore
+import RouterProtocol
+import ServiceLifecycle
+import UnixSignals
 
 /// Reads the settings again on SIGHUP. What is not valid changes nothing.
 struct Reloader: Service {

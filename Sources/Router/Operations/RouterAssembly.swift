@@ -1,9 +1,9 @@
-internal import Logging
-internal import NIOCore
-internal import NIOPosix
-internal import RouterProtocol
-internal import ServiceLifecycle
-internal import UnixSignals
+import Logging
+import NIOCore
+import NIOPosix
+import RouterProtocol
+import ServiceLifecycle
+import UnixSignals
 
 /// All parts of a router, put together in the order in which they depend on each other.
 struct RouterAssembly {

@@ -1,4 +1,4 @@
-internal import RouterProtocol
+import RouterProtocol
 
 extension RouterReport {
     init(_ view: FleetView) {

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// The rows of one event loop's marks, and what their tables need now and then. Pure.
 struct MarkRows {

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// Which writes a member is known to have. Pure.
 ///

@@ -1,4 +1,4 @@
-internal import RouterProtocol
+import RouterProtocol
 
 /// Which of a session's connections a statement goes to.
 enum Route: Sendable, Equatable {

@@ -1,5 +1,5 @@
-internal import Escaping
-internal import RouterProtocol
+import Escaping
+import RouterProtocol
 
 /// All that must be made again for a session to go on at another member, as far as it can be.
 struct SessionState: Sendable, Equatable {

@@ -1,5 +1,5 @@
-internal import Logging
-internal import NIOCore
+import Logging
+import NIOCore
 
 /// A member's answers: each packet that means something is shown to the owner, all else passes.
 extension BackendConnection {

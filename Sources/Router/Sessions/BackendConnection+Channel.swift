@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// What the channel tells.
 extension BackendConnection {

@@ -1,5 +1,5 @@
-internal import NIOCore
-internal import NIOSSL
+import NIOCore
+import NIOSSL
 
 extension BackendConnection {
     func processLogin() -> Bool {

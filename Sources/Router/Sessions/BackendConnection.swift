@@ -1,6 +1,6 @@
-internal import Logging
-internal import NIOCore
-internal import NIOSSL
+import Logging
+import NIOCore
+import NIOSSL
 
 /// One connection to a member, on the event loop of the session that uses it.
 final class BackendConnection: ChannelDuplexHandler {

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// The user of a connection to a member.
 protocol BackendOwner: AnyObject {

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// Connections to members that no session uses, put back to what new ones are.
 final class BackendPool: BackendOwner {

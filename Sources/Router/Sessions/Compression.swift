@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// Stands between a client's socket and its session once they agreed to compress. Members are spoken to uncompressed.
 ///

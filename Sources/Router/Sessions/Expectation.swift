@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// An answer that a member owes, in the order of what it was asked.
 struct Expectation {

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// What a client asked and has not been answered yet; a session has one at a time.
 final class Job {

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// A write of a user with `exactly_once`, on its way to be certain.
 /// See docs/design/database.md, "Writes in flight when a member is lost".

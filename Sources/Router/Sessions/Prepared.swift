@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// A prepared statement of a client, known by the number the router gave it.
 struct Prepared {

@@ -1,8 +1,8 @@
-internal import Logging
-internal import NIOCore
-internal import NIOPosix
-internal import NIOSSL
-internal import RouterProtocol
+import Logging
+import NIOCore
+import NIOPosix
+import NIOSSL
+import RouterProtocol
 
 /// All that runs on one event loop: its sessions, its connections to members, its view of them, its counts.
 ///

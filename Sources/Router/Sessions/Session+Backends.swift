@@ -1,5 +1,5 @@
-internal import NIOCore
-internal import RouterProtocol
+import NIOCore
+import RouterProtocol
 
 /// Which connection a statement goes to, and connections coming and going.
 extension Session {

@@ -1,5 +1,5 @@
-internal import NIOCore
-internal import RouterProtocol
+import NIOCore
+import RouterProtocol
 
 /// Makes a statement see earlier writes where the member's own `wsrep_sync_wait` cannot be used: on a connection that was reset, after
 /// a change of the writer, and on a member that lags.

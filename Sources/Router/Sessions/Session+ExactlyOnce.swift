@@ -1,6 +1,6 @@
-internal import Logging
-internal import NIOCore
-internal import RouterProtocol
+import Logging
+import NIOCore
+import RouterProtocol
 
 /// Writes of users with `exactly_once` on their way: each takes a mark along.
 extension Session {

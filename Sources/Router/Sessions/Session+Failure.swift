@@ -1,5 +1,5 @@
-internal import NIOCore
-internal import RouterProtocol
+import NIOCore
+import RouterProtocol
 
 /// What becomes of a session when a member is lost.
 extension Session {

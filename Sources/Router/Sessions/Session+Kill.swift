@@ -1,5 +1,5 @@
-internal import NIOCore
-internal import RouterProtocol
+import NIOCore
+import RouterProtocol
 
 extension Session {
     /// `KILL` of a session of this router, by the number its client was given; whether it was one.

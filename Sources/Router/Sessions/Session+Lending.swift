@@ -1,5 +1,5 @@
-internal import NIOCore
-internal import RouterProtocol
+import NIOCore
+import RouterProtocol
 
 /// Sessions that have nothing to do lend their connections to those that have, when there are as many as may be.
 extension RouterWorker {

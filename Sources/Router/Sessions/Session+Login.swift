@@ -1,6 +1,6 @@
-internal import NIOCore
-internal import NIOSSL
-internal import RouterProtocol
+import NIOCore
+import NIOSSL
+import RouterProtocol
 
 extension Session {
     func obey(_ action: ClientLogin.Action) {

@@ -1,5 +1,5 @@
-internal import NIOCore
-internal import RouterProtocol
+import NIOCore
+import RouterProtocol
 
 extension Session {
     /// A request is there, whole or, when it is long, its beginning.

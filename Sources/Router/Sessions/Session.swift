@@ -1,6 +1,6 @@
-internal import NIOCore
-internal import NIOSSL
-internal import RouterProtocol
+import NIOCore
+import NIOSSL
+import RouterProtocol
 
 /// One client and its connections to members, all on one event loop.
 ///

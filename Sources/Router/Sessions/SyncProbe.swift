@@ -1,5 +1,5 @@
-internal import NIOCore
-internal import RouterProtocol
+import NIOCore
+import RouterProtocol
 
 /// Asks one member when it has everything that was written: a read that waits for the cluster's order, and shows nothing.
 ///

@@ -1,4 +1,4 @@
-internal import Synchronization
+import Synchronization
 
 /// The settings in force, for those that run on no event loop of a worker.
 final class CurrentSettings: Sendable {

@@ -1,6 +1,6 @@
-internal import Crypto
-internal import NIOSSL
-internal import RouterProtocol
+import Crypto
+import NIOSSL
+import RouterProtocol
 
 /// The settings as sessions use them.
 struct Rules: Sendable {

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// Reads a statement once and says what it is. What it does not understand goes to the writer. Pure.
 struct Classifier {

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// A statement without its values: what the slow log and lists show, so that no user's data leaves through them.
 enum Digest {

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// Cuts a statement into tokens, as the server would, without an allocation. Total: any bytes give tokens.
 struct Lexer {

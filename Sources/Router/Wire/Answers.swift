@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// What a server answers when something went well.
 struct OKAnswer: Sendable, Equatable {

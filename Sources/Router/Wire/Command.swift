@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// The first byte of what a client asks.
 enum Command: UInt8, Sendable, CaseIterable {

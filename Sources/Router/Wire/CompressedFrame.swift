@@ -1,5 +1,5 @@
-internal import CZlib
-internal import NIOCore
+import CZlib
+import NIOCore
 
 /// How packets travel once both sides agreed to compress: any piece of their stream in a frame of its own, behind three
 /// bytes of length, one of sequence and three of the length unpacked, which is 0 when the piece was not packed.

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// Reads the fields of one packet's payload. Whatever the bytes are, it gives a value or nil.
 struct Fields {

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// The first packet of a connection, from the server.
 struct Greeting: Sendable, Equatable {

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// A client's first packet: who it is, and what it speaks. Without a user it only asks for TLS.
 struct LoginRequest: Sendable, Equatable {

@@ -1,5 +1,5 @@
-internal import Glibc
-internal import NIOCore
+import Glibc
+import NIOCore
 
 /// Bytes on their way to a socket: straight to it while the channel has none waiting, and else through the channel.
 struct Outlet {

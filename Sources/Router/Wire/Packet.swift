@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// How bytes are cut into packets: three bytes of length, one of sequence, the payload. A payload of the greatest length is
 /// continued by the next packet.

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// Follows the answer to one command through the bytes of a member and finds where it ends, without holding rows.
 ///

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// What a statement changed of its session, as the server tells in its answer.
 enum SessionChange: Sendable, Equatable {

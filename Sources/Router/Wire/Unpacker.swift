@@ -1,5 +1,5 @@
-internal import CZlib
-internal import NIOCore
+import CZlib
+import NIOCore
 
 /// Unpacks the frames that a client sends, piece by piece, so that no frame is ever held whole. Whatever the bytes are, it
 /// gives a step.

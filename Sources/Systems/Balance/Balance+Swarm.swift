@@ -1,5 +1,5 @@
 package import EngineTypes
-internal import Estate
+import Estate
 
 extension Balance.Service {
     /// - Parameters:

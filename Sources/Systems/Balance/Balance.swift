@@ -1,4 +1,4 @@
-internal import Estate
+import Estate
 
 /// Decides which tasks should move so that no host is overloaded. See docs/design/updates.md, "Balance".
 package struct Balance: Sendable {

@@ -1,4 +1,4 @@
-internal import EngineTypes
+import EngineTypes
 
 /// The routes that keep strangers from private things. They come before anything that is passed on to another host, because that
 /// host would see a request from inside the estate.

@@ -1,5 +1,5 @@
-internal import EngineTypes
-internal import FoundationEssentials
+import EngineTypes
+import FoundationEssentials
 
 /// The whole configuration of a host's Caddy, made of the routing table and the certificates.
 ///

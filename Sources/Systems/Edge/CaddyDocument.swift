@@ -1,4 +1,4 @@
-internal import EngineTypes
+import EngineTypes
 
 /// The parts of Caddy's configuration that Trivet writes, in Caddy's own words.
 extension CaddyConfiguration {

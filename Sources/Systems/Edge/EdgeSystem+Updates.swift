@@ -1,4 +1,4 @@
-internal import Planning
+import Planning
 
 /// What the edge does for updates.
 extension EdgeSystem {

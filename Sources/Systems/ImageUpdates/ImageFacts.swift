@@ -1,6 +1,6 @@
 package import EngineTypes
-internal import Escaping
-internal import Estate
+import Escaping
+import Estate
 
 /// What an image says of its version and its source. Its maker wrote it, so it is short and plain.
 package struct ImageFacts: Sendable, Equatable, Codable {

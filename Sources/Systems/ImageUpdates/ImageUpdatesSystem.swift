@@ -1,5 +1,5 @@
 package import Estate
-internal import FoundationEssentials
+import FoundationEssentials
 package import Planning
 
 /// New images. Every agent knows the rules, and the one beside the Swarm's leader follows them.

@@ -1,5 +1,5 @@
 package import EngineTypes
-internal import Estate
+import Estate
 
 /// How long a registry that failed is left alone. Pure; times are since any fixed moment.
 package struct RegistryPause: Sendable, Equatable {

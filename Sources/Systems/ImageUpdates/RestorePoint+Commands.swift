@@ -1,5 +1,5 @@
-internal import Escaping
-internal import Estate
+import Escaping
+import Estate
 package import FoundationEssentials
 package import Planning
 

@@ -1,6 +1,6 @@
-internal import EngineTypes
-internal import Escaping
-internal import Estate
+import EngineTypes
+import Escaping
+import Estate
 package import FoundationEssentials
 
 /// Which unit is updated next, and why the others wait. Pure.

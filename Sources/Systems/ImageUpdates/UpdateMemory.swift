@@ -1,4 +1,4 @@
-internal import Estate
+import Estate
 package import FoundationEssentials
 
 /// All that is known of updates. The Swarm keeps it, so it outlives any host. Its dictionaries have a unit's name as their key.

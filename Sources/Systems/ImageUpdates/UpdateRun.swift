@@ -1,5 +1,5 @@
 package import EngineTypes
-internal import Estate
+import Estate
 package import FoundationEssentials
 
 /// One update of one unit. The next step depends only on this value and Swarm's state, so any leader can continue it.

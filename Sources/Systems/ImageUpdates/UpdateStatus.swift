@@ -1,4 +1,4 @@
-internal import EngineTypes
+import EngineTypes
 package import Estate
 package import FoundationEssentials
 

@@ -1,4 +1,4 @@
-internal import Estate
+import Estate
 package import Planning
 
 /// Keeps the kernel's CephFS client from acknowledging a write that Ceph has refused.

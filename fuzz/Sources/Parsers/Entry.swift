@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// What libFuzzer calls: the first byte says which parser gets the rest.
 @_cdecl("LLVMFuzzerTestOneInput")

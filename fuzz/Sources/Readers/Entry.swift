@@ -1,6 +1,6 @@
-internal import Escaping
-internal import Estate
-internal import FoundationEssentials
+import Escaping
+import Estate
+import FoundationEssentials
 
 /// Called by libFuzzer. The first letter chooses the reader, and each line `== NAME` starts a file.
 @_cdecl("LLVMFuzzerTestOneInput")

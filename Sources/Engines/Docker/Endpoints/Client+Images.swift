@@ -1,5 +1,5 @@
-internal import Escaping
-internal import FoundationEssentials
+import Escaping
+import FoundationEssentials
 
 extension Docker.Client {
     /// `GET /images/json`

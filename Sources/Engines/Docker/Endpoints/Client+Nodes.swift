@@ -1,4 +1,4 @@
-internal import FoundationEssentials
+import FoundationEssentials
 
 extension Docker.Client {
     /// - Parameter value: nil removes the label.
