@@ -9,7 +9,7 @@ package struct WriterAssignment: Sendable, Equatable, Codable {
     }
 }
 
-/// What a router says about the writer: the answer to `GET /v1/writer` on its control socket (docs/router.md).
+/// What a router says about the writer: the answer to `GET /v1/writer` on its control socket (docs/reference/router.md).
 package struct RouterReport: Sendable, Equatable {
     package struct Member: Sendable, Equatable, Codable {
         package var name: String

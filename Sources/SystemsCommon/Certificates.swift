@@ -2,7 +2,7 @@ package import Estate
 package import Planning
 
 /// A certificate that a system wants on a host. Its subject is the system's name, `CN=agent`, and says what it may do.
-/// See docs/design/security.md, "Certificates".
+/// See docs/internals/security.md, "Certificates".
 package struct CertificateRequest: Sendable {
     /// DNS names.
     package var names: [String]

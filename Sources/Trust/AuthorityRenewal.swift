@@ -1,7 +1,7 @@
 /// How far an estate's authority is replaced by the next one. Pure: what there is goes in, the next step comes out.
 ///
 /// Between two steps all hosts are brought to what the estate says, so that each certificate is trusted wherever it is shown.
-/// See docs/design/security.md, "Replacing the authority".
+/// See docs/internals/security.md, "Replacing the authority".
 package struct AuthorityRenewal: Sendable, Equatable {
     /// The next authority is trusted besides the old one.
     package var isBegun: Bool

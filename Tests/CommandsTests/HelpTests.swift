@@ -120,11 +120,11 @@ import Testing
     }
 
     @Test func `each command that prints JSON stands in the manual's table of what it prints`() throws {
-        let manual = try String(contentsOfFile: "\(Self.project)/docs/commands.md", encoding: .utf8)
+        let manual = try String(contentsOfFile: "\(Self.project)/docs/reference/scripting.md", encoding: .utf8)
         let table = manual.split(separator: "\n## JSON").last ?? ""
         let entries = try CommandCatalogue(TrivetCommand._dumpHelp()).entries.filter { $0.hasSuffix(" --format") }
         let missing = entries.map { $0.dropLast(" --format".count) }.filter { !table.contains("| `\($0)`") }
-        #expect(missing.isEmpty, "add a row to the table below `## JSON` in docs/commands.md")
+        #expect(missing.isEmpty, "add a row to the table below `## JSON` in docs/reference/scripting.md")
     }
 
     /// The words behind each `trivet` of a shell's line, up to a pipe, a redirection or what it means.

@@ -55,7 +55,7 @@ extension EndToEnd.Growing {
         try await Labs.down(Labs.four)
     }
 
-    /// Step by step as docs/estate.md has it.
+    /// Step by step as docs/reference/estate-file.md has it.
     @Test func `an estate that began on one server goes on with three, its databases and volumes with it`() async throws
     {
         let lab = try await Labs.up(Labs.four, "--hosts", "3")

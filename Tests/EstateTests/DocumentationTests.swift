@@ -5,7 +5,7 @@ import Testing
     /// Each block that begins with ```` ```yaml estate ````.
     static let examples: [String] = {
         let root = Golden.directory.split(separator: "/").dropLast(3).joined(separator: "/")
-        let text = Golden.text(at: "/\(root)/docs/estate.md") ?? ""
+        let text = Golden.text(at: "/\(root)/docs/reference/estate-file.md") ?? ""
         return text.split(separator: "```yaml estate\n").dropFirst().map { part in
             String(part[..<(part.firstRange(of: "\n```")?.lowerBound ?? part.endIndex)])
         }
@@ -15,7 +15,7 @@ import Testing
 
     @Test(arguments: examples)
     func `shows estates without faults`(example: String) {
-        #expect(EstateReader.read(example, file: "docs/estate.md").faults == [])
+        #expect(EstateReader.read(example, file: "docs/reference/estate-file.md").faults == [])
     }
 
     @Test(arguments: ["weather", "one-host"])
@@ -75,7 +75,7 @@ struct ServiceKeyRow: Sendable, CustomTestStringConvertible {
 
     static let all: [ServiceKeyRow] = {
         let root = Golden.directory.split(separator: "/").dropLast(3).joined(separator: "/")
-        let lines = (Golden.text(at: "/\(root)/docs/estate.md") ?? "").split(separator: "\n")
+        let lines = (Golden.text(at: "/\(root)/docs/reference/estate-file.md") ?? "").split(separator: "\n")
         return ["kept", "ignored with a note", "refused"].compactMap { name in
             guard let line = lines.first(where: { $0.hasPrefix("| \(name) |") }) else { return nil }
             let own = line.split(separator: ";").first ?? line

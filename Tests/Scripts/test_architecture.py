@@ -1,4 +1,4 @@
-"""Compares docs/architecture.md with the imports of the sources."""
+"""Compares docs/internals/architecture.md with the imports of the sources."""
 
 import re
 import unittest
@@ -29,7 +29,7 @@ def arrows():
 
 
 class Architecture(unittest.TestCase):
-    page = (PROJECT / "docs/architecture.md").read_text()
+    page = (PROJECT / "docs/internals/architecture.md").read_text()
 
     def test_the_diagram_shows_the_imports_of_the_modules(self):
         self.assertCountEqual(re.findall(r"\w+ --> .*", self.page), arrows())

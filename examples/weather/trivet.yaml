@@ -1,4 +1,4 @@
-# Three servers that watch the weather. Every key is described in docs/estate.md.
+# Three servers that watch the weather. Every key is described in docs/reference/estate-file.md.
 estate: weather-watch
 
 hosts:                          # at least three, with disks: files with three copies
@@ -15,15 +15,15 @@ storage:
   engine: ceph                  # three copies of every file, on the hosts' disks
   keep_removed: 7d              # so long a removed volume can be brought back
 
-edge: { acme: { email: ops@weather.example } }   # certificates for the routes; or a tunnel: docs/way-in.md
-console: { name: console.weather.example }       # for the phone, by passkeys: docs/console.md
+edge: { acme: { email: ops@weather.example } }   # certificates for the routes; or a tunnel: docs/guides/https.md
+console: { name: console.weather.example }       # for the phone, by passkeys: docs/guides/console.md
 
 database:
   engine: galera                # the same databases on all three hosts; any one can fail
   databases:
     blog: { password: !secret blog-db, exactly_once: true }  # no write of it is in doubt when a host dies
 
-watch:                          # besides the alerts that every estate has: docs/monitoring.md
+watch:                          # besides the alerts that every estate has: docs/guides/alerts.md
   - { name: readings, fresh: { volume: site/readings, path: readings }, within: 10m }
 
 stacks:

@@ -6,7 +6,7 @@ import NIOCore
 import RouterProtocol
 import Systems
 
-/// This host's router, by its control socket (docs/router.md).
+/// This host's router, by its control socket (docs/reference/router.md).
 struct RouterClient: Sendable {
     struct Failure: Error, CustomStringConvertible {
         var description: String

@@ -8,7 +8,7 @@ import ServiceLifecycle
 import Systems
 
 /// Keeps every host in the networks of the estate's services, so that none has to join one when it takes over a task. Docker keeps a
-/// host in a network only while a container there uses it. See docs/design/failover.md.
+/// host in a network only while a container there uses it. See docs/internals/failover.md.
 struct AnchorKeeper: Service {
     let context: AgentContext
 

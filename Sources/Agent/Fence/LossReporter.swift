@@ -10,7 +10,7 @@ import Systems
 ///
 /// When that was wrong everything heals by itself: an OSD that is called down and lives is up again within two seconds,
 /// a metadata server becomes a standby, and ``MountCare`` on that host remounts the files.
-/// See docs/design/files.md, "When an OSD is lost".
+/// See docs/internals/files.md, "When an OSD is lost".
 struct LossReporter: Service {
     let settings: AgentSettings
     let ceph: Ceph.Client

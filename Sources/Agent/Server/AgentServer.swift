@@ -15,7 +15,7 @@ struct AgentServer: Sendable {
     let metrics: Metrics
     let parts: [any AgentPart]
 
-    /// - Parameter isForPeers: over the network nothing changes a host but what agents tell each other, and that is little: docs/design/security.md,
+    /// - Parameter isForPeers: over the network nothing changes a host but what agents tell each other, and that is little: docs/internals/security.md,
     ///   "What a stolen host certificate can do", lists it. All other orders arrive on the socket, which root alone may open.
     func router(isForPeers: Bool) -> Router<BasicRequestContext> {
         let router = Router()

@@ -18,7 +18,7 @@ struct MoveCommand: AsyncParsableCommand {
             Copies while it runs, shows how long the rest will take, and asks. Then it stops the application, copies and compares the rest,
             starts it here, and has the old web server forward. What fails before that is undone. The cut-over goes on if you stop waiting.
 
-            Moving is experimental, and can make a protected directory public. Follow the checklists in docs/moving-in.md.
+            Moving is experimental, and can make a protected directory public. Follow the checklists in docs/guides/migrate-server.md.
 
             EXAMPLES
               trivet move forum

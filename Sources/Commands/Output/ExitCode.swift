@@ -3,7 +3,7 @@ import Estate
 import Planning
 import Workspace
 
-/// The one table from errors to exit codes; `docs/commands.md` shows it.
+/// The one table from errors to exit codes; `docs/reference/scripting.md` shows it.
 enum ExitCode: Int32 {
     case done = 0
     case failed = 1

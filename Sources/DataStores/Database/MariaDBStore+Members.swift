@@ -10,7 +10,7 @@ extension MariaDBStore {
             throw Failure(
                 .invalid,
                 "the estate has no databases",
-                next: "write `database:` in the estate file, see docs/estate.md"
+                next: "write `database:` in the estate file, see docs/reference/estate-file.md"
             )
         }
         return spec

@@ -1,4 +1,4 @@
-/// Services that end. See docs/design/swarm.md, "Jobs".
+/// Services that end. See docs/internals/swarm.md, "Jobs".
 extension ServiceConversion {
     package var isJob: Bool { deploy["mode"]?.text?.hasSuffix("-job") ?? false }
 

@@ -1,4 +1,4 @@
-/// Keeps the tasks that share an exclusive volume on one host. See docs/design/files.md, "Services that share a volume".
+/// Keeps the tasks that share an exclusive volume on one host. See docs/internals/files.md, "Services that share a volume".
 extension StackConversion {
     func groupServices(_ services: [ServiceConversion]) {
         guard estate.hosts.count > 1 else { return }

@@ -37,7 +37,7 @@ extension Semantics {
         let names = closed.count == 1 ? "`\(first.key)`" : "`\(first.key)` and \(closed.count - 1) more"
         let line = root["edge"] == nil ? "`edge: acme`" : "`acme: {}` below `edge:`"
         first.name.note(
-            "only the estate's hosts and containers can open \(names): write \(line) to let visitors in by HTTPS, or see docs/way-in.md",
+            "only the estate's hosts and containers can open \(names): write \(line) to let visitors in by HTTPS, or see docs/guides/https.md",
             keepsVisitorsOut: true
         )
     }
@@ -50,7 +50,7 @@ extension Semantics {
         } else if edge.acme == nil, !edge.internalNames.contains(name), edge.cloudflare?.zone(of: name) == nil {
             cursor.fault(
                 "people log in over HTTPS alone, which `\(name)` does not have",
-                "write `edge: { internal: [\(name)] }`, or see docs/way-in.md for certificates that all browsers trust"
+                "write `edge: { internal: [\(name)] }`, or see docs/guides/https.md for certificates that all browsers trust"
             )
         }
     }

@@ -1,4 +1,4 @@
-/// How much Trivet reads for one stack, or for the estate file. A test compares these with the table in docs/estate.md.
+/// How much Trivet reads for one stack, or for the estate file. A test compares these with the table in docs/reference/estate-file.md.
 package enum Limit: Sendable, CaseIterable {
     case fileBytes, yamlBytes, depth, keyBytes, keys, values, bytes, attachedBytes, composeFiles, paths, pathBytes,
         services, jobs, ports, faults,

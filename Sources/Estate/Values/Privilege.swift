@@ -1,4 +1,4 @@
-/// Something by which a service reaches beyond its own stack. See docs/estate.md, "Privileges".
+/// Something by which a service reaches beyond its own stack. See docs/reference/estate-file.md, "Privileges".
 package struct Privilege: Sendable, Hashable, Codable {
     package enum Kind: String, Sendable, Codable {
         case dockerSocket, hostPath, capability, hostNetwork, volumeDriver, logDriver

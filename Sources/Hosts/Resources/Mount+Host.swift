@@ -82,7 +82,7 @@ extension Mount: OverviewedResource {
                 .refused,
                 "\(path) is not empty: \(strangers.prefix(5).joined(separator: ", "))",
                 next:
-                    "move it elsewhere (`chattr -i \(path)` first, if it refuses), then run `trivet apply` again; volumes of the time before Ceph: \"From one server to three\" in docs/estate.md"
+                    "move it elsewhere (`chattr -i \(path)` first, if it refuses), then run `trivet apply` again; volumes of the time before Ceph: \"From one server to three\" in docs/reference/estate-file.md"
             )
         }
         try HostFile.makeDirectory(path)

@@ -4,7 +4,7 @@ import FoundationEssentials
 import Planning
 
 /// The digests that the plan has found for tags are written into what is deployed.
-/// See docs/design/swarm.md, "Stacks and images".
+/// See docs/internals/swarm.md, "Stacks and images".
 extension Stack {
     /// The digests that updates of this stack have refused.
     func refused() async throws -> [String] {

@@ -4,7 +4,7 @@ package import Planning
 import Timeouts
 
 /// How a host is reached: OpenSSH with the operator's own keys, agent and jump hosts, host keys pinned beside the estate.
-/// See docs/design/apply.md, "SSH connections and timeouts".
+/// See docs/internals/apply.md, "SSH connections and timeouts".
 package struct Connector: Sendable {
     /// The directory of the estate file.
     package var directory: String

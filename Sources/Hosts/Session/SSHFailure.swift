@@ -54,7 +54,7 @@ package enum SSHFailure {
         guard let admin else { return "that no firewall is in the way" }
         let places = admin.isEmpty ? "no outside address" : "\(admin.joined(separator: ", ")) alone"
         return
-            "that your address is still one that the firewall lets in: \(places), by `network.admin`. If not, see \"Locked out\" in docs/errors.md"
+            "that your address is still one that the firewall lets in: \(places), by `network.admin`. If not, see \"Locked out\" in docs/troubleshooting/index.md"
     }
 
     /// OpenSSH's name for the peer of a jump host or a proxy command.

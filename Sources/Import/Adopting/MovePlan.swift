@@ -1,7 +1,7 @@
 import Escaping
 package import Estate
 
-/// What belongs to one application on an old server: `moving.json` beside its Compose file. See docs/moving-in.md.
+/// What belongs to one application on an old server: `moving.json` beside its Compose file. See docs/guides/migrate-server.md.
 package struct MovePlan: Sendable, Equatable, Codable {
     package struct Folder: Sendable, Equatable, Codable {
         package var path: String

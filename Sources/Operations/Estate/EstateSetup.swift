@@ -76,7 +76,7 @@ package struct EstateSetup {
     static func template(name: String) -> String {
         """
         # What your servers are to be. `trivet check` finds its faults, `trivet plan` shows what would change,
-        # `trivet apply` does it. Every key: docs/estate.md
+        # `trivet apply` does it. Every key: docs/reference/estate-file.md
         estate: \(name)
 
         hosts:

@@ -60,7 +60,7 @@ package struct HostInstaller: Workflow {
                 .invalid,
                 "it needs the rescue system's login as its `ssh`, and for a VLAN an `address` within `network.private`",
                 host: name,
-                next: "see docs/servers.md"
+                next: "see docs/guides/provision-servers.md"
             )
         }
         try await NewMachine(context: context, name: name, fingerprint: fingerprint).trust(host)

@@ -3,7 +3,7 @@ import Planning
 import Systems
 
 /// Refuses to follow a database with sequences where that would stop all of the estate's databases.
-/// See docs/design/database.md, "Following a database with sequences".
+/// See docs/internals/database.md, "Following a database with sequences".
 struct FollowedSequences {
     /// The versions of MariaDB that are known to apply a followed sequence correctly. 10.11.18 and 11.8.10 do not.
     static let safeVersions = ["10.11.19", "11.8.9"]

@@ -4,7 +4,7 @@ enum MoveWarnings {
         Moving in is experimental. It can make a protected directory public, and it can report success for a broken site.
         Before you go on, compare the new stack with the old web server's configuration. Access rules and aliases
         outside the site's own block are not copied. Check that the stack has a route, and read its jobs.
-        The full checklist is in docs/moving-in.md.
+        The full checklist is in docs/guides/migrate-server.md.
         """
 
     static let afterCutOver = """

@@ -17,7 +17,7 @@ package struct AlertsClient: Workflow {
             throw Failure(
                 .invalid,
                 "the estate has no host, alert or watch called `\(what)`",
-                next: "docs/monitoring.md lists the alerts; `trivet alerts list --format json` names those that fire"
+                next: "docs/guides/alerts.md lists the alerts; `trivet alerts list --format json` names those that fire"
             )
         }
         let order = SilenceOrder(label: label, what: what, seconds: seconds, why: why, who: dialogue.operatorName)
@@ -40,7 +40,7 @@ package struct AlertsClient: Workflow {
             throw Failure(
                 .invalid,
                 "nobody is told of alerts",
-                next: "write `notify:` into \(workspace.file) as docs/monitoring.md shows, then `trivet apply`"
+                next: "write `notify:` into \(workspace.file) as docs/guides/alerts.md shows, then `trivet apply`"
             )
         }
         try await agents.send(MonitoringAPI.test, NoContent())

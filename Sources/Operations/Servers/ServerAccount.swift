@@ -38,7 +38,7 @@ package struct ServerAccount: Workflow {
         let workspace = context.workspace
         estate = try workspace.estate()
         guard let spec = estate.cloud else {
-            throw Failure(.invalid, "the estate has no account at a cloud", next: "write `cloud:`, see docs/servers.md")
+            throw Failure(.invalid, "the estate has no account at a cloud", next: "write `cloud:`, see docs/guides/provision-servers.md")
         }
         guard let token = secrets[spec.token.name] else {
             throw Failure(

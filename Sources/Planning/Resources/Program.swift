@@ -1,7 +1,7 @@
 /// Trivet itself on a host: the version that plans it is the one that its services run, and what is stored there has its form.
 package struct Program: ResourceValue {
     package static let kind = "program"
-    /// The form of what this version stores on hosts and beside the estate; docs/architecture.md tells the formats apart.
+    /// The form of what this version stores on hosts and beside the estate; docs/internals/architecture.md tells the formats apart.
     package static let currentFormat = 2
 
     package struct Observed: Codable, Sendable, Equatable {

@@ -1,7 +1,7 @@
 package import EngineTypes
 
 /// A systemd unit, running and enabled, started again, or told to read again, when what it reads has changed.
-/// See docs/design/apply.md, "When a unit restarts".
+/// See docs/internals/apply.md, "When a unit restarts".
 package struct Unit: ResourceValue {
     package static let kind = "unit"
 

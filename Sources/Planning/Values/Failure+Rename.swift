@@ -7,7 +7,7 @@ extension Failure {
             host: host,
             words: words,
             next:
-                "write `\(former)` again under `hosts:` in the estate file. If \(host) is another machine, correct its addresses. See \"Renaming a host\" in docs/servers.md"
+                "write `\(former)` again under `hosts:` in the estate file. If \(host) is another machine, correct its addresses. See \"Renaming a host\" in docs/guides/provision-servers.md"
         )
     }
 }

@@ -6,7 +6,7 @@ package import Systems
 /// Reboots a host, or upgrades it, without anybody missing it. Pure: what was seen goes in, the next step comes out. It looks at what is:
 /// a label on the host's node in the Swarm, written with the drain and gone with its end, says from which start of the host
 /// it is to be taken away. So a reboot that was interrupted anywhere is gone on with by asking again, from any machine.
-/// See docs/design/swarm.md, "Drain, reboot and upgrade".
+/// See docs/internals/swarm.md, "Drain, reboot and upgrade".
 package enum HostReboot {
     package static let label = "trivet.reboot"
 

@@ -1,7 +1,7 @@
 import NIOCore
 
 /// A write of a user with `exactly_once`, on its way to be certain.
-/// See docs/design/database.md, "Writes in flight when a member is lost".
+/// See docs/internals/database.md, "Writes in flight when a member is lost".
 struct MarkedWrite {
     enum Kind {
         /// One on its own: the transaction around it is the router's.

@@ -1,7 +1,7 @@
 package import FoundationEssentials
 
 /// Decides what is saved next, and by which host. Pure: it looks at what the repository has and at what runs.
-/// See docs/design/backups.md, "What is saved next".
+/// See docs/internals/backups.md, "What is saved next".
 package struct BackupSchedule: Sendable {
     package struct Order: Sendable, Equatable {
         package var host: String

@@ -1,6 +1,6 @@
 import Estate
 
-/// Decides which tasks should move so that no host is overloaded. See docs/design/updates.md, "Balance".
+/// Decides which tasks should move so that no host is overloaded. See docs/internals/updates.md, "Balance".
 package struct Balance: Sendable {
     package struct Service: Sendable {
         package var name: String

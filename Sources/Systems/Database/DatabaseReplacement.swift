@@ -4,7 +4,7 @@ package import Planning
 
 /// Tables of one database take the place of another's, all of them in one step. Those that were there get a database of their
 /// own, by which the same undoes it.
-/// See docs/design/backups.md, "Restore and replace".
+/// See docs/internals/backups.md, "Restore and replace".
 package struct DatabaseReplacement: Sendable, Equatable {
     package var database: String
     /// Whose tables come.

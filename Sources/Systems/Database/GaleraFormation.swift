@@ -18,7 +18,7 @@ package struct GaleraSeen: Sendable, Equatable {
 
 /// Forms a Galera cluster, lets members join, and brings it back when all of it was down. Pure: what was seen goes in, what
 /// is left to do comes out. It looks at what is, never at what was done last time. `apply` and the agents ask it alike.
-/// See docs/design/database.md, "Recovery after an outage of all members".
+/// See docs/internals/database.md, "Recovery after an outage of all members".
 package struct GaleraFormation: Sendable {
     package var goal: DatabaseCluster
     /// `apply` makes a cluster of hosts that never had one, starts what somebody stopped, and restarts what reads changed files.

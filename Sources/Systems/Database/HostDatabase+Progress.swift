@@ -1,4 +1,4 @@
-/// Tells a slow member from a frozen one. See docs/design/database.md, "Slow members and frozen members".
+/// Tells a slow member from a frozen one. See docs/internals/database.md, "Slow members and frozen members".
 extension HostDatabase {
     /// The seconds without progress after which a member is given up while all writes wait for it.
     package static let blockingIdleLimit = 5

@@ -5,7 +5,7 @@ package import RouterProtocol
 ///
 /// Routers that lose the writer go on by themselves to the next in order, without waiting for anybody. So what most of them
 /// use counts for more than what they were told last: the leader's assignment confirms where they went.
-/// See docs/design/database.md, "One writer".
+/// See docs/internals/database.md, "One writer".
 package struct WriterAgreement: Sendable {
     package struct Seen: Sendable, Equatable {
         /// Members in the order in which they become writer.

@@ -29,7 +29,7 @@ extension CaddyConfiguration {
             + [hiddenMetrics(table, exceptFrom: nil)]
     }
 
-    /// Removes what a visitor claims about itself. See docs/design/security.md, "The visitor's address".
+    /// Removes what a visitor claims about itself. See docs/internals/security.md, "The visitor's address".
     ///
     /// A proxy on the loopback address appends the address that it saw to `X-Forwarded-For`, so only the last entry is true. For
     /// other peers Caddy replaces the header anyway.

@@ -7,7 +7,7 @@ import FoundationEssentials
 /// on one of them is lost. Therefore tasks come and go without a load: Caddy asks the agent for the tasks of a route as
 /// an SRV record (`EdgeResolver`), again for each attempt, so that a request that finds no task waits for the next one.
 /// Only when routes themselves come or go is Caddy reloaded.
-/// See docs/design/edge.md, "Retries".
+/// See docs/internals/edge.md, "Retries".
 package enum CaddyConfiguration {
     /// JSON with sorted keys: equal routes give equal text, whatever tasks they have.
     ///

@@ -3,7 +3,7 @@ import Escaping
 /// Which host orders certificates: the first by name, unless it has been silent for long. Pure.
 ///
 /// All hosts have all certificates, so a new one orders nothing that is still good.
-/// See docs/design/edge.md, "Certificates".
+/// See docs/internals/edge.md, "Certificates".
 package struct CertificateOrders: Sendable, Equatable {
     /// A reboot is no reason.
     package static let patience = Duration.seconds(600)

@@ -1,7 +1,7 @@
 import EngineTypes
 
 /// Decides what an agent does when a host is lost: it calls an election if the host led the Swarm, closes the connections to it, and marks its
-/// node so that services leave. Each step is harmless when it is wrong, and Swarm does the same later. See docs/design/failover.md.
+/// node so that services leave. Each step is harmless when it is wrong, and Swarm does the same later. See docs/internals/failover.md.
 package struct Failover: Sendable {
     private struct LostHost {
         var name: String

@@ -3,7 +3,7 @@ import Estate
 import FoundationEssentials
 package import Planning
 
-/// Calls elections among the Swarm's managers, which would otherwise wait for 10 to 20 s. See docs/design/failover.md.
+/// Calls elections among the Swarm's managers, which would otherwise wait for 10 to 20 s. See docs/internals/failover.md.
 package struct SwarmLead: Sendable {
     private static let path = "/etc/trivet/leave-lead"
 

@@ -6,7 +6,7 @@
 /// - a host that does not answer and is known to be gone is blocklisted in Ceph first. Nobody else's lock is ever broken
 ///   before Ceph itself has said that its client is blocklisted: that, and not what anybody thinks of the host, is why there
 ///   are never two writers.
-/// See docs/design/files.md, "The fence".
+/// See docs/internals/files.md, "The fence".
 package struct Handover: Sendable, Equatable {
     /// One taking of the lock.
     package struct Lock: Sendable, Equatable, Hashable {

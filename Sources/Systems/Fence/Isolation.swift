@@ -4,7 +4,7 @@
 /// change all the time, disks are called down and up again, and writes wait for as long as that lasts. Without one of the two
 /// all are whole, so the later by name isolates itself, and the others do what they do when a host is cut off.
 /// Settings of each engine would leave them disagreeing about who is gone.
-/// See docs/design/swarm.md, "Two hosts that cannot reach each other".
+/// See docs/internals/swarm.md, "Two hosts that cannot reach each other".
 package struct Isolation: Sendable, Equatable {
     package struct Seen: Sendable, Equatable {
         /// Hosts of which not even the kernel answers this one.

@@ -3,7 +3,7 @@ import FoundationEssentials
 package import Planning
 
 /// New images. Every agent knows the rules, and the one beside the Swarm's leader follows them.
-/// See docs/design/updates.md.
+/// See docs/internals/updates.md.
 package enum ImageUpdatesSystem: System {
     package static let name = SystemName("updates")
     /// Has a file for each stack, so that `trivet deploy` can bring one alone.

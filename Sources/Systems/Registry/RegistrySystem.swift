@@ -3,7 +3,7 @@ package import Planning
 
 /// The estate's own registry of images, trusted by all hosts. With CephFS every host runs it on the same files and asks its
 /// own, so no host is needed for an image; else it is the first host's.
-/// See docs/design/files.md, "The registry".
+/// See docs/internals/files.md, "The registry".
 package enum RegistrySystem: System {
     package static let name = SystemName("registry")
     package static let held = ["docker-registry"]

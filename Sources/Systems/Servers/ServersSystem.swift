@@ -2,7 +2,7 @@ import Escaping
 package import Estate
 package import Planning
 
-/// Servers from an account. They come before any host can be asked, so they have a plan of their own. See docs/servers.md.
+/// Servers from an account. They come before any host can be asked, so they have a plan of their own. See docs/guides/provision-servers.md.
 package enum ServersSystem: System {
     package static let name = SystemName("servers")
     private static let file = ShellFile(PackageResources.servers_sh)

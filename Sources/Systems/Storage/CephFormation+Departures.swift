@@ -7,7 +7,7 @@ package import Planning
 /// A disk that is merely away must not be removed because somebody applies. So a dead OSD is removed only when its host
 /// is there, every disk that the estate names on that host is there too, and it is on none of them; or when its host has
 /// left the estate. And never while the others do not serve every placement group without it.
-/// See docs/design/files.md, "Replacing disks and hosts".
+/// See docs/internals/files.md, "Replacing disks and hosts".
 extension CephFormation {
     package enum Reason: Sendable, Equatable {
         /// An empty disk stands in its place.

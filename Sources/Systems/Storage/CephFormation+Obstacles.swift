@@ -70,7 +70,7 @@ extension CephFormation {
         let next =
             switch (unseen.isEmpty, emptied.isEmpty) {
             case (false, _): "start \(unseen); nothing is lost, files can be neither read nor written meanwhile"
-            case (true, false): "the monitors' data on \(emptied) is gone: docs/errors.md says how to bring it back"
+            case (true, false): "the monitors' data on \(emptied) is gone: docs/troubleshooting/index.md says how to bring it back"
             case (true, true):
                 "wait 10 s for the election, then run the same command again; else `journalctl -u 'ceph-mon@*'`"
             }
@@ -183,7 +183,7 @@ extension CephFormation {
         }
         guard cluster == nil, disk.label?.fsid == goal.fsid else { return nil }
         return
-            "it holds this estate's data. Start the monitors' hosts, or see \"The monitors' data is gone\" in docs/errors.md"
+            "it holds this estate's data. Start the monitors' hosts, or see \"The monitors' data is gone\" in docs/troubleshooting/index.md"
     }
 
     /// The kernel may have given the name of an OSD's disk to another one, which nobody should be advised to wipe.

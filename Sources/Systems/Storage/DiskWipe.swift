@@ -43,7 +43,7 @@ package enum DiskWipe {
                 Failure(
                     .refused,
                     "osd.\(osd.id) keeps its data on \(disk)",
-                    next: "take it out of Ceph first: docs/errors.md, a disk that is to go"
+                    next: "take it out of Ceph first: docs/troubleshooting/index.md, a disk that is to go"
                 )
             )
         }

@@ -3,7 +3,7 @@
 /// minute for the end of the other.
 ///
 /// Pure: tasks that are ready and held back go in, those that should be looked at come out.
-/// See docs/design/swarm.md, "Rolling updates and rollbacks".
+/// See docs/internals/swarm.md, "Rolling updates and rollbacks".
 package struct HeldTasks: Sendable {
     package struct Task: Sendable, Equatable {
         package var id: String

@@ -135,7 +135,7 @@ package struct SwarmFormation: Sendable {
             "its Swarm is from a time when it was alone: no other host can join",
             host: host,
             next:
-                "follow \"From one server to three\" in docs/estate.md: a new Swarm is formed, and all stacks are deployed again"
+                "follow \"From one server to three\" in docs/reference/estate-file.md: a new Swarm is formed, and all stacks are deployed again"
         )
     }
 

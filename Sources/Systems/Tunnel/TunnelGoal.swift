@@ -3,7 +3,7 @@ package import Estate
 package import Planning
 
 /// What an estate wants to be at Cloudflare. Pure.
-/// See docs/design/edge.md, "Cloudflare's tunnel".
+/// See docs/internals/edge.md, "Cloudflare's tunnel".
 package struct TunnelGoal: Sendable, Equatable {
     package var estate: String
     package var account: String

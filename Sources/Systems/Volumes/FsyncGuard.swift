@@ -2,7 +2,7 @@ import Estate
 package import Planning
 
 /// Keeps the kernel's CephFS client from acknowledging a write that Ceph has refused.
-/// See docs/design/files.md, "The fsync guard".
+/// See docs/internals/files.md, "The fsync guard".
 package enum FsyncGuard {
     package static let unit = "trivet-fsync-guard.service"
     package static let unitID = ResourceID(kind: Unit.kind, name: unit)

@@ -2,7 +2,7 @@ package import Estate
 package import Planning
 
 /// What Docker and the agent need so that the agent is Docker's volume driver `trivet`.
-/// See docs/design/files.md, "The volume driver".
+/// See docs/internals/files.md, "The volume driver".
 package enum VolumeDriver {
     /// As Docker knows it.
     package static let name = "trivet"
