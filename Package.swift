@@ -189,7 +189,7 @@ let package = Package(
         .executableTarget(
             name: "growth",
             dependencies: ["Console", "Platform", "Systems", "Planning", "Estate"],
-            path: "bench/Growth",
+            path: "bench/helpers/Growth",
             swiftSettings: settings
         ),
         .target(

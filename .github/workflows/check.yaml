@@ -16,9 +16,9 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/cache@v4
         with:
-          # BoringSSL's objects, which scripts/cc stores by toolchain and revision.
+          # BoringSSL's objects, which scripts/helpers/cc stores by toolchain and revision.
           path: .build-objects/[0-9]*
-          key: objects-${{ hashFiles('Package.swift', 'scripts/cc') }}
+          key: objects-${{ hashFiles('Package.swift', 'scripts/helpers/cc') }}
       - run: scripts/test --unit
 
   package:

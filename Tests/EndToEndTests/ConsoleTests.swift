@@ -25,7 +25,7 @@ extension EndToEnd.Operating {
 
     private static func browser(_ words: [String], environment: [String: String] = [:]) async throws {
         let result = try await Shell.run(
-            Command("\(UnderTest.project)/scripts/browser", words, environment: environment, timeout: 600)
+            Command("\(UnderTest.project)/scripts/helpers/browser", words, environment: environment, timeout: 600)
         )
         #expect(result.succeeded, "\(result.output)\(result.errors.suffix(3000))")
     }

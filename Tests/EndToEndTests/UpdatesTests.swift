@@ -194,7 +194,8 @@ extension EndToEnd.Updates {
             let station = try await lab.containers().first { $0.service == "station" }?.id
             try await lab.lab("start", "osprey")
             let poll = [
-                "netns", "exec", "tl\(lab.number)-kestrel", "\(UnderTest.project)/bench/poll", lab.hosts[0].private,
+                "netns", "exec", "tl\(lab.number)-kestrel", "\(UnderTest.project)/bench/clients/poll",
+                lab.hosts[0].private,
                 "shop.example", "--for", "80", "--wait", "5",
             ]
             async let visits = Shell.check(Command("ip", poll, timeout: 120))

@@ -7,7 +7,7 @@ import Testing
 @Suite struct `The check for escaping by Character` {
     private func status(of line: String) async throws -> Int32 {
         let directory = try ScratchDirectory(["Code.swift": line])
-        return try await Shell.run(Command("\(Project.root)/scripts/escaping", [directory.path])).status
+        return try await Shell.run(Command("\(Project.root)/scripts/checks/escaping", [directory.path])).status
     }
 
     @Test(arguments: [

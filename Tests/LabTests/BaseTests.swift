@@ -70,7 +70,7 @@ import Testing
         let system = BaseSystem(release: .trixie, kind: .prepared)
         let bootstrap = BaseCommands.bootstrap(system.release, tree: "", sources: []).arguments.dropLast()
         let recipe = """
-            # Generated for scripts/base by: RECORD=1 scripts/test --unit --filter LabTests
+            # Generated for scripts/helpers/base by: RECORD=1 scripts/test --unit --filter LabTests
             bases=\(LabPaths().bases)
             lock=\(LabPaths().lock("base"))
             release=\(system.release)
@@ -80,7 +80,7 @@ import Testing
             packages=(\(system.packages.joined(separator: " ")))
 
             """
-        let file = "\(Project.root)/scripts/base.recipe"
+        let file = "\(Project.root)/scripts/helpers/base.recipe"
         if ProcessInfo.processInfo.environment["RECORD"] != nil { try Data(recipe.utf8).write(to: URL(filePath: file)) }
         #expect(try String(contentsOfFile: file, encoding: .utf8) == recipe)
     }

@@ -84,5 +84,5 @@ class LongFunctions(ScriptTest):
             for length, status in [(50, 0), (51, 1)]:
                 body = "    a()\n" * (length - head.count("\n") - 2)
                 self.assertEqual(
-                    self.script("long-functions", self.file(f"{head}\n{body}}}\n")).returncode, status, head
+                    self.script("checks/long-functions", self.file(f"{head}\n{body}}}\n")).returncode, status, head
                 )

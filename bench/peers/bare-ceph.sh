@@ -1,4 +1,4 @@
-# CephFS by hand on the hosts of bench/bare-swarm, as Ceph's manual says, all its settings at their defaults; mounted at
+# CephFS by hand on the hosts of bench/peers/bare-swarm, as Ceph's manual says, all its settings at their defaults; mounted at
 # /srv/vol by ceph-fuse. Sourced, never run. shellcheck shell=bash
 
 # hand FILE FROM TO: a file of one host to another.

@@ -1,7 +1,7 @@
 # What the scripts of this directory share; sourced, never run. shellcheck shell=bash
 set -euo pipefail
 
-bench=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+bench=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 project=$(dirname "$bench")
 trivet=${TRIVET_BINARY:-/usr/local/bin/trivet}
 cache=${TRIVET_CACHE:-/var/cache/trivet}

@@ -1,4 +1,4 @@
-"""Statements for `scripts/compare-classifier`: makes them, runs them at a MariaDB and prints those that wrote something there.
+"""Statements for `scripts/router/compare-classifier`: makes them, runs them at a MariaDB and prints those that wrote something there.
 
 Usage: statements.py SOCKET WORDS SEED COUNT. WORDS is a file with the words that the router knows; each names a function that writes.
 Prints a line for each statement that wrote: the sql_mode's number for the router, and its bytes in hexadecimal.
