@@ -1,7 +1,7 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// Every target is compiled the same way.
+/// The language settings that all targets share.
 let settings: [SwiftSetting] = [
     .swiftLanguageMode(.v6),
     .enableUpcomingFeature("ExistentialAny"),
@@ -14,15 +14,21 @@ let settings: [SwiftSetting] = [
     .treatWarning("DeprecatedDeclaration", as: .warning),
 ]
 
-/// A module: its name, and the modules and libraries below it.
+/// Declares one of Trivet's modules.
 ///
-/// - Parameter files: what becomes a part of the program, each as `PackageResources.name_ending`.
-func module(_ name: String, _ dependencies: [Target.Dependency] = [], files: [String] = []) -> Target {
+/// - Parameter files: files to embed in the program. Each becomes `PackageResources.name_extension`.
+func module(
+    _ name: String,
+    _ dependencies: [Target.Dependency] = [],
+    files: [String] = [],
+    options: [SwiftSetting] = []
+) -> Target {
     .target(
         name: name,
         dependencies: dependencies,
+        exclude: ["README.md"],
         resources: files.map { .embedInCode($0) },
-        swiftSettings: settings
+        swiftSettings: settings + options
     )
 }
 
@@ -60,7 +66,6 @@ let httpTypes = Target.Dependency.product(name: "HTTPTypes", package: "swift-htt
 
 let package = Package(
     name: "trivet",
-    platforms: [.macOS(.v15)],
     products: [.executable(name: "trivet", targets: ["trivet"])],
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.0"),
@@ -78,7 +83,7 @@ let package = Package(
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.0", traits: []),
     ],
-    // From the door down to the foundation; an arrow may only point to a module further down this list.
+    // A module may depend only on modules that come after it in this list.
     targets: [
         .executableTarget(name: "trivet", dependencies: ["Commands"], swiftSettings: settings),
         module(
@@ -133,7 +138,9 @@ let package = Package(
                 "RouterProtocol", "Systemd", "Escaping", "CZlib", nioCore, nioHTTP, nioPosix, nioSSL, system, crypto,
                 logging,
                 lifecycle, unixSignals,
-            ]
+            ],
+            // Runtime exclusivity checks take a quarter of the router's instructions. The unit tests still run with them.
+            options: [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
         ),
         .systemLibrary(name: "CLinux"),
         .systemLibrary(name: "CSQLite", providers: [.apt(["libsqlite3-dev"])]),
@@ -192,9 +199,10 @@ let package = Package(
             path: "bench/helpers/Growth",
             swiftSettings: settings
         ),
+        .target(name: "CTestWidth", path: "Tests/CTestWidth"),
         .target(
             name: "TestSupport",
-            dependencies: ["Hosts", "Planning", "Estate"],
+            dependencies: ["CTestWidth", "Hosts", "Planning", "Estate"],
             path: "Tests/TestSupport",
             swiftSettings: settings
         ),
@@ -236,7 +244,7 @@ let package = Package(
             "Commands",
             [
                 "TestSupport", "Import", "Operations", "Workspace", "Trust", "Platform", "Systems", "Hosts", "Engines",
-                "Planning", "Estate", "EngineTypes", "Escaping", "Lab", argumentParser,
+                "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts", "Lab", argumentParser,
             ]
         ),
         .testTarget(

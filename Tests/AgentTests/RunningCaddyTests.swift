@@ -6,7 +6,8 @@ import Systems
 import TestSupport
 import Testing
 
-@Suite struct `Debian's Caddy with the edge's configuration` {
+@Suite(.enabled(if: HostFile.exists("\(Project.root)/.build/tools/usr/bin/caddy"), "scripts/test fetches caddy"))
+struct `Debian's Caddy with the edge's configuration` {
     /// Runs Caddy on a loopback address of its own. Every route leads to an application that prints the headers that it got.
     private final class Edge {
         private let address = "127.\(Int.random(in: 1...254)).\(Int.random(in: 1...254)).1"

@@ -2,6 +2,7 @@ import Estate
 import FoundationEssentials
 import Planning
 import Testing
+import Timeouts
 
 @testable import Commands
 @testable import Operations
@@ -37,7 +38,10 @@ import Testing
             OperationContext(workspace: try Workspace(named: "\(directory)/trivet.yaml"), dialogue: TerminalDialogue())
         )
         for question in [{ _ = try await view.status() }, { try await view.ask { _, _ in } }] {
-            let failure = await #expect(throws: Failure.self) { try await question() }
+            // On a busy machine, the deadline could expire before ssh has reported the refused connection.
+            let failure = await #expect(throws: Failure.self) {
+                try await TimeoutFactor.$override.withValue(20) { try await question() }
+            }
             #expect(failure?.kind == .unreachable)
         }
     }

@@ -89,7 +89,10 @@ import Testing
         expect(texts.map { expansion.expand(Escape.dollars($0)) }, equal: texts)
     }
 
-    @Test func `from Prometheus, as a label that its regular expression matches`() async throws {
+    @Test(
+        .enabled(if: HostFile.exists("\(Project.root)/.build/tools/usr/bin/promtool"), "scripts/test fetches promtool")
+    )
+    func `from Prometheus, as a label that its regular expression matches`() async throws {
         let texts = AwkwardText.samples(seed: 7).filter { !$0.isEmpty }.prefix(400)
         let checks = texts.map { text in
             let exact = text.utf8.map { "\\x" + Digest.hex([$0]) }.joined()
