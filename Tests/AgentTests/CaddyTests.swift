@@ -17,7 +17,7 @@ struct CaddyTests {
         .init(host: "forum.example", stack: "forum", service: "forum_app", metrics: "/numbers", upstreams: []),
     ])
 
-    /// The folder's file holds what must come out; `TRIVET_GOLDEN=write` rewrites it.
+    /// The folder's file holds what must come out; `RECORD=1` rewrites it.
     @Test(arguments: [("routes", table), ("empty", RoutingTable())])
     func `Caddy is given what the golden file says`(name: String, table: RoutingTable) throws {
         try Self.check(try CaddyConfiguration.render(table, port: 8080, resolverPort: 9741), "caddy-\(name).json")
@@ -25,7 +25,7 @@ struct CaddyTests {
 
     private static func check(_ text: String, _ file: String) throws {
         let path = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Golden/\(file)")
-        if ProcessInfo.processInfo.environment["TRIVET_GOLDEN"] == "write" {
+        if ProcessInfo.processInfo.environment["RECORD"] != nil {
             try text.write(to: path, atomically: true, encoding: .utf8)
         }
         #expect(try String(contentsOf: path, encoding: .utf8) == text)

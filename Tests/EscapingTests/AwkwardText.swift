@@ -1,3 +1,4 @@
+import TestSupport
 /// Texts in which special characters stand next to code points that Swift joins with them.
 enum AwkwardText {
     private static let special = Array("'\"`\\$/ \t\n\r;#%_{}[]()*?~!&|<>:,=-.@".unicodeScalars)
@@ -16,7 +17,7 @@ enum AwkwardText {
             following.map { "a\(character)\($0)b" } + prepending.map { "a\($0)\(character)b" }
         }
         let alphabet = special + following + prepending + others
-        var generator = SplitMix(state: seed)
+        var generator = SeededGenerator(seed: seed)
         let random = (0..<1000).map { _ in
             let length = Int.random(in: 1...12, using: &generator)
             return String(
@@ -24,16 +25,5 @@ enum AwkwardText {
             )
         }
         return ["", "a\r\nb"] + pairs + random
-    }
-}
-
-private struct SplitMix: RandomNumberGenerator {
-    var state: UInt64
-
-    mutating func next() -> UInt64 {
-        state &+= 0x9e37_79b9_7f4a_7c15
-        var value = (state ^ state >> 30) &* 0xbf58_476d_1ce4_e5b9
-        value = (value ^ value >> 27) &* 0x94d0_49bb_1331_11eb
-        return value ^ value >> 31
     }
 }

@@ -1,3 +1,4 @@
+import TestSupport
 import Estate
 import Testing
 
@@ -221,7 +222,7 @@ import Testing
     }
 
     @Test func `no damage to a Compose file ends the program`() {
-        var random = Xorshift(state: 4711)
+        var random = SeededGenerator(seed: 4711)
         let valid = Array(
             (Golden.all(in: "stacks").map { split($0.input)["stacks/site.yaml"] ?? "" }.max { $0.count < $1.count }
                 ?? "").utf8

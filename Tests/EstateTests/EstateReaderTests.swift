@@ -1,3 +1,4 @@
+import TestSupport
 import Estate
 import Testing
 
@@ -67,7 +68,7 @@ import Testing
     }
 
     @Test func `no damage to a file ends the program`() {
-        var random = Xorshift(state: 20_240_229)
+        var random = SeededGenerator(seed: 20_240_229)
         let valid = Array(
             Golden.all(in: "estates").map(\.input).max { $0.count < $1.count }.map(\.utf8) ?? "estate: x".utf8
         )
@@ -79,7 +80,7 @@ import Testing
         }
     }
 
-    private func mutate(_ bytes: inout [UInt8], using random: inout Xorshift) {
+    private func mutate(_ bytes: inout [UInt8], using random: inout SeededGenerator) {
         guard !bytes.isEmpty else { return }
         let place = Int.random(in: 0..<bytes.count, using: &random)
         switch Int.random(in: 0..<4, using: &random) {
@@ -169,17 +170,5 @@ import Testing
         let quota = volume.quota.map { " quota \($0)" } ?? ""
         let snapshots = volume.snapshots.map { " a snapshot each \($0.every) s, \($0.keep) kept" } ?? ""
         return "  volume \(volume.name)\(quota)\(volume.exclusive ? " exclusive" : "")\(snapshots)"
-    }
-}
-
-/// Random numbers that are the same in every run.
-struct Xorshift: RandomNumberGenerator {
-    var state: UInt64
-
-    mutating func next() -> UInt64 {
-        state ^= state << 13
-        state ^= state >> 7
-        state ^= state << 17
-        return state
     }
 }

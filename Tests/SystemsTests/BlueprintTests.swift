@@ -6,7 +6,7 @@ import Systems
 import Testing
 
 /// Each `Golden/NAME.yaml` is an estate; `NAME.expected` is all that hosts get for it. A new case is a new file.
-/// `TRIVET_GOLDEN=write swift test` writes what comes out.
+/// `RECORD=1 swift test` writes what comes out.
 @Suite struct BlueprintTests {
     static let folder = #filePath.split(separator: "/").dropLast().reduce("") { "\($0)/\($1)" } + "/Golden"
     static let cases = {
@@ -23,7 +23,7 @@ import Testing
         let estate = try #require(reading.value, "\(reading.faults)")
         let rendered = BlueprintText.render(AllSystems.blueprint(Fixtures.design(estate)))
         let path = "\(Self.folder)/\(name).expected"
-        if ProcessInfo.processInfo.environment["TRIVET_GOLDEN"] == "write" {
+        if ProcessInfo.processInfo.environment["RECORD"] != nil {
             try Data(rendered.utf8).write(to: URL(filePath: path))
         }
         let expected = try String(contentsOfFile: path, encoding: .utf8)

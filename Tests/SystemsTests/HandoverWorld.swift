@@ -1,3 +1,4 @@
+import TestSupport
 import Systems
 
 /// Three hosts, one exclusive volume and Ceph, as small as they can be. Things happen one after the other, each at once,
@@ -36,12 +37,12 @@ struct HandoverWorld {
     /// Clients whose mount has died; nothing is written through them.
     var dead: Set<String> = []
     var late: [(host: String, what: Late)] = []
-    var random: Random
+    var random: SeededGenerator
     var isKind = false
     private var count = 0
 
     init(seed: UInt64) {
-        random = Random(state: seed)
+        random = SeededGenerator(seed: seed)
         for name in Self.names { hosts[name] = Host(client: fresh(name)) }
     }
 
@@ -65,19 +66,6 @@ struct HandoverWorld {
         guard var host = hosts[name] else { return }
         edit(&host)
         hosts[name] = host
-    }
-}
-
-/// SplitMix64: the same seed gives the same story.
-struct Random: RandomNumberGenerator {
-    var state: UInt64
-
-    mutating func next() -> UInt64 {
-        state &+= 0x9e37_79b9_7f4a_7c15
-        var value = state
-        value = (value ^ (value >> 30)) &* 0xbf58_476d_1ce4_e5b9
-        value = (value ^ (value >> 27)) &* 0x94d0_49bb_1331_11eb
-        return value ^ (value >> 31)
     }
 }
 

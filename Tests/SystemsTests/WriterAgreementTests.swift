@@ -1,3 +1,4 @@
+import TestSupport
 import RouterProtocol
 import Systems
 import Testing
@@ -106,7 +107,7 @@ import Testing
 
     /// Whatever routers see and do: once they see alike, one assignment stands, all obey it, and no more are given.
     @Test(arguments: 0..<200) func `it comes to rest`(seed: Int) {
-        var generator = SplitMix(state: UInt64(seed))
+        var generator = SeededGenerator(seed: UInt64(seed))
         var routers = (0..<3).map { _ in
             Self.router(
                 Self.order.randomElement(using: &generator),
@@ -146,18 +147,5 @@ import Testing
         if let writer = router.writer, router.canUse(writer) { return }
         let start = router.writer.flatMap { order.firstIndex(of: $0) }.map { $0 + 1 } ?? 0
         router.writer = (order[start...] + order[..<start]).first { [router] in router.canUse($0) }
-    }
-}
-
-/// Vigna's generator, so that a failing case can be run again.
-struct SplitMix: RandomNumberGenerator {
-    var state: UInt64
-
-    mutating func next() -> UInt64 {
-        state &+= 0x9E37_79B9_7F4A_7C15
-        var z = state
-        z = (z ^ (z >> 30)) &* 0xBF58_476D_1CE4_E5B9
-        z = (z ^ (z >> 27)) &* 0x94D0_49BB_1331_11EB
-        return z ^ (z >> 31)
     }
 }
