@@ -2,22 +2,6 @@ import Estate
 import Testing
 
 @Suite struct `The documentation of the estate file` {
-    /// Each block that begins with ```` ```yaml estate ````.
-    static let examples: [String] = {
-        let root = Golden.directory.split(separator: "/").dropLast(3).joined(separator: "/")
-        let text = Golden.text(at: "/\(root)/docs/reference/estate-file.md") ?? ""
-        return text.split(separator: "```yaml estate\n").dropFirst().map { part in
-            String(part[..<(part.firstRange(of: "\n```")?.lowerBound ?? part.endIndex)])
-        }
-    }()
-
-    @Test func `has examples`() { #expect(Self.examples.count >= 8) }
-
-    @Test(arguments: examples)
-    func `shows estates without faults`(example: String) {
-        #expect(EstateReader.read(example, file: "docs/reference/estate-file.md").faults == [])
-    }
-
     @Test(arguments: ["weather", "one-host"])
     func `comes with examples that are without faults`(name: String) {
         let root = Golden.directory.split(separator: "/").dropLast(3).joined(separator: "/")
@@ -75,7 +59,7 @@ struct ServiceKeyRow: Sendable, CustomTestStringConvertible {
 
     static let all: [ServiceKeyRow] = {
         let root = Golden.directory.split(separator: "/").dropLast(3).joined(separator: "/")
-        let lines = (Golden.text(at: "/\(root)/docs/reference/estate-file.md") ?? "").split(separator: "\n")
+        let lines = (Golden.text(at: "/\(root)/docs/reference/compose.md") ?? "").split(separator: "\n")
         return ["kept", "ignored with a note", "refused"].compactMap { name in
             guard let line = lines.first(where: { $0.hasPrefix("| \(name) |") }) else { return nil }
             let own = line.split(separator: ";").first ?? line

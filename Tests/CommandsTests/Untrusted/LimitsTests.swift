@@ -125,7 +125,9 @@ import Testing
     }
 
     @Test func `have their limits in the manual`() throws {
-        let section = try #require(HostFile.text("\(Project.root)/docs/reference/estate-file.md")?.bytes(after: "\n## Limits\n"))
+        let section = try #require(
+            HostFile.text("\(Project.root)/docs/reference/compose.md")?.bytes(after: "\n## Limits\n")
+        )
         let stated = section.splitBytes(at: "\n").filter { $0.hasPrefix("| ") }.dropFirst().compactMap {
             $0.splitBytes(at: "|").last
         }

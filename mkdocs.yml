@@ -1,0 +1,104 @@
+# The manual as a searchable site. scripts/docs builds it.
+site_name: Trivet
+site_description: A few Debian servers as one platform, described in one file.
+site_dir: .build/site
+theme:
+  name: material
+  font: false
+  features: [content.code.copy, navigation.footer, navigation.sections, navigation.tabs, search.highlight]
+hooks: [scripts/helpers/site_pages.py]
+markdown_extensions:
+  - toc: { permalink: true }
+  - pymdownx.highlight
+  - pymdownx.superfences:
+      custom_fences:
+        - name: mermaid
+          class: mermaid
+          format: !!python/name:pymdownx.superfences.fence_code_format
+validation:
+  anchors: warn
+  omitted_files: warn
+nav:
+  - Overview: index.md
+  - Getting started:
+      - getting-started/requirements.md
+      - getting-started/lab.md
+      - getting-started/one-server.md
+      - getting-started/first-stack.md
+      - getting-started/three-servers.md
+      - getting-started/try-failures.md
+  - Concepts:
+      - concepts/index.md
+      - concepts/fault-tolerance.md
+      - concepts/volumes.md
+      - concepts/databases.md
+  - Guides:
+      - Applications:
+          - guides/deploy.md
+          - guides/secrets.md
+          - guides/volumes.md
+          - guides/databases.md
+          - guides/jobs.md
+          - guides/send-mail.md
+          - guides/automatic-updates.md
+          - guides/rename-stack.md
+          - guides/migrate-server.md
+      - Ingress:
+          - guides/https.md
+          - guides/cloudflare-tunnel.md
+          - guides/publish-ports.md
+      - Monitoring:
+          - guides/console.md
+          - guides/alerts.md
+          - guides/metrics.md
+      - Backups:
+          - guides/backups.md
+          - guides/restore.md
+          - guides/disaster-recovery.md
+      - Hosts:
+          - guides/provision-servers.md
+          - guides/add-host.md
+          - guides/replace-host.md
+          - guides/remove-host.md
+          - guides/rename-host.md
+          - guides/replace-disk.md
+          - guides/maintain-hosts.md
+          - guides/rotate-keys.md
+          - guides/upgrade-trivet.md
+          - guides/uninstall.md
+  - Troubleshooting:
+      - troubleshooting/index.md
+      - troubleshooting/alerts.md
+      - troubleshooting/access.md
+      - troubleshooting/hosts.md
+      - troubleshooting/stacks.md
+      - troubleshooting/storage.md
+      - troubleshooting/databases.md
+      - troubleshooting/ingress.md
+      - troubleshooting/backups.md
+  - Reference:
+      - reference/estate-file.md
+      - reference/compose.md
+      - reference/commands.md
+      - reference/scripting.md
+      - reference/metrics.md
+      - reference/ports.md
+      - reference/router.md
+      - reference/lab.md
+      - "project/CHANGELOG.md"
+  - Internals:
+      - internals/architecture.md
+      - internals/building.md
+      - internals/testing.md
+      - internals/apply.md
+      - internals/swarm.md
+      - internals/failover.md
+      - internals/updates.md
+      - internals/edge.md
+      - internals/files.md
+      - internals/database.md
+      - internals/backups.md
+      - internals/monitoring.md
+      - internals/security.md
+      - "project/bench/README.md"
+      - "project/CONTRIBUTING.md"
