@@ -4,7 +4,7 @@ import Planning
 import Systems
 
 extension CephOrder {
-    /// Ceph takes no whole number of seconds there.
+    /// Blocklists a client. Half a second is added because Ceph rejects an integer for `expire`.
     static func block(_ client: String, seconds: Int) -> CephOrder {
         CephOrder(
             "osd blocklist",
@@ -14,9 +14,9 @@ extension CephOrder {
 }
 
 extension Ceph.Client {
-    /// With the tools on this host.
+    /// Returns a client that runs the Ceph tools on this host.
     ///
-    /// - Parameter user: with `client.` in front.
+    /// - Parameter user: the Ceph user, including the `client.` prefix.
     static func local(_ user: String) -> Ceph.Client {
         Ceph.Client(user: String(user.dropFirst("client.".count))) { program, arguments, deadline in
             let seconds = deadline / .seconds(1)
@@ -32,7 +32,8 @@ extension Ceph.Client {
         }
     }
 
-    /// What is frequent or urgent goes past Ceph's command line, which first loads the description of every command.
+    /// Translates frequent or urgent commands into direct monitor requests, and returns nil for all others. The `ceph`
+    /// CLI is slow because it first loads the description of every command.
     private static func order(_ words: [String]) -> CephOrder? {
         if words == ["status"] || words == ["osd", "blocklist", "ls"] {
             return CephOrder(words.joined(separator: " "), ["format": .text("json")])

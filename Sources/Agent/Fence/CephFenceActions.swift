@@ -2,13 +2,13 @@ import Engines
 import FoundationEssentials
 import Systems
 
-/// What the gate does to the real Ceph, and asks the neighbours.
+/// Performs the fencing operations against the real Ceph cluster and the other agents.
 struct CephFenceActions: FenceActions {
-    /// What a volume's lock is called.
+    /// The name of the RADOS lock on each volume's object.
     private static let lock = "holder"
     private static let pool = CephNames.fencePool
-    /// For good: an entry that ends would let through what a host that was cut off all the time has not written yet. A
-    /// host that comes back remounts its files, as another client.
+    /// How long a client stays blocklisted, in seconds: effectively forever. If the entry expired, a host that was
+    /// still cut off could later flush stale writes. A returning host remounts CephFS as a new client.
     static let forGood = 365 * 86400
 
     let host: String
@@ -23,7 +23,7 @@ struct CephFenceActions: FenceActions {
     func look(at volume: String) async throws -> Handover.Lock? {
         try await ceph.lockers(of: volume, lock: Self.lock, pool: Self.pool).first.map { locker in
             let holder = VolumeHolder(locker.description)
-            // The cookie says it too, where somebody has taken the lock by hand.
+            // A lock that was taken manually has no description, so its cookie supplies the host name.
             return Handover.Lock(
                 locker: locker.name,
                 cookie: locker.cookie,
@@ -57,19 +57,21 @@ struct CephFenceActions: FenceActions {
 
     func blocked() async throws -> Set<String> { Set(try await ceph.blocklist().map(\.address)) }
 
-    /// A metadata server that is taking over does not say, and is asked only where the host has never told itself.
+    /// Returns the host's CephFS clients. The metadata server does not respond during its own failover, so it is
+    /// queried only if the host has never reported its client.
     func mounted(on host: String) async -> Set<String>? {
         if let client = known[host]?.client { return [client] }
         return (try? await sessions(of: host)).map { Set($0.map(\.address)) }
     }
 
-    /// By the host's address: what it calls itself need not be its name in the estate.
+    /// Finds the host's CephFS sessions by IP address, because its hostname may differ from its name in the estate.
     private func sessions(of host: String) async throws -> [Ceph.Session] {
         let address = neighbours.settings.address(of: host) ?? host
         return try await ceph.within(.seconds(2)).sessions().filter { $0.address.hasPrefix("\(address):") }
     }
 
-    /// The metadata server finds by itself that they are blocklisted, and frees what they had opened.
+    /// Blocklists `client` and, for a remote host, its other known clients. The metadata server notices this by itself
+    /// and releases their open files.
     func blocklist(_ host: String, client: String?) async throws {
         var clients = Set([client].compactMap { $0 })
         if host != self.host { clients.formUnion(await mounted(on: host) ?? []) }

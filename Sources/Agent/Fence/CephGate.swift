@@ -2,14 +2,14 @@ import Estate
 import Planning
 import Systems
 
-/// The fence: an exclusive volume is used by this host only while its lock in Ceph is this host's.
+/// Lets this host use an exclusive volume only while it holds the volume's lock in Ceph.
 ///
-/// Its caller sees to it that a volume is acquired and released one after the other.
+/// The caller must serialise the calls that acquire and release the same volume.
 actor CephGate: VolumeGate {
-    /// Why nobody is let in for now.
+    /// The reason why the gate temporarily refuses all volumes.
     enum Closing: String {
         case cutOff = "this host is cut off from the others"
-        case mounting = "they are being remounted"
+        case mounting = "the file system is being remounted"
     }
 
     private static let pause = Duration.milliseconds(400)
@@ -17,13 +17,13 @@ actor CephGate: VolumeGate {
     private let host: String
     private let actions: any FenceActions
     private let journal: Journal
-    /// With a plain directory on each host there is nothing to fence.
+    /// Returns the storage engine. The `directory` engine shares nothing between hosts and needs no fencing.
     private let engine: @Sendable () throws -> StorageEngine
     private let clock: any Clock<Duration>
-    /// Takings of this host's that it tried to break, without hearing what became of it.
+    /// The locker IDs of this host's locks whose release was attempted but not confirmed, by volume.
     private var doubtful: [String: String] = [:]
     private var closed: Set<Closing> = []
-    /// Rises when the files are remounted: what was begun before must not end well after.
+    /// Increases each time the gate closes, so that an acquisition that began before a remount cannot succeed after it.
     private var generation = 0
 
     init(
@@ -67,8 +67,8 @@ actor CephGate: VolumeGate {
         return lock.host != host
     }
 
-    /// A lock of this host's may be of an earlier machine of its name, which must never write again: its client is not the
-    /// present one. Whoever is mounted no more is known to the container's end, and not asked.
+    /// Blocklists the client named in one of this host's locks unless it is the current client. The lock may belong to
+    /// an earlier server with the same name, which must never write again. Does nothing while CephFS is not mounted.
     private func end(_ client: String?, of volume: String) async throws {
         guard let client, let present = try? await actions.client(), client != present else { return }
         guard try await !actions.blocked().contains(client) else { return }
@@ -78,7 +78,7 @@ actor CephGate: VolumeGate {
         }
     }
 
-    /// Lets nobody in until the same reason is gone.
+    /// Refuses all volumes until ``open(after:)`` is called with the same reason.
     func close(because reason: Closing) {
         closed.insert(reason)
         generation += 1
@@ -86,7 +86,7 @@ actor CephGate: VolumeGate {
 
     func open(after reason: Closing) { closed.remove(reason) }
 
-    /// Nil when the volume is this host's.
+    /// Makes one attempt to acquire the volume. Returns the reason for a refusal, or nil on success.
     private func refusal(of volume: String) async throws -> Handover.Refusal? {
         try Task.checkCancellation()
         let started = generation
@@ -95,7 +95,7 @@ actor CephGate: VolumeGate {
             let client = try await actions.client()
             var handover = Handover(host: host, client: client, doubtful: doubtful[volume])
             if let refusal = await walk(&handover, volume) { return refusal }
-            // Were they remounted meanwhile, it was another client that got the volume.
+            // If CephFS was remounted in the meantime, the lock names the previous client.
             let isSame = try await actions.client() == client
             return isSame && generation == started ? nil : .notMounted(Closing.mounting.rawValue)
         } catch {
@@ -140,7 +140,7 @@ actor CephGate: VolumeGate {
         await journal.note(
             what: JournalEntry.What.volumeTaken,
             subject: volume,
-            detail: "\(lock.host), which had it, is gone, and Ceph takes nothing more from it"
+            detail: "the previous holder \(lock.host) is unreachable and has been blocklisted in Ceph"
         )
     }
 }

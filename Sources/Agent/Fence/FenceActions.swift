@@ -1,24 +1,24 @@
 import Systems
 
-/// What the gate does and sees; the decisions are ``Handover``'s.
+/// The I/O that fencing a volume requires. ``Handover`` decides which operation comes next.
 protocol FenceActions: Sendable {
-    /// The Ceph client through which this host has its files mounted.
+    /// Returns the Ceph client of this host's CephFS mount.
     ///
     /// - Throws: ``NotMounted`` when there is none, or when it was blocklisted.
     func client() async throws -> String
-    /// Nil when nobody has the volume.
+    /// Returns the volume's current lock, or nil if it is unlocked.
     func look(at volume: String) async throws -> Handover.Lock?
-    /// False when somebody has it.
+    /// Locks the volume for `client`. Returns false if it is already locked.
     func take(_ volume: String, for client: String) async throws -> Bool
-    /// Of this very taking and of no later one; false when that one is over already.
+    /// Breaks exactly this lock, never one that was acquired later. Returns false if it was already released.
     @discardableResult
     func breakLock(_ lock: Handover.Lock, of volume: String) async throws -> Bool
-    /// Lets the host's agent let go, if nothing there uses the volume.
+    /// Requests that the host's agent release the volume if nothing on that host uses it.
     func ask(_ host: String, for volume: String) async -> Handover.Answer
     func judge(_ host: String) async -> Absence
-    /// Clients that are blocklisted, as the monitors have agreed.
+    /// Returns the clients on the Ceph monitors' blocklist.
     func blocked() async throws -> Set<String>
-    /// Clients of a host that have the files mounted; nil when the metadata server does not answer.
+    /// Returns the host's clients that have CephFS mounted, or nil if the metadata server does not respond.
     func mounted(on host: String) async -> Set<String>?
     func blocklist(_ host: String, client: String?) async throws
 }

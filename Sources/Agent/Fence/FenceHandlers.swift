@@ -6,13 +6,13 @@ import NIOCore
 import RouterProtocol
 import Systems
 
-/// What the agent answers about the fence, to its peers.
+/// Serves the fencing API to the other agents.
 struct FenceHandlers: Sendable {
     let neighbours: Neighbours
     let watch: MountWatch
     let keeper: VolumeKeeper
     let journal: Journal
-    /// What heartbeats say of the way to the database.
+    /// This host's database routing state, which is sent with each heartbeat.
     let routing: NewsBoard<RoutingNews>
 
     func add(to router: Router<BasicRequestContext>) {
@@ -30,9 +30,9 @@ struct FenceHandlers: Sendable {
         router.serve(FenceAPI.isolation) { call in
             guard
                 let notice = try? await call.body(),
-                // People read them in the journal.
+                // Validate the host names, because operators read them in the event journal.
                 Set([notice.host, notice.unseen]).isSubset(of: hosts), Sender.isHost(notice.host)
-            else { throw Answers.Refusal(.badRequest, "a host is needed") }
+            else { throw Answers.Refusal(.badRequest, "the request must name valid hosts") }
             await IsolationKeeper.note(notice, in: journal)
             return [String]()
         }
@@ -41,7 +41,7 @@ struct FenceHandlers: Sendable {
             guard let order = try? await call.body(),
                 VolumeName.isValid(order.volume)
             else {
-                throw Answers.Refusal(.badRequest, "a volume is needed")
+                throw Answers.Refusal(.badRequest, "the request must name a valid volume")
             }
             return YieldResponse(answer: await answer(on: order.volume))
         }
@@ -59,12 +59,13 @@ struct FenceHandlers: Sendable {
         }
     }
 
-    /// Whoever asks waits two seconds; what takes longer may come to pass all the same, and shows in the lock.
+    /// Handles another host's request to release a volume. That host waits two seconds. A slower release may still
+    /// complete, which it then sees from the lock.
     private func answer(on volume: String) async -> Handover.Answer {
-        switch await Logger.agent.attempt("giving up the volume \(volume)", { try await keeper.yield(volume) }) {
+        switch await Logger.agent.attempt("releasing the volume \(volume)", { try await keeper.yield(volume) }) {
         case .free?: .letGo
         case .unsure?: .unsure
-        // Its lock could not be broken: it is as good as held.
+        // If the lock could not be released, the volume still counts as held.
         case .held?, nil: .held
         }
     }

@@ -9,7 +9,7 @@ import RouterProtocol
 import ServiceLifecycle
 import Systems
 
-/// Sees to it that a volume never has two writers.
+/// Ensures that two hosts never write to an exclusive volume at the same time.
 struct Fence: Sendable {
     let gate: CephGate
     let watch: MountWatch
@@ -49,12 +49,13 @@ struct Fence: Sendable {
     /// The other hosts that should have CephFS mounted, and whose mount does not work.
     var hostsWithoutFiles: Set<String> { known.hostsWithoutFiles(engine: try? config().engine) }
 
-    /// How the files are kept, for the status.
+    /// Reads the state of shared storage for `trivet status`.
     var reader: StorageReader {
         StorageReader(settings: context.settings, ceph: ceph, watch: watch, peers: neighbours.peers, config: config)
     }
 
-    /// What runs; the driver's part is made after the gate, and told of by the gate's doubts.
+    /// Returns the background services for fencing. `volumes` is passed in because it is created after the gate, and
+    /// must recheck its locks after a remount.
     fileprivate func services(volumes: VolumeKeeper) -> [any Service] {
         let config = config
         let settings = context.settings
@@ -105,13 +106,13 @@ struct Fence: Sendable {
     }
 }
 
-/// The fence with the volumes that it guards.
+/// The part of the agent that runs the fencing services and serves their API.
 struct FencePart: AgentPart {
     let system = StorageSystem.name
     let services: [any Service]
     private let api: FenceHandlers
 
-    /// - Parameter routing: what heartbeats say of the way to the database.
+    /// - Parameter routing: this host's database routing state, which is sent with each heartbeat.
     init(_ fence: Fence, volumes: VolumeKeeper, routing: NewsBoard<RoutingNews>) {
         services = fence.services(volumes: volumes)
         api = FenceHandlers(

@@ -6,7 +6,7 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// Takes this host off the private network while the others are better off without it (``Isolation``).
+/// Takes this host off the private network during a partial network partition, as ``Isolation`` decides.
 struct IsolationKeeper: Service {
     let settings: AgentSettings
     let peers: Peers
@@ -15,7 +15,7 @@ struct IsolationKeeper: Service {
     var run: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
 
     func run() async throws {
-        // Two hosts have no third that could see both.
+        // A partial partition needs a third host that can reach both sides.
         guard settings.peers.count > 1 else { return try await gracefulShutdown() }
         await cancelWhenGracefulShutdown {
             var isolation = Isolation()
@@ -48,8 +48,10 @@ struct IsolationKeeper: Service {
         }
     }
 
-    /// A host that hears nobody may still be heard, and would call elections of Ceph and the Swarm without end. Agents still reach each
-    /// other both ways, so that hosts which all did this find together again.
+    /// Blocks this host's cluster traffic while no peer is reachable, and returns whether that is the case.
+    ///
+    /// Its outgoing packets may still arrive and would trigger endless Ceph and Swarm elections. Agent traffic stays
+    /// open in both directions, so the hosts reconnect even if all of them do this.
     func keepSilent(wasDeaf: Bool) async -> Bool {
         let isDeaf = suspects.gone.value.count == peers.all.count
         if isDeaf { await leave(isAnswering: true) } else if wasDeaf { await join() }
@@ -60,7 +62,8 @@ struct IsolationKeeper: Service {
         await journal.note(
             what: JournalEntry.What.isolated,
             subject: notice.host,
-            detail: "\(notice.host) and \(notice.unseen) do not see each other; the others go on with \(notice.unseen)"
+            detail:
+                "\(notice.host) and \(notice.unseen) cannot reach each other; the other hosts continue with \(notice.unseen)"
         )
     }
 
@@ -79,8 +82,8 @@ struct IsolationKeeper: Service {
         )
     }
 
-    /// Rules that end by themselves when no agent renews them. Only what this host asks other agents still gets through, so that
-    /// it learns when all see each other again, and the operator's SSH.
+    /// Drops traffic to and from the peers, with nftables entries that expire unless the agent renews them. SSH stays
+    /// open. This host can also still query other agents, to learn when the partition is over.
     private func leave(isAnswering: Bool = false) async {
         let ports = [22] + (settings.otherSSHPorts ?? []) + (isAnswering ? [settings.port] : [])
         let served = ports.count == 1 ? "22" : "{ \(ports.map(String.init).joined(separator: ", ")) }"

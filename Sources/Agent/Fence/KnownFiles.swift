@@ -3,13 +3,14 @@ import Estate
 import Synchronization
 import Systems
 
-/// What other hosts had of Ceph when they last answered: the client of their mount, their OSDs.
+/// Caches the CephFS mount state, clients and OSDs that each other host last reported.
 final class KnownFiles: Sendable {
     private let all = Mutex<[String: FilesStatus]>([:])
 
     subscript(host: String) -> FilesStatus? { all.withLock { $0[host] } }
 
-    /// The hosts whose CephFS mount did not work at their last report. Without Ceph every host reports its mount as missing, and none counts.
+    /// The hosts whose CephFS mount did not work at their last report. The result is empty in an estate without Ceph,
+    /// where every host reports its mount as missing.
     ///
     /// - Parameter engine: the estate's storage engine, or nil when this host cannot read it.
     func hostsWithoutFiles(engine: StorageEngine?) -> Set<String> {
@@ -17,8 +18,8 @@ final class KnownFiles: Sendable {
         return all.withLock { all in Set(all.filter { $0.value.state != .working }.keys) }
     }
 
-    /// A host that has no client at the moment may still write through the last one.
-    /// Clients at any other address than the host's are ignored, because they would be blocklisted when the host is lost.
+    /// Stores a host's report. If it names no client, the previous one is kept because it may still write. Clients at
+    /// other addresses are ignored, because they would be blocklisted when the host is lost.
     func put(_ status: FilesStatus, of host: String, at address: String) {
         let isOwn = { (client: String) in client.hasBytePrefix("\(address):") }
         all.withLock { all in

@@ -5,20 +5,21 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// Tells Ceph of a host that is lost, so that nobody waits until Ceph has found out by itself: its OSDs are down, its
-/// metadata server has a successor, its clients are blocklisted and what they had opened is free.
+/// Reports a lost host to Ceph, which is faster than Ceph's own failure detection. It marks the host's OSDs down, fails
+/// over its metadata server and blocklists its clients, which releases their open files.
 ///
-/// When that was wrong everything heals by itself: an OSD that is called down and lives is up again within two seconds,
-/// a metadata server becomes a standby, and ``MountCare`` on that host remounts the files.
+/// A false report heals by itself. A live OSD is up again within two seconds, the metadata server becomes a standby,
+/// and ``MountCare`` on that host remounts CephFS.
 /// See docs/internals/files.md, "When an OSD is lost".
 struct LossReporter: Service {
     let settings: AgentSettings
     let ceph: Ceph.Client
-    /// As `client.admin`, whose key lies on hosts with a monitor. One program for all, since its start takes longer than they do.
+    /// Sends commands to Ceph as `client.admin`, whose key is stored on monitor hosts. One process sends all of them,
+    /// because starting it takes longer than the commands do.
     var tell: @Sendable ([CephOrder]) async throws -> [CephAnswer]? = {
         CephSpeaker.answers(try await Shell.run(CephSpeaker.command($0)))
     }
-    /// This host's. The host of the leading monitor tells.
+    /// Returns the state of this host's Ceph monitor. Only the host of the leading monitor reports a loss.
     let monitor: @Sendable () -> Ceph.Monitor?
     let callElection: @Sendable () -> Void
     let neighbours: Neighbours
@@ -29,7 +30,7 @@ struct LossReporter: Service {
     var clock: any Clock<Duration> = ContinuousClock()
 
     func run() async throws {
-        // One host has nobody to lose, but a service that ends would end the agent.
+        // A single host has no peer to lose, but returning from a service would stop the agent.
         guard !settings.peers.isEmpty else { return try await gracefulShutdown() }
         await cancelWhenGracefulShutdown {
             var lost = LostHosts()
@@ -53,14 +54,19 @@ struct LossReporter: Service {
                 }
                 if leads { try await report(host) }
             } catch {
-                logger.warning("Ceph is not told of a lost host", metadata: ["host": "\(host)", "problem": "\(error)"])
+                logger.warning(
+                    "cannot report a lost host to Ceph",
+                    metadata: ["host": "\(host)", "problem": "\(error)"]
+                )
                 lost.failed(host)
             }
         }
     }
 
-    /// Waits up to 12 s until the monitors go on without the host's; nil without a quorum. A change that is proposed earlier waits for the
-    /// lost one's word, and makes the others see up to 2 s later that it is lost; so the one that will lead calls their election.
+    /// Waits up to 12 s for a monitor quorum without the lost host. A change proposed earlier would wait for the lost
+    /// monitor and delay its detection by up to 2 s, so the future leader calls an election first.
+    ///
+    /// - Returns: whether this host's monitor is the leader, or nil if there is no quorum.
     private func leads(without host: String) async throws -> Bool? {
         var quorum: [String] = []
         for look in 0..<240 where neighbours.silent.contains(host) {
@@ -73,7 +79,8 @@ struct LossReporter: Service {
         return quorum.first { $0 != host }.map { $0 == settings.host }
     }
 
-    /// The next metadata server would wait for a client that is not blocklisted yet.
+    /// Reports the lost host to Ceph. Its clients are blocklisted before the metadata server fails over, because the
+    /// new server would otherwise wait for them.
     private func report(_ host: String) async throws {
         let files = known[host]
         let osds = files?.osds ?? []
@@ -82,20 +89,20 @@ struct LossReporter: Service {
         let others = (files?.otherClients ?? []).map { CephOrder.block($0, seconds: CephFenceActions.forGood) }
         let answers = try await tell(down + others + block + [CephOrder("mds fail", ["role_or_gid": .text(host)])])
         guard let answers, block.isEmpty || answers.dropLast().last?.status == 0 else {
-            throw Failure(.refused, answers?.map(\.words).joined(separator: "; ") ?? "Ceph's monitors do not answer")
+            throw Failure(.refused, answers?.map(\.words).joined(separator: "; ") ?? "the Ceph monitors do not respond")
         }
         if let client = files?.client {
             await journal.note(
                 what: JournalEntry.What.hostBlocklisted,
                 subject: host,
-                detail: "it is lost: Ceph takes nothing more from its files' client \(client)"
+                detail: "the host is unreachable, and Ceph now rejects its CephFS client \(client)"
             )
         }
         try await blocklistOthers(of: host)
     }
 
-    /// Whatever else of the host has the files mounted; asked of the metadata server, which may just be taking over. Ceph's command line
-    /// takes much of the processor, which the new containers need first.
+    /// Blocklists the host's remaining CephFS sessions, as listed by the metadata server, which may still be failing
+    /// over. It waits first, because the `ceph` CLI uses CPU that the replacement containers need.
     private func blocklistOthers(of host: String) async throws {
         let address = settings.address(of: host) ?? host
         let patient = ceph.within(.seconds(10))

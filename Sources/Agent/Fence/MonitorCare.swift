@@ -6,12 +6,12 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// Restarts this host's Ceph monitor when it never finishes the report of a lost OSD.
+/// Restarts this host's Ceph monitor when an `osd_failure` operation is stuck.
 ///
-/// Where two hosts do not see each other for a while, such a report can stay with a monitor for good, and Ceph warns of slow
-/// operations until that monitor is restarted (tracker.ceph.com, issue 47380).
+/// This can happen after two hosts could not reach each other for a while. Ceph then warns of slow operations until the
+/// monitor is restarted (tracker.ceph.com, issue 47380).
 struct MonitorCare: Service {
-    /// Seconds; a report that will be finished is within one.
+    /// The age in seconds at which an operation counts as stuck. It normally finishes within one second.
     private static let patience = 120.0
 
     let settings: AgentSettings
@@ -35,7 +35,7 @@ struct MonitorCare: Service {
         }
     }
 
-    /// Each host has minutes of its own, so that never two monitors restart at once.
+    /// Restarts the monitor if it is stuck. Hosts take turns by the minute, so two monitors never restart at once.
     func pass() async {
         let hosts = ([settings.host] + settings.peers.map(\.name)).sorted()
         let minute = Int(now().timeIntervalSince1970 / 60)
@@ -49,7 +49,7 @@ struct MonitorCare: Service {
         await journal.note(
             what: JournalEntry.What.monitorRestarted,
             subject: settings.host,
-            detail: "it did not finish a report of \(Int(clamping: stuck.age)) s ago: \(stuck.description)"
+            detail: "an OSD failure report was stuck for \(Int(clamping: stuck.age)) s: \(stuck.description)"
         )
     }
 

@@ -3,11 +3,11 @@ import Logging
 import Planning
 import Systems
 
-/// Frees the kernel's CephFS client from the monitor of a lost host.
+/// Disconnects the kernel's CephFS client from the Ceph monitor of a lost host.
 ///
-/// The kernel ignores Ceph's settings and stays with a silent monitor for 30 to 40 s. Meanwhile it does not learn of the next metadata
-/// server or of OSDs that are down. Closing the connection makes it choose another monitor at once. If the host is not lost after all,
-/// the only cost is a new connection.
+/// The kernel ignores Ceph's settings and stays with an unresponsive monitor for 30 to 40 s. Meanwhile it does not
+/// learn of the next metadata server or of OSDs that are down. Closing the connection makes it choose another monitor
+/// at once. If the host is not lost after all, the only cost is a new connection.
 struct MonitorConnections: Sendable {
     let mount: @Sendable () -> MountedFiles?
     var run: @Sendable (Command) async -> Void = { await Logger.agent.run($0) }

@@ -2,25 +2,26 @@ import Logging
 import ServiceLifecycle
 import Systems
 
-/// Looks after this host's mount. A client that others have blocklisted never comes back: when that is seen, whatever uses
-/// volumes here is ended, and the files are remounted, as another client. Until then nobody gets a volume.
+/// Repairs this host's CephFS mount. A blocklisted client never recovers, so this kills everything that uses a volume
+/// and remounts CephFS as a new client. No container gets a volume in the meantime.
 struct MountCare: Service {
-    /// So long a container that is just being started may take until it finds that the files are gone.
+    /// How long a starting container may take to notice that CephFS has been unmounted.
     private static let grace = Duration.seconds(4)
-    /// Errors in so many looks in a row are not a mount that systemd is just renewing.
+    /// The number of consecutive failed checks before a remount. Fewer may mean that systemd is already remounting.
     private static let patience = 5
-    /// While another metadata server takes over, files do not answer either.
+    /// The number of consecutive hung checks before an event is recorded. CephFS also hangs briefly while its metadata
+    /// server fails over.
     private static let hangPatience = 8
 
     let watch: MountWatch
     let gate: CephGate
     let users: VolumeUsers
-    /// Makes the driver ask the gate again for all that is held.
+    /// Makes the volume driver recheck the lock of every volume that it holds.
     let doubt: @Sendable () async -> Void
-    /// Whether there is a mount at all: with a plain directory there is none.
+    /// Whether this host should have a CephFS mount. It has none with the `directory` engine.
     let isWanted: @Sendable () -> Bool
-    /// Whether Ceph has blocklisted a client. The client itself learns of that with the cluster's next map, and one that has nothing to
-    /// write asks for none: its files would hang for good.
+    /// Queries whether Ceph has blocklisted a client. The client itself learns that only from the next OSD map. With
+    /// nothing to write it requests no map, and its mount would hang forever.
     let isBlocklisted: @Sendable (_ client: String) async -> Bool
     let journal: Journal
     let logger: Logger
@@ -28,7 +29,7 @@ struct MountCare: Service {
     var clock: any Clock<Duration> = ContinuousClock()
 
     struct Memory {
-        /// Of the mount that was settled last.
+        /// The device number of the last mount that was found working.
         var device: String?
         var client: String?
         var broken = 0
@@ -63,10 +64,10 @@ struct MountCare: Service {
         }
     }
 
-    private static let blocklisted = "other hosts found this one lost and blocklisted it in Ceph"
+    private static let blocklisted = "the other hosts could not reach this host and blocklisted it in Ceph"
 
-    /// Somebody may have remounted the files, such as systemd after their client died. What still has the old mount
-    /// cannot use it any more; what was begun since was let in for the old client's sake.
+    /// Handles a remount by another program, such as systemd after the client died, by killing the users of volumes.
+    /// Older ones have an unusable mount, and newer ones were admitted under the old client's lock.
     ///
     /// A new mount may have the old device number. Then only its client shows that it is new.
     private func settle(client: String?, _ memory: inout Memory) async {
@@ -83,7 +84,7 @@ struct MountCare: Service {
             await journal.note(
                 what: JournalEntry.What.mountRepaired,
                 subject: VolumeConfig.root,
-                detail: "its Ceph client had ended; what used the files was ended too"
+                detail: "the CephFS client had exited, so the processes that used the mount were killed"
             )
         }
         memory.device = device
@@ -93,16 +94,16 @@ struct MountCare: Service {
     private func repair(because reason: String, _ memory: inout Memory) async {
         await gate.close(because: .mounting)
         let ended = await users.end { _ in true }
-        logger.warning("the files are remounted", metadata: ["reason": "\(reason)"])
+        logger.warning("remounting CephFS", metadata: ["reason": "\(reason)"])
         await unit.stop()
         guard (try? await clock.sleep(for: Self.grace)) != nil else { return }
         await users.end { _ in true }
         await unit.start()
         memory.broken = 0
         memory.hung = 0
-        // The gate is opened by the next look that finds the new mount working.
+        // The next check that finds the new mount working reopens the gate.
         memory.device = nil
-        let detail = ended.isEmpty ? "nothing used them" : "ended: \(ended.joined(separator: ", "))"
+        let detail = ended.isEmpty ? "no container used the mount" : "killed: \(ended.joined(separator: ", "))"
         await journal.note(
             what: JournalEntry.What.mountRepaired,
             subject: VolumeConfig.root,

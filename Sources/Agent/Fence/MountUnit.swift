@@ -3,9 +3,9 @@ import Logging
 import Planning
 import Systems
 
-/// The unit that mounts the files.
+/// Controls the systemd unit that mounts CephFS.
 protocol MountUnit: Sendable {
-    /// Ends the mount's client without flushing it, which frees every process that waits for the files.
+    /// Aborts the CephFS client without flushing it, which unblocks every process that waits for the mount.
     func stop() async
     func start() async
 }
@@ -16,7 +16,7 @@ struct SystemdMountUnit: MountUnit {
 
     func stop() async {
         if isKernelClient() {
-            // The kernel's client has no process to kill. The agent has a mount namespace of its own, so this runs in the host's.
+            // The kernel client has no process to kill. Enter the host's mount namespace, as the agent has its own.
             await run(Command("nsenter", ["--target", "1", "--mount"] + VolumesSystem.abortKernelMount, timeout: 30))
         } else {
             await systemctl("stop", "--no-block")

@@ -6,13 +6,13 @@ import Planning
 import Platform
 import Systems
 
-/// What the fence asks the other agents.
+/// Queries the other agents for fencing decisions.
 struct Neighbours: Sendable {
     let settings: AgentSettings
     let docker: Docker.Client
     let peers: Peers
     let suspects: Suspects
-    /// Seconds for Docker's answer.
+    /// The timeout for Docker requests, in seconds.
     var patience: Double = 1.2
 
     func ask(_ host: String, toYield volume: String) async -> Handover.Answer {
@@ -22,8 +22,8 @@ struct Neighbours: Sendable {
         return (try? await peers.ask(peer, FenceAPI.yield, YieldRequest(volume: volume)).get().answer) ?? .silent
     }
 
-    /// Asked only of a host that did not answer just now, so that this host itself misses it. A manager with a quorum
-    /// knows what the Swarm says; only where that is nothing the others are asked.
+    /// Decides whether a host that has just failed to respond is really down. A Swarm manager with a quorum uses the
+    /// node's state. The other agents are queried only if that is inconclusive.
     func judge(_ host: String) async -> Absence {
         if suspects.lost.value.contains(host), missed.gone?.contains(host) == true { return .gone }
         var own = await seen()
@@ -36,13 +36,13 @@ struct Neighbours: Sendable {
         return Absence.judge(host, own: own, others: others, hosts: peers.all.count + 1)
     }
 
-    /// Those that are worth asking: nobody waits for a host that is known to be silent.
+    /// The peers that are not known to be unresponsive. Querying only these avoids waiting for a timeout.
     var answering: Peers { peers.without(suspects.current) }
 
-    /// As this host tells others.
+    /// This host's view of its peers, including their Swarm node states, as it is reported to other agents.
     func seen() async -> Neighbourhood { Neighbourhood(silent: silent, states: await states()) }
 
-    /// The same without the Swarm's word, and so at once.
+    /// The peers that this host cannot reach. It omits the Swarm node states, so it never waits for Docker.
     var missed: Neighbourhood {
         Neighbourhood(
             silent: silent,
@@ -55,12 +55,12 @@ struct Neighbours: Sendable {
         return Set(peers.all.filter { addresses.contains($0.address) }.map(\.name))
     }
 
-    /// Only a manager with a quorum says anything.
+    /// Returns each host's Swarm node state, or nil unless this host is a manager with a quorum.
     private func states() async -> [String: Docker.NodeState]? {
         let nodes = await answer(within: patience) { try await docker.nodes() }
         guard let all = nodes?.map({ $0.status(settings) }), all.contains(where: \.leader) else { return nil }
         let names = Dictionary(peers.all.map { ($0.address, $0.name) }) { first, _ in first }
-        // A host that joined again is there twice: the better word counts.
+        // A host that rejoined the Swarm is listed twice. Prefer the entry that is ready.
         return Dictionary(all.map { (names[$0.address] ?? $0.name, $0.state) }) { $0 == .ready ? $0 : $1 }
     }
 }

@@ -6,7 +6,7 @@ import ServiceLifecycle
 import Systems
 import Timeouts
 
-/// The cut-off side of the fence: ends what has exclusive volumes here before others start it elsewhere.
+/// Kills the containers with exclusive volumes when this host is cut off, before other hosts start replacements.
 struct SelfFence: Service {
     let docker: Docker.Client
     let peers: Peers
@@ -17,15 +17,15 @@ struct SelfFence: Service {
     let journal: Journal
     var unit: any MountUnit = SystemdMountUnit()
     var clock = ContinuousClock()
-    /// Seconds in which what was killed ends, unless it waits for the files.
+    /// The seconds within which a killed process exits, unless it is blocked on CephFS.
     private static let patience = 4
     private static var newCutOff: CutOff { CutOff(timeoutFactor: TimeoutFactor.current) }
 
     struct Memory {
         var isFenced = false
-        /// How often in a row something with a volume was still there to be ended.
+        /// The number of consecutive checks that still found a user of an exclusive volume to kill.
         var attempts = 0
-        /// An agent that has just started does not know whether the one before it took the files away.
+        /// Starts as true, because a new agent does not know whether its predecessor unmounted CephFS.
         var mayBeUnmounted = true
     }
 
@@ -49,14 +49,14 @@ struct SelfFence: Service {
         if !memory.isFenced {
             await journal.note(
                 what: JournalEntry.What.cutOff,
-                detail: "no other host is seen for \(Self.newCutOff.patience.components.seconds) s; ended: "
+                detail: "no other host was reachable for \(Self.newCutOff.patience.components.seconds) s; killed: "
                     + (ended.isEmpty ? "nothing, no container had a volume" : ended.joined(separator: ", "))
             )
         }
         memory.isFenced = true
         memory.attempts = ended.isEmpty ? 0 : memory.attempts + 1
         guard memory.attempts >= Self.patience else { return }
-        // What waits for files that do not answer cannot end; without the files it can.
+        // A process that is blocked on a hung mount cannot exit until the mount is aborted.
         memory.attempts = 0
         memory.mayBeUnmounted = true
         await unit.stop()
@@ -69,10 +69,10 @@ struct SelfFence: Service {
         memory.isFenced = false
         memory.attempts = 0
         await gate.open(after: .cutOff)
-        await journal.note(what: JournalEntry.What.cameBack, detail: "the other hosts are seen again")
+        await journal.note(what: JournalEntry.What.cameBack, detail: "the other hosts are reachable again")
     }
 
-    /// Docker is asked only when too few neighbours answer.
+    /// Collects this host's connectivity. Docker is queried only if no majority of the agents responds.
     private func seen() async -> CutOff.Seen {
         let hosts = peers.all.count + 1
         let answering = hosts - suspects.current.count
@@ -80,7 +80,8 @@ struct SelfFence: Service {
         return CutOff.Seen(hasQuorum: isAlone ? await hasQuorum() : true, answering: answering, hosts: hosts)
     }
 
-    /// A leader that was cut off calls itself one for up to 20 s more; that it reaches no other manager it knows at once.
+    /// Whether the Swarm has a leader and most managers are reachable. A cut-off leader still claims leadership for up
+    /// to 20 s, but it reports the other managers as unreachable at once.
     static func isQuorum(_ nodes: [Docker.Node]) -> Bool {
         let managers = nodes.compactMap(\.manager)
         let reached = managers.filter { $0.reachability == .reachable }

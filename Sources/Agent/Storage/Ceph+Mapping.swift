@@ -53,14 +53,15 @@ extension Ceph.PlacementGroups {
 }
 
 extension Ceph.Health {
-    /// What ``StorageStatus`` says in its own words, and what tells of nothing: no manager module is needed.
+    /// Health checks that are not shown as warnings. ``StorageStatus`` has its own messages for most of them, and the
+    /// rest concern manager modules, which Trivet does not need.
     private static let known: Set<String> = [
         "MON_DOWN", "OSD_DOWN", "OSD_HOST_DOWN", "OSD_ROOT_DOWN", "PG_DEGRADED", "PG_AVAILABILITY", "OBJECT_UNFOUND",
         "OBJECT_MISPLACED", "FS_DEGRADED", "FS_WITH_FAILED_MDS", "MDS_ALL_DOWN", "MDS_INSUFFICIENT_STANDBY",
         "MGR_MODULE_DEPENDENCY", "MGR_MODULE_ERROR",
     ]
 
-    /// Averages of up to a quarter of an hour: after a cut that is healed they say for long what no longer is.
+    /// Health checks that average over up to 15 minutes, and therefore persist long after a network problem is over.
     private static let passing: Set<String> = ["OSD_SLOW_PING_TIME_BACK", "OSD_SLOW_PING_TIME_FRONT"]
 
     private struct CodedCheck {
@@ -74,7 +75,9 @@ extension Ceph.Health {
         }
     }
 
-    /// - Parameter monitor: the host of one, where flags can be taken away.
+    /// Returns the Ceph warnings for which Trivet has no message of its own.
+    ///
+    /// - Parameter monitor: a monitor host, to be named in the suggested commands that unset flags.
     func otherWarnings(monitor: String?) -> [String] {
         loud.filter { !Self.known.union(Self.passing).contains($0.code) }.map { entry in
             let own = entry.code == "OSD_FLAGS" ? (entry.check.detail ?? []).map(\.message) : []
@@ -83,36 +86,37 @@ extension Ceph.Health {
             let commands = (flags + own.compactMap(Self.unsetting)).map {
                 "`trivet host shell \(monitor ?? "HOST") -- ceph osd \($0)`"
             }
-            let end = commands.isEmpty ? "" : "; \(commands.joined(separator: ", ")) ends it"
+            let end = commands.isEmpty ? "" : "; to clear it, run \(commands.joined(separator: ", "))"
             return "Ceph warns: \(message)\(end)"
         }
     }
 
-    /// Nil when there are none.
+    /// Notes about recently slow OSD connections, or nil if there are none.
     var remarks: [String]? {
         let all = loud.filter { Self.passing.contains($0.code) }.map { entry in
-            let network = entry.code.hasSuffix("BACK") ? "among the disks" : "of the disks with their clients"
+            let network = entry.code.hasSuffix("BACK") ? "between OSDs" : "between OSDs and clients"
             return "Ceph's connections \(network) were slow in the last 15 minutes: \(entry.check.summary.message)"
         }
         return all.isEmpty ? nil : all
     }
 
-    /// Flags of single hosts and disks, which only the detailed answer names.
+    /// Whether individual hosts or OSDs have flags set. Only `ceph health detail` names them.
     var hasFlagsOfParts: Bool { loud.contains { $0.code == "OSD_FLAGS" } }
 
-    /// Of `host merlin has flags noout`.
+    /// Returns the `ceph osd` arguments that clear the flags in a message such as `host merlin has flags noout`.
     private static func unsetting(_ message: String) -> String? {
         let words = message.split(separator: " ")
         guard let place = words.firstIndex(of: "has"), place > 0, let flags = words.last else { return nil }
         return "unset-group \(flags) \(words[place - 1])"
     }
 
-    /// Of `noout,norebalance flag(s) set` those that somebody set by hand or for a reboot.
+    /// Extracts the flags that were set manually or for a reboot from a message such as `noout,norebalance flag(s)
+    /// set`.
     private static func flags(in message: String) -> [Substring] {
         (message.split(separator: " ").first ?? "").split(separator: ",").filter { $0.hasPrefix("no") }
     }
 
-    /// All of them in Ceph's words, those about each of many parts left out.
+    /// Ceph's own health messages. The detail lines of a check are omitted if there are more than five.
     var details: [String] {
         loud.filter { !$0.code.hasPrefix("MGR_MODULE") }.flatMap { entry in
             let lines = (entry.check.detail ?? []).map(\.message)

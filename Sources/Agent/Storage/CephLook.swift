@@ -4,9 +4,9 @@ import Hosts
 import Planning
 import Systems
 
-/// Reads what this host has of Ceph, at the places where `ceph.sh` puts it.
+/// Reads this host's Ceph daemons, keys and disks from the paths that `ceph.sh` writes.
 struct CephLook: Sendable {
-    /// Stands before each path.
+    /// A prefix for every path that is read.
     var root = ""
     var units: @Sendable ([String]) async -> [String: SystemBus.Values]? = {
         await SystemBus.read([.active, .file], of: $0, within: .seconds(30))
@@ -50,7 +50,7 @@ struct CephLook: Sendable {
         var unit: String
     }
 
-    /// Each has a directory `CLUSTER-NAME`; one that begins with a dot is being made.
+    /// Lists the daemons of one kind by their `CLUSTER-NAME` directories. A leading dot marks an unfinished one.
     private func daemons(_ kind: String) throws -> [Daemon] {
         let directory = "\(root)/var/lib/ceph/\(kind)"
         return try FileSystem.names(in: directory).compactMap { entry in
@@ -69,7 +69,7 @@ struct CephLook: Sendable {
             let fsid = text("\(daemon.place)/ceph_fsid")
         else { return nil }
         let device = BlockDevice("\(daemon.place)/block")
-        // Another disk may have come into the place of its own; one that cannot be read is not taken for another.
+        // The OSD's disk may have been swapped for another. An unreadable disk is assumed to be the original.
         let isOwn = device?.head?.contains(uuid) ?? true
         let path = try? FileManager.default.destinationOfSymbolicLink(atPath: "\(daemon.place)/block")
         return HostCeph.OSD(id: id, uuid: uuid, fsid: fsid, device: isOwn ? device?.number : nil, path: path)
@@ -77,7 +77,11 @@ struct CephLook: Sendable {
 
     private func services(_ daemons: [Daemon]) async throws -> [String: HostCeph.Service] {
         guard let states = await units(daemons.map { "\($0.unit).service" }) else {
-            throw Failure(.timeout, "systemd does not say how Ceph is", next: "`systemctl status` on the host")
+            throw Failure(
+                .timeout,
+                "cannot read the state of the Ceph units from systemd",
+                next: "run `systemctl status` on the host"
+            )
         }
         return daemons.reduce(into: [:]) { all, daemon in
             let state = states["\(daemon.unit).service"]
@@ -88,7 +92,7 @@ struct CephLook: Sendable {
         }
     }
 
-    /// No key leaves the host.
+    /// Returns a SHA-256 hash of each key by Ceph user, so that the keys themselves never leave the host.
     private func fingerprints(_ rings: [String]) -> [String: String] {
         var owner = ""
         return rings.compactMap(text).flatMap { $0.split(separator: "\n") }.reduce(into: [:]) { all, line in
@@ -98,12 +102,12 @@ struct CephLook: Sendable {
         }
     }
 
-    /// Programs are started only for a disk that no OSD uses yet.
+    /// Inspects a disk. External tools are run only if no OSD uses it yet.
     private func disk(_ path: String, besides used: [String]) async throws -> HostCeph.Disk? {
         guard let device = await blocking({ BlockDevice(path) }), device.bytes > 0 else { return nil }
         var disk = HostCeph.Disk(device: device.number, bytes: device.bytes)
         guard !used.contains(device.number) else { return disk }
-        disk.contents = try await Shell.check(CephCommands.contents(of: path), what: "looking at \(path) failed").lines
+        disk.contents = try await Shell.check(CephCommands.contents(of: path), what: "inspecting \(path) failed").lines
         let head = device.head?.split(separator: "\n") ?? []
         guard head.count > 1, head[0] == "bluestore block device" else { return disk }
         let shown = try? await Shell.run(Command("ceph-bluestore-tool", ["show-label", "--dev", path], timeout: 20))

@@ -11,7 +11,8 @@ struct FsyncGuardPart: AgentPart, Service {
     let system = SystemName("fsync-guard")
     let host: String
     let journal: Journal
-    /// Stores the time of the last log entry that was read, so that a restarted agent neither repeats nor misses a kill.
+    /// The file that stores the time of the last log entry read, so a restarted agent neither repeats nor misses a
+    /// kill.
     var positionPath = "/var/lib/trivet/fsync-guard.position"
     var isInstalled: @Sendable () -> Bool = { HostManifest.records().contains { $0.resource == FsyncGuard.unitID } }
     var state: @Sendable () async -> UnitState? = {
@@ -36,7 +37,7 @@ struct FsyncGuardPart: AgentPart, Service {
         page.sample([], isActive ? 1 : 0)
     }
 
-    /// A guard that fails again and again is `activating`, never `failed`.
+    /// Whether the guard's unit is `active`. A guard that keeps crashing is `activating`, never `failed`.
     ///
     /// - Returns: nil if the host should have no guard, or systemd does not respond.
     private func isActive() async -> Bool? {
@@ -53,7 +54,7 @@ struct FsyncGuardPart: AgentPart, Service {
 
     var storedPosition: Int? { HostFile.text(positionPath).flatMap { Int($0) } }
 
-    /// - Returns: the position from which to continue.
+    /// Records an event for each kill logged after `position`, and returns the position from which to continue.
     func recordKills(after position: Int?) async -> Int? {
         guard isInstalled(), let log = await runCommand(FsyncGuardLog.command(since: position)) else { return position }
         let entries = FsyncGuardLog.entries(in: log.lines).filter { $0.time > position ?? 0 }

@@ -4,8 +4,8 @@ import Systems
 
 /// Finds the client of this host's mount among the kernel's CephFS clients.
 ///
-/// The kernel has other clients too. Backups, quotas and snapshots mount the files again, and an earlier mount lives on while a process
-/// uses it. Locks and the fence must name the client that containers write through, and no other.
+/// The kernel has other clients too. Backups, quotas and snapshots mount CephFS again, and an earlier mount lives on
+/// while a process uses it. Locks and the fence must name the client that containers write through, and no other.
 final class KernelClients: Sendable {
     private struct Match {
         var device: String
@@ -14,7 +14,7 @@ final class KernelClients: Sendable {
 
     /// The kernel's debug directory. It has a subdirectory `FSID.client123` for each client.
     private let directory: String
-    /// Asks the mount for the name of that subdirectory. It returns nil when the mount hangs or fails, or has been replaced.
+    /// Queries a mount for its client name, `FSID.client123`. Returns nil if the mount hangs, fails or was replaced.
     private let ask: @Sendable (MountedFiles) async -> String?
     private let known = Mutex<Match?>(nil)
 
@@ -23,8 +23,8 @@ final class KernelClients: Sendable {
         self.ask = ask
     }
 
-    /// The mount is asked only once, because it may hang later. The kernel reuses a device number, but not while its client exists.
-    /// An answer therefore holds as long as the device is the same and the client is still listed.
+    /// Returns the mount's client. The mount is queried only once, because it may hang later. The kernel does not reuse
+    /// a device number while its client exists, so the result is valid as long as both are unchanged.
     func identity(of mount: MountedFiles) async -> MountIdentity? {
         if let match = known.withLock({ $0 }), match.device == mount.device, let identity = status(of: match.client) {
             return identity
@@ -39,7 +39,8 @@ final class KernelClients: Sendable {
         ((try? FileSystem.names(in: directory)) ?? []).compactMap(status).filter { !$0.isBlocklisted }.map(\.client)
     }
 
-    /// An agent may start while the mount hangs. If only one client is logged in as the mount's Ceph user, it must be the mount's.
+    /// Identifies the mount's client when the agent starts while the mount hangs. If only one client is logged in as
+    /// the mount's Ceph user, it must be the mount's.
     private func onlyClientOfMountUser() -> String? {
         let login = "name=\(CephNames.user.dropFirst("client.".count))"
         let clients = ((try? FileSystem.names(in: directory)) ?? []).filter { client in

@@ -4,11 +4,11 @@ import Hosts
 import Planning
 import Systems
 
-/// What can be seen of this host's mount.
+/// Inspects this host's CephFS mount.
 protocol MountProbe: Sendable {
-    /// Nil when nothing is mounted; reading it touches no file system.
+    /// Returns the mount, or nil if nothing is mounted. This does not access the mounted file system.
     func mount() -> MountedFiles?
-    /// The Ceph client behind it; nil when nobody says.
+    /// Returns the mount's Ceph client, or nil if it cannot be determined.
     func identity(of mount: MountedFiles) async -> MountIdentity?
     /// The addresses of all the kernel's CephFS clients, including those of backups.
     func kernelClients() -> [String]
@@ -26,7 +26,7 @@ struct MountedFiles: Sendable, Equatable {
 }
 
 extension MountedFiles {
-    /// What is mounted at the very path, the topmost of several, by the kernel's list.
+    /// Finds the topmost mount at exactly `root` in the text of `/proc/self/mountinfo`.
     init?(in list: String, at root: String) {
         let lines = list.split(separator: "\n").map { $0.split(separator: " ") }
         guard let words = lines.last(where: { $0.count > 6 && $0[4] == root }), let dash = words.firstIndex(of: "-"),
@@ -73,12 +73,12 @@ struct HostMountProbe: MountProbe {
 
     func kernelClients() -> [String] { kernel.living() }
 
-    /// Asks the file system and then the directory, which alone may be answered from a cache.
+    /// Tests whether the mount works. It queries the file system first, because a directory lookup may be cached.
     func touch() async -> MountTouch {
         do {
             return try await reader.read(within: 3.3) { [root] () -> MountTouch in
                 _ = try FileSystem.facts(root)
-                return FileSystem.isDirectory(root) ? .works : .fails("it is no directory")
+                return FileSystem.isDirectory(root) ? .works : .fails("the mount point is not a directory")
             } ?? .hangs
         } catch {
             return .fails((error as? Failure)?.words ?? "\(error)")
@@ -101,7 +101,7 @@ struct HostMountProbe: MountProbe {
         return nil
     }
 
-    /// The mount's own statement of its client, in the form `FSID.client123`.
+    /// Reads the mount's client name, in the form `FSID.client123`, from its extended attributes.
     private static func kernelClient(at root: String) throws -> String {
         try ["ceph.cluster_fsid", "ceph.client_id"].map { try FileSystem.attribute($0, of: root) }.joined(
             separator: "."

@@ -1,7 +1,7 @@
 import FoundationEssentials
 import Systems
 
-/// Knows how this host's mount is, looked at again by ``MountCare``.
+/// Holds the latest state of this host's CephFS mount. ``MountCare`` refreshes it.
 actor MountWatch {
     private let probe: any MountProbe
     private let now: @Sendable () -> Date
@@ -12,13 +12,13 @@ actor MountWatch {
         self.now = now
     }
 
-    /// The client that this host writes as, asked now and not remembered: it changes when the files are remounted.
+    /// Returns the Ceph client that this host writes through. It is not cached, because a remount changes it.
     nonisolated func client() async throws -> String {
         guard let mount = probe.mount() else { throw NotMounted(description: "nothing is mounted there") }
         guard let identity = await probe.identity(of: mount) else {
-            throw NotMounted(description: "the mount's Ceph client does not answer")
+            throw NotMounted(description: "the mount's Ceph client does not respond")
         }
-        guard !identity.isBlocklisted else { throw NotMounted(description: "its Ceph client was blocklisted") }
+        guard !identity.isBlocklisted else { throw NotMounted(description: "the mount's Ceph client was blocklisted") }
         return identity.client
     }
 

@@ -1,7 +1,8 @@
 import Synchronization
 import Systems
 
-/// Keeps what Ceph said last. Asking it starts a program, while the counts of this host's monitor cost next to nothing.
+/// Caches Ceph's status, because each query starts a process. The local monitor's counters are cheap to read, and show
+/// when the cache is stale.
 final class StorageMemo: Sendable {
     private struct Seen {
         var status: StorageStatus?
@@ -11,9 +12,11 @@ final class StorageMemo: Sendable {
 
     private let last = Mutex<Seen?>(nil)
 
-    /// - Parameters:
-    ///   - age: for so long an answer without troubles holds while the counts stay as they are; any other one for ten seconds.
-    ///   - counts: the monitor's; nil where nothing vouches for the last answer.
+    /// Returns the cached status, or calls `ask` if it has expired.
+    ///
+    /// - Parameter age: how long a healthy status stays valid while the counters are unchanged. Any other status
+    ///   expires within ten seconds.
+    /// - Parameter counts: the local monitor's counters, or nil if they are unavailable.
     func status(
         upTo age: Duration,
         counts: [String: Int]?,
@@ -30,7 +33,7 @@ final class StorageMemo: Sendable {
         return status
     }
 
-    /// Without what each write changes.
+    /// Drops the counters that change on every write, and rounds the used space to a percentage.
     private static func signs(_ counts: [String: Int]) -> [String: Int] {
         var signs = counts.filter { !["osd_bytes_avail", "num_bytes", "num_object"].contains($0.key) }
         signs["osd_bytes_used"]? /= max(1, (counts["osd_bytes"] ?? 0) / 100)

@@ -5,7 +5,7 @@ import FoundationEssentials
 import Hosts
 import Systems
 
-/// How the files are kept, asked of Ceph when somebody wants to know.
+/// Queries Ceph on demand for the state of shared storage.
 struct StorageReader: Sendable {
     let settings: AgentSettings
     let ceph: Ceph.Client
@@ -14,19 +14,19 @@ struct StorageReader: Sendable {
     let config: @Sendable () throws -> VolumeConfig
     private let memo = StorageMemo()
 
-    /// This host's own mount; nil where there is none to be.
+    /// Returns the state of this host's CephFS mount, or nil if the estate does not use Ceph.
     func files() async -> FilesStatus? {
         guard let config = try? config(), config.engine == .ceph else { return nil }
         return await watch.status
     }
 
-    /// Nil where nothing was applied yet.
+    /// Returns the storage status, or nil before the first `trivet apply`.
     ///
-    /// - Parameter patience: for Ceph's answer.
+    /// - Parameter patience: the timeout for Ceph's response.
     func status(within patience: Duration = .seconds(3)) async -> StorageStatus? {
         guard let config = try? config() else { return nil }
         guard config.engine == .ceph else { return StorageStatus(engine: config.engine.rawValue) }
-        // Asked side by side: the status does not wait for one after the other.
+        // Query the peers in parallel with Ceph, so that their timeouts do not add up.
         async let others = others()
         do {
             var status = try await ceph.within(patience).status()
@@ -38,7 +38,7 @@ struct StorageReader: Sendable {
             let isLate = (error as? Ceph.Failure)?.code == .timedOut
             let (files, isAlone) = await others
             return .unanswered(
-                isLate ? "no answer within \(patience.components.seconds) s" : "\(error)",
+                isLate ? "no response within \(patience.components.seconds) s" : "\(error)",
                 isLate: isLate,
                 files: [await watch.status] + files,
                 isAlone: isAlone,
@@ -47,14 +47,14 @@ struct StorageReader: Sendable {
         }
     }
 
-    /// The same for those who ask again and again: see ``StorageMemo``.
+    /// Returns the storage status through ``StorageMemo``, for callers that poll.
     func status(upTo age: Duration, within patience: Duration = .seconds(3)) async -> StorageStatus? {
         let monitor = Ceph.AdminSocket("/run/ceph/ceph-mon.\(settings.host).asok", deadline: .milliseconds(200))
         let counts = await watch.status.state == .working ? await blocking { monitor.counts() } : nil
         return await memo.status(upTo: age, counts: counts) { await status(within: patience) }
     }
 
-    /// How the files of other hosts are, and whether not one of these hosts is there.
+    /// Returns the mount states of the other hosts, and whether all of those hosts are unreachable.
     private func others() async -> (files: [FilesStatus], areGone: Bool) {
         let files = await peerFiles()
         var areGone = files.isEmpty
@@ -68,7 +68,7 @@ struct StorageReader: Sendable {
         guard status.isCeph, status.silence == nil else {
             return StorageReport(status: status, places: await places(files, nil, nil))
         }
-        // Many questions at once: on a busy host each takes its time. Somebody is waiting, and hears what there is.
+        // Each query is slow on a busy host. The operator is waiting, so run them in parallel and omit any that fail.
         let patient = ceph.within(.seconds(5))
         async let tree = try? patient.osdTree()
         async let usage = try? patient.osdUsage()
@@ -83,7 +83,7 @@ struct StorageReader: Sendable {
             places: await places(files, monitors, servers),
             disks: Self.disks(await tree, space, await deaths),
             hosts: Set([settings.host] + settings.peers.map(\.name)),
-            // While a disk is away Ceph counts on fewer copies than there will be again.
+            // While an OSD is down, Ceph computes the free space for too few replicas.
             left: status.disks.working < status.disks.all
                 ? nil : await pools?.pools.first { $0.name == CephNames.dataPool }?.stats.left,
             details: await health?.details ?? []
@@ -122,7 +122,8 @@ struct StorageReader: Sendable {
         }
     }
 
-    /// Since when each OSD that is down is so. Ceph's own stamp is missing where an OSD has said itself that it dies.
+    /// Returns when each down OSD went down. This reads old OSD maps, because Ceph stores no timestamp for an OSD that
+    /// announced its own shutdown.
     private func deaths() async -> [Int: Date] {
         var deaths: [Int: Date] = [:]
         for osd in (try? await ceph.osdMap())?.osds ?? [] where osd.up == 0 {

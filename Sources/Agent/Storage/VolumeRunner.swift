@@ -3,10 +3,10 @@ import Planning
 import ServiceLifecycle
 import Synchronization
 
-/// All that changes the file system of the volumes, as child processes with a deadline. The caller waits no longer than
-/// that: a child that not even a signal ends, because the file system hangs, is waited for by nobody but this service.
+/// Runs commands that modify the volumes' file system as child processes with a timeout. On a hung file system not even
+/// a signal ends a child. The caller then gets a timeout error, and only this service keeps waiting.
 final class VolumeRunner: Service {
-    /// One child and what came of it.
+    /// One child process and its result.
     private final class Job: Sendable {
         let command: Command
         let done = WakeSignal()
@@ -21,7 +21,7 @@ final class VolumeRunner: Service {
         }
     }
 
-    /// With so many children that do not end, one more would only join them.
+    /// The number of stuck child processes at which new commands are refused, since they would hang too.
     private static let mostStuck = 8
 
     private let jobs: AsyncStream<Job>
@@ -35,7 +35,7 @@ final class VolumeRunner: Service {
         self.child = child
     }
 
-    /// Children of which the deadline has passed have not ended yet.
+    /// Whether any child process is still running after its timeout.
     var isHung: Bool { stuck.withLock { !$0.isEmpty } }
 
     func run() async throws {
@@ -56,13 +56,13 @@ final class VolumeRunner: Service {
         try refuseWhenHung()
         let job = Job(command)
         queue.yield(job)
-        // The child is ended at its own timeout; where that helps, its end is waited for.
+        // The child is killed at its timeout. Wait slightly longer to give it time to exit.
         repeat {
             try await job.done.wait(upTo: .seconds(command.timeout) + .milliseconds(300))
         } while command.extendsOnProgress == true && job.result.withLock({ $0 == nil })
         if let result = job.result.withLock({ $0 }) { return try Self.answer(result, to: command) }
         stuck.withLock { $0[ObjectIdentifier(job)] = .now }
-        // It may have ended in between: then nobody else takes it off.
+        // If the child exited just before it was marked as stuck, nothing else would remove the mark.
         if job.result.withLock({ $0 != nil }) { stuck.withLock { $0[ObjectIdentifier(job)] = nil } }
         throw Self.silence(seconds: Int(command.timeout.rounded(.up)))
     }
@@ -85,8 +85,8 @@ final class VolumeRunner: Service {
     static func silence(seconds: Int) -> Planning.Failure {
         Planning.Failure(
             .timeout,
-            "the file system of the volumes has not answered for \(seconds) s",
-            next: "`trivet status` tells what is wrong"
+            "the file system of the volumes has not responded for \(seconds) s",
+            next: "run `trivet status` to find the cause"
         )
     }
 }

@@ -1,13 +1,15 @@
-/// Whether this host is cut off: then others may be about to start what runs here, and it must stop.
+/// Decides whether this host is cut off from the majority. Other hosts may then start its services, so it must stop
+/// them.
 ///
-/// A Swarm without a leader is no sign: while one is elected nothing is started anywhere, and the hosts still see each other.
+/// A missing Swarm leader alone does not count. Nothing is scheduled during an election, and the hosts still reach each
+/// other.
 package struct CutOff: Sendable, Equatable {
     package struct Seen: Sendable, Equatable {
-        /// The Swarm answers here as a manager with a quorum does.
+        /// Whether this host is a Swarm manager with a quorum.
         package var hasQuorum: Bool
-        /// Hosts whose agents answer, this one among them.
+        /// The number of hosts whose agents respond, including this one.
         package var answering: Int
-        /// Of the whole estate.
+        /// The number of hosts in the estate.
         package var hosts: Int
 
         package init(hasQuorum: Bool, answering: Int, hosts: Int) {
@@ -19,13 +21,13 @@ package struct CutOff: Sendable, Equatable {
         var isAlone: Bool { !hasQuorum && answering * 2 <= hosts }
     }
 
-    /// So long the others are waited for.
+    /// How long this host must be without a majority before it counts as cut off.
     package let patience: Duration
     private var since: Duration?
 
     package init(timeoutFactor: Int = 1) { patience = .seconds(10) * timeoutFactor }
 
-    /// True from when it is certain until others are seen again.
+    /// Returns true once this host has been without a majority for the whole timeout, until it reaches one again.
     ///
     /// - Parameter now: time since any fixed moment.
     package mutating func next(_ seen: Seen, now: Duration) -> Bool {

@@ -1,20 +1,22 @@
-/// One try to get an exclusive volume for this host. Pure: what was seen goes in, the next step comes out.
+/// A state machine for one attempt to acquire an exclusive volume. It does no I/O: the caller performs each step and
+/// reports the result.
 ///
-/// A volume's holder has an exclusive lock in Ceph, on which stand its host and the Ceph client of its mount. Who wants
-/// the volume takes the lock when it is free, which only one can. Where another has it:
-/// - its agent is asked to let go; an agent breaks the lock of its own host only, and only when nothing there uses it;
-/// - a host that does not answer and is known to be gone is blocklisted in Ceph first. Nobody else's lock is ever broken
-///   before Ceph itself has said that its client is blocklisted: that, and not what anybody thinks of the host, is why there
-///   are never two writers.
+/// The volume's holder has an exclusive lock in Ceph that names its host and the Ceph client of its mount. A free lock
+/// is simply taken. If another host holds it, there are two cases:
+/// - The holder's agent responds. It releases its own lock on request, provided that nothing there uses the volume.
+/// - The holder does not respond and is known to be down. It is blocklisted in Ceph, and then its lock is broken.
+///
+/// Another host's lock is never broken before Ceph confirms that its client is blocklisted. This rules out two writers
+/// even if the failure detection is wrong.
 /// See docs/internals/files.md, "The fence".
 package struct Handover: Sendable, Equatable {
-    /// One taking of the lock.
+    /// One acquisition of a volume's lock in Ceph.
     package struct Lock: Sendable, Equatable, Hashable {
-        /// New each time somebody takes it; breaking names it, and so never hits a later taking.
+        /// An ID that is unique to this acquisition. Breaking a lock by this ID never affects a later acquisition.
         package var locker: String
         package var cookie: String
         package var host: String
-        /// Nil when somebody took it by hand.
+        /// The Ceph client of the holder's mount, or nil if the lock was taken manually.
         package var client: String?
 
         package init(locker: String, cookie: String, host: String, client: String?) {
@@ -25,25 +27,25 @@ package struct Handover: Sendable, Equatable {
         }
     }
 
-    /// What a holder's agent says.
+    /// The response of the holder's agent to a request to release a volume.
     package enum Answer: String, Sendable, Codable {
-        /// Nothing there uses the volume, and its lock is broken.
+        /// The holder no longer uses the volume and has released the lock.
         case letGo
         case held
-        /// It has just started and does not know yet what runs.
+        /// The holder's agent has just started and does not know yet which containers are running.
         case unsure
         case silent
     }
 
     package enum Step: Sendable, Equatable {
         case look
-        /// For this host's client.
+        /// Acquire the lock for the given Ceph client of this host.
         case take(String)
         case ask(String)
         case judge(String)
-        /// Read Ceph's list of those who are blocklisted, and who of that host has the files mounted.
+        /// Read Ceph's blocklist and the host's CephFS clients, to verify that all of them are blocklisted.
         case confirm(host: String)
-        /// Blocklist this client of the host, and whatever else of it has the files mounted.
+        /// Blocklist the given client and the host's other CephFS clients.
         case blocklist(host: String, client: String?)
         case breakLock(Lock)
         case done
@@ -56,9 +58,9 @@ package struct Handover: Sendable, Equatable {
     }
 
     private let host: String
-    /// Through which this host has its files mounted now.
+    /// The Ceph client of this host's current CephFS mount.
     private let client: String
-    /// A taking of this host's that it has tried to break, without hearing what became of it.
+    /// The locker ID of a lock that this host tried to release without getting a confirmation.
     private let doubtful: String?
     private var sight = Sight.nothing
     private var last: Lock?
@@ -87,7 +89,7 @@ package struct Handover: Sendable, Equatable {
     }
 
     private func own(_ lock: Lock) -> Step {
-        // The mount that it was taken for is gone, with whatever it had not yet written: its client must never write again.
+        // If the lock belongs to an earlier mount, that mount's client must never flush its pending writes.
         guard lock.client == client else { return replace(lock) }
         return lock.locker == doubtful ? .breakLock(lock) : .done
     }
@@ -115,7 +117,7 @@ package struct Handover: Sendable, Equatable {
 }
 
 extension Handover {
-    /// - Parameter lock: nil when nobody has it.
+    /// Records the volume's current lock, which is nil if the volume is unlocked.
     package mutating func saw(_ lock: Lock?) {
         if lock != last { promises = 0 }
         last = lock
@@ -126,7 +128,7 @@ extension Handover {
         sight = lock.map(Sight.locked) ?? .free
     }
 
-    /// - Parameter isOurs: false when somebody was quicker.
+    /// Records the result of taking the lock. `isOurs` is false if another host took it first.
     package mutating func took(_ isOurs: Bool) {
         isDone = isOurs
         sight = .nothing
@@ -141,25 +143,27 @@ extension Handover {
 
     package mutating func judged(_ absence: Absence) { self.absence = absence }
 
-    /// What was tried is not believed; it is looked up.
+    /// Records an attempt to blocklist the holder. The next step verifies it against Ceph's blocklist.
     package mutating func blocklist() {
         triedToBlocklist = true
         isConfirmed = nil
     }
 
-    /// - Parameter blocked: clients that are blocklisted, as the monitors say.
-    /// - Parameter mounted: clients of the host that still have the files mounted; nil when nobody could say.
+    /// Records whether all of the holder's clients are blocklisted.
+    ///
+    /// - Parameter blocked: the clients on the Ceph monitors' blocklist.
+    /// - Parameter mounted: the holder's clients that still have CephFS mounted, or nil if they are unknown.
     package mutating func confirmed(blocked: Set<String>, mounted: Set<String>?) {
         guard case .locked(let lock) = sight else { return }
-        // This host's own clients are the present one and the one the lock names.
+        // If this host holds the lock, only the client named in it must be blocklisted, not the current one.
         var all = lock.host == host ? [] : mounted ?? []
         if let client = lock.client { all.insert(client) }
-        // A lock that names no client could be that of any on its host.
+        // A lock that names no client could belong to any client on its host, so all of them must be known.
         let isKnown = lock.client != nil || (lock.host != host && mounted != nil)
         isConfirmed = isKnown && all.isSubset(of: blocked)
     }
 
-    /// That taking of the lock is over, whoever ended it. Who is next shows when it is taken.
+    /// Records that the lock no longer exists. The next step tries to take it, which another host may do first.
     package mutating func broke() { sight = .free }
 
     package mutating func failed(_ refusal: Refusal) { trouble = refusal }

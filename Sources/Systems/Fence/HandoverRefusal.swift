@@ -1,7 +1,7 @@
 package import Planning
 
 extension Handover {
-    /// Why this host may not have the volume now.
+    /// The reason why this host cannot acquire the volume now.
     package enum Refusal: Sendable, Equatable {
         case held(String)
         case unsure(String)
@@ -9,16 +9,16 @@ extension Handover {
         case unclear(String)
         case unconfirmed(String)
         case cephSilent(String)
-        /// The files are not mounted here, or their client was blocklisted.
+        /// CephFS is not mounted on this host, or its client was blocklisted.
         case notMounted(String)
 
-        /// So long it is worth waiting: a host that was just lost is not known to be so at once.
+        /// How long to keep retrying after this refusal. Detecting that a host is down takes some time.
         package var patience: Duration {
             switch self {
             case .held: .seconds(5)
             case .notMounted: .seconds(15)
             case .unsure, .silentButReady, .unclear, .unconfirmed: .seconds(30)
-            // Each of its silences takes some time already.
+            // Each attempt has already waited for a Ceph timeout.
             case .cephSilent: .seconds(2)
             }
         }
@@ -28,46 +28,46 @@ extension Handover {
             case .held(let host):
                 Failure(
                     .locked,
-                    "the volume \(volume) is in use on \(host), and only one host may have it",
-                    next: "it moves as soon as its container there has ended; `trivet volume list` shows who uses it"
+                    "the volume \(volume) is in use on \(host), and only one host may use it at a time",
+                    next: "wait for the container on that host to stop; `trivet volume list` shows which one it is"
                 )
             case .unsure(let host):
                 Failure(
                     .locked,
-                    "\(host) has the volume \(volume), and its agent has just started and does not know yet what runs there",
-                    next: "it is tried again by itself"
+                    "\(host) holds the volume \(volume), and its agent is still starting and cannot release it yet",
+                    next: "wait for the automatic retry"
                 )
             case .silentButReady(let host):
                 Failure(
                     .timeout,
-                    "\(host) has the volume \(volume), its agent does not answer, and the Swarm calls the host ready",
-                    next: "`trivet host shell \(host) -- systemctl status trivet-agent`"
+                    "\(host) holds the volume \(volume) and is ready in the Swarm, but its agent does not respond",
+                    next: "run `trivet host shell \(host) -- systemctl status trivet-agent`"
                 )
             case .unclear(let host):
                 Failure(
                     .timeout,
-                    "\(host) has the volume \(volume) and does not answer, and too few others say that it is gone",
+                    "\(host) holds the volume \(volume) and does not respond, but too few hosts confirm it is down",
                     next: "trivet status"
                 )
             case .unconfirmed(let host):
                 Failure(
                     .refused,
-                    "\(host) has the volume \(volume) and is gone, but Ceph does not say that it is blocklisted",
-                    next: "`ceph osd blocklist ls` on a host with a monitor"
+                    "\(host) holds the volume \(volume) and is down, but Ceph has not confirmed that it is blocklisted",
+                    next: "run `ceph osd blocklist ls` on a host with a Ceph monitor"
                 )
             case .cephSilent(let words):
                 Failure(
                     .timeout,
-                    "Ceph cannot say who has the volume \(volume)",
+                    "cannot determine from Ceph which host holds the volume \(volume)",
                     words: words,
-                    next: "`trivet storage` tells what is wrong"
+                    next: "run `trivet storage` to find the cause"
                 )
             case .notMounted(let words):
                 Failure(
                     .refused,
-                    "the files are not mounted on this host, so the volume \(volume) cannot be used here",
+                    "CephFS is not mounted on this host, so the volume \(volume) cannot be used here",
                     words: words,
-                    next: "`trivet storage` tells what is wrong"
+                    next: "run `trivet storage` to find the cause"
                 )
             }
         }

@@ -1,17 +1,16 @@
-/// Whether this host leaves the others because it does not see one of them that they see. Pure.
+/// Decides whether this host should isolate itself because it cannot reach a host that the others can reach.
 ///
-/// The engines know hosts that are there and hosts that are gone. Where two do not see each other and the rest sees both, leaders
-/// change all the time, disks are called down and up again, and writes wait for as long as that lasts. Without one of the two
-/// all are whole, so the later by name isolates itself, and the others do what they do when a host is cut off.
-/// Settings of each engine would leave them disagreeing about who is gone.
+/// The engines only handle hosts that are fully up or fully down. In a partial partition, leaders keep changing, OSDs
+/// flap and writes stall. The host whose name sorts later therefore isolates itself, and the others treat it as failed.
+/// Tuning each engine instead would leave them disagreeing about which host is down.
 /// See docs/internals/swarm.md, "Two hosts that cannot reach each other".
 package struct Isolation: Sendable, Equatable {
     package struct Seen: Sendable, Equatable {
-        /// Hosts of which not even the kernel answers this one.
+        /// The hosts that this host cannot reach at all, not even their kernel.
         package var unseen: Set<String>
-        /// What those say who answer.
+        /// The connectivity that each responding peer reports.
         package var others: [String: Neighbourhood]
-        /// Of the whole estate.
+        /// The number of hosts in the estate.
         package var hosts: Int
 
         package init(unseen: Set<String>, others: [String: Neighbourhood], hosts: Int) {
@@ -21,9 +20,9 @@ package struct Isolation: Sendable, Equatable {
         }
     }
 
-    /// So many looks in a row must say the same: hosts that come back are not seen by all at once.
+    /// The number of consecutive checks that must agree, because peers do not all notice a returning host at once.
     private static let certainty = 3
-    /// Whom the others see and this host does not; nil while it stays with them.
+    /// The unreachable host that made this host isolate itself, or nil if this host is not isolated.
     package private(set) var cause: String?
     private var contrary = 0
 
@@ -41,7 +40,8 @@ package struct Isolation: Sendable, Equatable {
         contrary = 0
     }
 
-    /// Whether the other one and those that see it are a majority, each of which sees one.
+    /// Whether the estate can continue with `other` and without `host`. The peers that reach `other` must form a
+    /// majority with it, and each of them must itself reach a majority.
     private static func goOn(with other: String, without host: String, _ seen: Seen) -> Bool {
         let whole = seen.others.values.filter { neighbourhood in
             let missing = neighbourhood.silent.union([host])

@@ -1,21 +1,20 @@
-/// Which hosts Ceph is to be told of, so that nobody waits until Ceph finds out by itself. Pure.
+/// Decides which lost hosts to report to Ceph, which is faster than Ceph's own failure detection.
 ///
-/// Once for each loss: an OSD that is called down five times in ten
-/// minutes although it lives would give up.
+/// Each loss is reported only once, because a live OSD shuts down if it is marked down five times in ten minutes.
 package struct LostHosts: Sendable, Equatable {
     private var told: Set<String> = []
 
     package init() {}
 
-    /// - Parameter absences: of the hosts whose agents do not answer.
+    /// Returns the hosts to report now, given the verdict on each host whose agent does not respond.
     package mutating func next(_ absences: [String: Absence]) -> [String] {
-        // Who answers again, or is called ready again, may be lost again.
+        // Forget hosts that respond or are ready again, so that their next loss is reported too.
         told = told.filter { absences[$0] != nil && absences[$0] != .present }
         let due = absences.filter { $0.value == .gone && !told.contains($0.key) }.keys.sorted()
         told.formUnion(due)
         return due
     }
 
-    /// It did not work: it is tried again.
+    /// Records that reporting the host failed, so that it is retried.
     package mutating func failed(_ host: String) { told.remove(host) }
 }

@@ -1,7 +1,7 @@
 import Estate
 import Planning
 
-/// What goes, in words.
+/// The plan's descriptions of the actions that remove OSDs and hosts.
 extension CephFormation.Action {
     var departure: Change {
         switch self {
@@ -9,10 +9,10 @@ extension CephFormation.Action {
             Change(
                 .remove,
                 "remove osd.\(osd) of \(host)",
-                details: ["it is dead, and \(reason.words(host))"],
-                caution: "what is on its disk is of no use afterwards; its copies are made again from the other disks"
+                details: ["the OSD is down, and \(reason.words(host))"],
+                caution: "the data on its disk becomes unusable, and Ceph rebuilds the replicas from the other disks"
             )
-        case .clear(let osd, _): Change(.remove, "what is left of osd.\(osd), which Ceph does not have any more")
+        case .clear(let osd, _): Change(.remove, "clean up osd.\(osd), which is no longer part of Ceph")
         case .removeHost(let host, let users):
             Change(
                 .remove,
@@ -21,24 +21,25 @@ extension CephFormation.Action {
                     + (users.isEmpty ? [] : ["its keys: \(users.joined(separator: ", "))"])
             )
         case .retire(let osd, let host, let bytes): Self.retire(osd, of: host, bytes: bytes)
-        case .readmit(let osd, _): Change(.change, "let data lie on osd.\(osd) again")
+        case .readmit(let osd, _): Change(.change, "store data on osd.\(osd) again")
         default: Change(.change, "")
         }
     }
 
-    /// Some disks are ten times as quick; a promise would be wrong, an order of magnitude helps.
+    /// The transfer rate in bytes per second for rough time estimates. Some disks are ten times as fast.
     private static let pace = 50 << 20
 
     private static func retire(_ osd: Int, of host: String, bytes: Int?) -> Change {
         let load = bytes.map { bytes in
             let time = StorageStatus.time(max(1, bytes / pace))
-            return "\(ByteCount.text(bytes)) move to the other disks: some \(time) at \(ByteCount.text(pace)) a second"
+            return
+                "\(ByteCount.text(bytes)) will move to other disks: about \(time) at \(ByteCount.text(pace)) per second"
         }
         return Change(
             .remove,
             "empty osd.\(osd) of \(host) and remove it",
-            details: ["the estate no longer names its disk"] + [load].compactMap(\.self),
-            caution: "Ceph moves data between disks until it is done; interrupted, the next apply goes on"
+            details: ["the estate file no longer lists its disk"] + [load].compactMap(\.self),
+            caution: "Ceph will move data between disks; if you interrupt this, the next apply resumes it"
         )
     }
 }
@@ -46,8 +47,8 @@ extension CephFormation.Action {
 extension CephFormation.Reason {
     fileprivate func words(_ host: String) -> String {
         switch self {
-        case .newDisk(let path): "an empty disk stands in its place, \(path)"
-        case .unnamed: "it is on none of the disks that the estate names on \(host)"
+        case .newDisk(let path): "the empty disk \(path) replaces it"
+        case .unnamed: "it is on none of the disks that the estate file lists for \(host)"
         case .hostLeft: "\(host) has left the estate"
         }
     }

@@ -1,7 +1,7 @@
 import Estate
 package import Planning
 
-/// A daemon beside monitors and OSDs.
+/// The Ceph daemons other than monitors and OSDs.
 package enum CephServer: String, Sendable, Equatable, CaseIterable {
     case manager = "mgr"
     case metadata = "mds"
@@ -18,7 +18,7 @@ package enum CephServer: String, Sendable, Equatable, CaseIterable {
 
     fileprivate var words: String {
         switch self {
-        case .manager: "a manager"
+        case .manager: "a Ceph manager"
         case .metadata: "a metadata server"
         }
     }
@@ -26,35 +26,35 @@ package enum CephServer: String, Sendable, Equatable, CaseIterable {
 
 extension CephFormation {
     package enum Action: ClusterAction, Equatable {
-        /// All monitors at once; goes on with the keys that lie on `seed` from an earlier try.
+        /// Bootstraps all monitors at once. `seed` is a host that still has the keys from an earlier attempt.
         case create(monitors: [String], seed: String?)
-        /// The monitors have agreed: the copies of the keys that bootstrapped the cluster go.
+        /// Deletes the bootstrap keys from the hosts once the monitors have a quorum.
         case seal(hosts: [String])
         case addMonitor(host: String)
-        /// - Parameter host: where its data lies, if that can be reached.
+        /// Removes a monitor. `host` is the host that stores its data, or nil if that host is unreachable.
         case removeMonitor(name: String, host: String?)
         case start(unit: String, host: String)
         case configure([CephGoal.Setting])
         case limit(CephGoal.Ratios)
         case mute(code: String, reason: String)
         case grant([CephGoal.User])
-        /// Puts keys of users on a host.
+        /// Installs the keyrings of Ceph users on a host.
         case hand(users: [String], host: String)
         case serve(CephServer, host: String)
         case remove(CephServer, host: String)
-        /// Makes an OSD of an empty disk; goes on with one whose making was cut short.
+        /// Creates an OSD on an empty disk, or resumes an interrupted attempt.
         case prepare(disk: String, host: String, bytes: Int)
-        /// Adopts an OSD of this cluster that lies whole on a disk.
+        /// Reactivates an intact OSD of this cluster that was found on a disk.
         case adopt(osd: Int, disk: String, host: String)
-        /// Purges a dead OSD: its number, its key, its place. On its host, where that is there, its unit and directory go.
+        /// Purges a dead OSD's ID, key and CRUSH entry. If its host is reachable, also removes its unit and directory.
         case removeOSD(Int, of: String, isReachable: Bool, reason: Reason)
-        /// Takes away what is left on a host of an OSD that the cluster no longer has.
+        /// Removes the unit and directory of an OSD that is no longer in the cluster.
         case clear(osd: Int, host: String)
-        /// Takes a host that left the estate out of the map of the places.
+        /// Removes a host that has left the estate from the CRUSH map, and deletes its Ceph users.
         case removeHost(String, users: [String])
-        /// Moves all data away from a living OSD and then purges it.
+        /// Moves all data off a running OSD and then purges it.
         case retire(osd: Int, host: String, bytes: Int?)
-        /// Lets data lie on an OSD again.
+        /// Marks an OSD as `in`, so that it stores data again.
         case readmit(osd: Int, host: String)
         case makePool(CephGoal.Pool)
         case growPool(CephGoal.Pool)
@@ -64,7 +64,7 @@ extension CephFormation {
 }
 
 extension CephFormation.Action {
-    /// The host it happens on; nil for the cluster as a whole.
+    /// The host on which the action runs, or nil if it affects the whole cluster.
     package var host: String? {
         switch self {
         case .addMonitor(let host), .start(_, let host), .hand(_, let host), .serve(_, let host), .remove(_, let host),
@@ -77,7 +77,7 @@ extension CephFormation.Action {
         }
     }
 
-    /// Whether the cluster must be looked at again before anything else is done.
+    /// Whether the cluster's state must be read again before the next action.
     package var changesCluster: Bool {
         switch self {
         case .create, .addMonitor, .removeMonitor: true
@@ -114,16 +114,16 @@ extension CephFormation.Action {
         }
     }
 
-    /// For the plan, in words.
+    /// The description of the action in the plan.
     package var change: Change {
         switch self {
         case .create(let monitors, let seed):
             Change(
                 .create,
-                (seed == nil ? "create a Ceph cluster" : "go on creating the Ceph cluster")
+                (seed == nil ? "create a Ceph cluster" : "resume creating the Ceph cluster")
                     + " with monitors on \(monitors.joined(separator: ", "))"
             )
-        case .seal: Change(.remove, "remove the keys that created the cluster")
+        case .seal: Change(.remove, "remove the cluster's bootstrap keys")
         case .addMonitor: Change(.create, "add a monitor")
         case .removeMonitor(let name, _): Change(.remove, "remove the monitor \(name)")
         case .start(let unit, _): Change(.create, "start \(unit)")
@@ -132,16 +132,16 @@ extension CephFormation.Action {
         case .limit(let ratios): Self.limit(ratios)
         case .mute(let code, let reason): Change(.change, "mute \(code)", details: [reason])
         case .grant(let users): Self.grant(users)
-        case .hand(let users, _): Change(.create, "key of \(users.joined(separator: ", "))")
+        case .hand(let users, _): Change(.create, "install the key of \(users.joined(separator: ", "))")
         case .serve(let server, _): Change(.create, "run \(server.words)")
         case .remove(let server, _): Change(.remove, "no longer run \(server.words)")
         case .prepare(let disk, _, let bytes): Self.prepare(disk, bytes: bytes)
         case .adopt(let osd, let disk, _): Change(.create, "adopt osd.\(osd) on \(disk), with the data it holds")
         case .removeOSD, .clear, .removeHost, .retire, .readmit: departure
         case .makePool(let pool):
-            Change(.create, "make the pool \(pool.name)", details: ["\(pool.placementGroups) placement groups"])
+            Change(.create, "create the pool \(pool.name)", details: ["\(pool.placementGroups) placement groups"])
         case .growPool(let pool): Self.grow(pool)
-        case .makeFileSystem(let files): Change(.create, "make the file system \(files.name)")
+        case .makeFileSystem(let files): Change(.create, "create the file system \(files.name)")
         case .setFileSystem(let files): Self.set(files)
         }
     }
@@ -150,7 +150,7 @@ extension CephFormation.Action {
         func percent(_ share: Double) -> String { "\(Int((share * 100).rounded())) %" }
         return Change(
             .change,
-            "warn at \(percent(ratios.nearFull)), refuse writes at \(percent(ratios.full)) of a disk"
+            "warn at \(percent(ratios.nearFull)), refuse writes at \(percent(ratios.full)) disk usage"
         )
     }
 
@@ -159,14 +159,14 @@ extension CephFormation.Action {
             let may = user.capabilities.sorted { $0.key < $1.key }.map { "\($0.key) \($0.value)" }
             return "\(user.name): \(may.joined(separator: "; "))"
         }
-        return Change(.create, "say what \(users.map(\.name).joined(separator: ", ")) may do", details: details)
+        return Change(.create, "set the permissions of \(users.map(\.name).joined(separator: ", "))", details: details)
     }
 
     private static func prepare(_ disk: String, bytes: Int) -> Change {
         Change(
             .create,
-            "make an OSD of the whole disk \(disk)",
-            details: ["\(ByteCount.text(bytes)); nothing is on it"]
+            "create an OSD on the whole disk \(disk)",
+            details: ["\(ByteCount.text(bytes)); the disk is empty"]
         )
     }
 
@@ -174,14 +174,14 @@ extension CephFormation.Action {
         Change(
             .change,
             "divide the pool \(pool.name) into \(pool.placementGroups) placement groups",
-            caution: "Ceph moves data between disks until it is done"
+            caution: "Ceph will move data between disks"
         )
     }
 
     private static func set(_ files: CephGoal.FileSystem) -> Change {
         Change(
             .change,
-            "set the file system \(files.name)",
+            "configure the file system \(files.name)",
             details: files.settings.sorted { $0.key < $1.key }.map { "\($0.key) = \($0.value)" }
         )
     }

@@ -1,4 +1,5 @@
 extension CephCluster {
-    /// Whether waiting brings the cluster closer to health. A replay cannot finish while some data is unavailable.
+    /// Whether the cluster is recovering. A metadata server's replay counts only while all data is available, because
+    /// it cannot finish otherwise.
     package var isProgressing: Bool { isCopying || (isReplaying && activeGroups == groups) }
 }

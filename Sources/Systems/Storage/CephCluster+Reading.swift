@@ -3,13 +3,13 @@ import FoundationEssentials
 import Planning
 
 extension CephCluster {
-    /// What is asked of the monitors to see it.
+    /// The monitor commands that together return the cluster's state.
     package static let questions = ["status", "mon dump", "osd dump", "fs dump", "config dump", "auth ls", "osd tree"]
         .map {
             CephOrder($0, ["format": .text("json")])
         }
 
-    /// - Returns: nil when the answers are not those to ``questions``.
+    /// Decodes the responses to ``questions``. Returns nil if any of them is missing, failed or malformed.
     package init?(_ answers: [CephAnswer]) {
         guard answers.count == Self.questions.count, answers.allSatisfy(\.succeeded) else { return nil }
         do {
@@ -41,7 +41,7 @@ extension CephCluster {
         tree: CephJSON.Tree
     ) {
         let states = status.pgmap.pgs_by_state ?? []
-        // Of a stale group nobody has heard for a while: what it says of itself is of the past.
+        // Skip stale placement groups. They have not reported for a while, so their state is outdated.
         func groups(_ words: Set<Substring>) -> Int {
             let fresh = states.filter { !$0.words.contains("stale") }
             return fresh.filter { words.isSubset(of: $0.words) }.map(\.count).reduce(0, +)
@@ -82,7 +82,7 @@ extension CephCluster {
     }
 }
 
-/// What Ceph prints, as far as it is read; the names are Ceph's.
+/// The parts of Ceph's JSON output that Trivet reads. The property names match Ceph's keys.
 private enum CephJSON {
     struct Status: Decodable {
         struct Health: Decodable {
@@ -122,7 +122,7 @@ private enum CephJSON {
     struct Monitors: Decodable {
         struct Monitor: Decodable {
             var name: String
-            /// `10.0.0.1:3300/0`
+            /// The monitor's address, such as `10.0.0.1:3300/0`.
             var public_addr: String
             var address: String { public_addr.split(separator: ":").first.map(String.init) ?? "" }
         }
@@ -172,7 +172,7 @@ private enum CephJSON {
             var name: String
             var type: String
             var children: [Int]?
-            /// In units of 1 TiB.
+            /// The node's capacity in TiB.
             var crush_weight: Double?
             var bytes: Int { Int(clamping: (crush_weight ?? 0) * 1_099_511_627_776) }
         }

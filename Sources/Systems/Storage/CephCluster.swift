@@ -1,16 +1,16 @@
 import Planning
 
-/// The cluster as its monitors tell of it.
+/// The state of the Ceph cluster as its monitors report it.
 package struct CephCluster: Sendable, Equatable {
     package struct OSD: Sendable, Equatable {
         package var uuid: String
         package var isUp: Bool
-        /// Whether data may lie on it.
+        /// Whether Ceph may place data on this OSD.
         package var isIn: Bool
-        /// As the map of the places calls it; nil while it has none.
+        /// The OSD's host in the CRUSH map, or nil if it has none yet.
         package var host: String?
         package var bytes: Int
-        /// Bytes that lie on it; nil where nobody asked.
+        /// The bytes stored on this OSD, or nil if they were not queried.
         package var used: Int?
 
         package init(
@@ -41,7 +41,7 @@ package struct CephCluster: Sendable, Equatable {
     }
 
     package struct User: Sendable, Equatable {
-        /// Of its key.
+        /// The SHA-256 hash of the user's key.
         package var fingerprint: String
         package var capabilities: [String: String]
 
@@ -53,7 +53,7 @@ package struct CephCluster: Sendable, Equatable {
 
     package struct FileSystem: Sendable, Equatable {
         package var settings: [String: Int]
-        /// Whether a metadata server serves it now.
+        /// Whether the file system has an active metadata server.
         package var isActive: Bool
 
         package init(settings: [String: Int], isActive: Bool) {
@@ -69,29 +69,30 @@ package struct CephCluster: Sendable, Equatable {
     package var osds: [Int: OSD]
     package var pools: [String: Pool]
     package var fileSystems: [String: FileSystem]
-    /// Stored settings: `mon mon_lease` → `2.000000`.
+    /// The options in Ceph's configuration database, keyed by section and name: `mon mon_lease` → `2.000000`.
     package var settings: [String: String]
     package var ratios: CephGoal.Ratios
     package var users: [String: User]
     package var muted: Set<String>
-    /// Placement groups that serve, of how many.
+    /// The number of placement groups that can serve reads and writes.
     package var activeGroups: Int
     package var groups: Int
-    /// Those that have all their copies where they belong.
+    /// The number of placement groups that have all their replicas on the right OSDs.
     package var cleanGroups: Int
-    /// Whether Ceph is copying objects right now. A large placement group can take hours, so their count shows no progress.
+    /// Whether Ceph is copying objects right now. Counting clean placement groups does not show progress, because a
+    /// large one can take hours.
     package var isCopying = false
     /// Whether a metadata server is replaying its journal or loading its cache. The monitors replace one that hangs.
     package var isReplaying = false
-    /// Objects of which no copy is found.
+    /// The number of unfound objects, which have no available replica.
     package var lost: Int
-    /// Bytes that all copies together take.
+    /// The bytes used by all replicas together.
     package var used: Int
-    /// Hosts in the map of the places.
+    /// The hosts in the CRUSH map.
     package var places: Set<String>
-    /// Hosts whose disks Ceph does not replace while they are away, because it was told so.
+    /// The hosts with the `noout` flag. Ceph does not rebuild their data elsewhere while they are down.
     package var held: Set<String>
-    /// Why Ceph calls itself unwell.
+    /// The messages of Ceph's failing health checks, except muted ones.
     package var complaints: [String]
 
     package init(

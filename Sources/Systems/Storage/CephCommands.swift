@@ -1,21 +1,21 @@
 package import Estate
 package import Planning
 
-/// What is done on a host for Ceph: calls of the functions in `ceph.sh`. Keys are handed in by standard input.
+/// Commands that call the functions in `ceph.sh` on a host. Keys are passed on standard input.
 package enum CephCommands {
     /// Prints the keys of a new cluster, which stay on the host until its bootstrap is done.
     package static let makeSeed = call("make_seed")
     package static func putSeed(_ seed: Secret) -> Command { call("put_seed", input: seed) }
     package static let removeSeed = call("remove_seed")
 
-    /// Makes one of the first monitors of the goal's cluster, from the seed, and starts it.
+    /// Creates one of the cluster's initial monitors from the bootstrap keys, and starts it.
     package static func create(_ host: String, _ goal: CephGoal) -> Command {
         let monitors = goal.members.filter(\.isMonitor)
         let addresses = monitors.flatMap { ["--addv", $0.host, "[v2:\($0.address):3300]"] }
         return call("create_monitor", [host, goal.fsid, CephNames.keyring(CephNames.admin)] + addresses)
     }
 
-    /// Makes a monitor of a cluster that lives.
+    /// Adds a monitor to a running cluster.
     ///
     /// - Parameter map: the cluster's map of its monitors, in Base64.
     package static func addMonitor(_ member: CephGoal.Member, fsid: String, map: String, key: Secret) -> Command {
@@ -40,27 +40,27 @@ package enum CephCommands {
         call("remove_server", [server.rawValue, host])
     }
 
-    /// Prints what is on a disk, one thing a line.
+    /// Prints the signatures, partitions and mounts found on a disk, one per line.
     package static func contents(of disk: String) -> Command {
         file.call("contents", [disk], shell: ["sh"], timeout: 30)
     }
 
-    /// Looks at the disk once more and notes that it is being made into an OSD; prints the OSD's UUID.
+    /// Checks again that the disk is empty, records that an OSD is being created on it, and prints the OSD's UUID.
     package static func beginOSD(on disk: String) -> Command { call("begin_osd", [disk]) }
 
-    /// Makes the OSD and starts it.
+    /// Creates the OSD and starts it.
     package static func makeOSD(_ id: Int, uuid: String, disk: String, key: Secret) -> Command {
         call("make_osd", ["\(id)", disk, uuid], input: key)
     }
 
-    /// Gives an OSD that lies whole on a disk its directory back.
+    /// Recreates the directory of an OSD that is intact on its disk, and starts it.
     package static func adoptOSD(_ id: Int, disk: String, key: Secret) -> Command {
         call("adopt_osd", ["\(id)", disk], input: key)
     }
 
-    /// Stops a dead or an empty OSD for good.
+    /// Stops and disables a dead or emptied OSD.
     package static func stopOSD(_ id: Int) -> Command { call("stop_osd", ["\(id)"]) }
-    /// Of one that Ceph no longer has; its disk is left as it is.
+    /// Removes the directory of an OSD that is no longer in the cluster. Its disk is not changed.
     package static func removeOSD(_ id: Int) -> Command { call("remove_osd", ["\(id)"]) }
 
     static let file = ShellFile(PackageResources.ceph_sh)

@@ -1,23 +1,25 @@
 import Estate
 package import Planning
 
-/// OSDs that go: dead ones in whose place nothing is to be expected any more, and living ones that the estate no longer
-/// names.
+/// Decides which OSDs to remove: dead ones that will not return, and running ones whose disks the estate file no longer
+/// lists.
 ///
-/// A disk that is merely away must not be removed because somebody applies. So a dead OSD is removed only when its host
-/// is there, every disk that the estate names on that host is there too, and it is on none of them; or when its host has
-/// left the estate. And never while the others do not serve every placement group without it.
+/// An apply must not remove a disk that is only temporarily missing. A dead OSD is therefore removed in two cases only:
+/// - Its host is reachable, all disks listed for that host are present, and the OSD is on none of them.
+/// - Its host has left the estate.
+///
+/// In both cases, every placement group must be active without it.
 /// See docs/internals/files.md, "Replacing disks and hosts".
 extension CephFormation {
     package enum Reason: Sendable, Equatable {
-        /// An empty disk stands in its place.
+        /// The empty disk at this path has replaced the OSD's disk.
         case newDisk(String)
-        /// It is on none of the host's disks.
+        /// The OSD is on none of the disks listed for its host.
         case unnamed
         case hostLeft
     }
 
-    /// What goes before new disks are taken, so that their OSDs get the free numbers and Ceph moves nothing twice.
+    /// Returns the removals that precede new disks, so that new OSDs reuse the freed IDs and Ceph moves data only once.
     func departures(_ seen: CephSeen, _ cluster: CephCluster) -> [Action] {
         let removed = mayRemoveDead(cluster) ? dead(seen, cluster) : []
         let actions: [Action] = removed.map { osd in
@@ -27,7 +29,7 @@ extension CephFormation {
         return actions + leftovers(seen, cluster) + places(cluster, without: Set(removed.map(\.id)))
     }
 
-    /// Last of all, since it may take hours.
+    /// Returns the actions that empty and remove running OSDs. They run last, because they can take hours.
     func retirements(_ seen: CephSeen, _ cluster: CephCluster) -> [Action] {
         guard lack(seen, cluster) == nil else { return [] }
         return leaving(seen).compactMap { id in
@@ -36,11 +38,11 @@ extension CephFormation {
         }
     }
 
-    /// The living OSDs that are on no disk which the estate names.
+    /// Returns the running OSDs whose disks the estate file no longer lists.
     package func leaving(_ seen: CephSeen) -> [Int] {
         guard let cluster = seen.cluster else { return [] }
         return goal.members.flatMap { member -> [Int] in
-            // A named disk that is missing or refused may be an OSD's disk under its former name.
+            // A listed disk that is missing or refused may be an OSD's disk under its former name.
             guard let host = seen.hosts[member.host],
                 !member.disks.contains(where: { state(of: $0, on: member, seen).isRefused })
             else { return [] }
@@ -57,7 +59,7 @@ extension CephFormation {
         var reason: Reason
     }
 
-    /// The dead OSDs that nothing speaks for any more, by their numbers.
+    /// Returns the down OSDs that are not expected to come back, sorted by ID.
     func dead(_ seen: CephSeen, _ cluster: CephCluster) -> [DeadOSD] {
         cluster.osds.sorted { $0.key < $1.key }.compactMap { id, osd in
             guard !osd.isUp, let host = osd.host, let reason = reason(osd, host, seen) else { return nil }
@@ -65,7 +67,7 @@ extension CephFormation {
         }
     }
 
-    /// Whether every part of the data is served without those that are down.
+    /// Whether all data is available without the OSDs that are down.
     package func mayRemoveDead(_ cluster: CephCluster) -> Bool {
         cluster.activeGroups == cluster.groups && cluster.lost == 0
     }
@@ -78,13 +80,13 @@ extension CephFormation {
         let empty = states.filter { if case .empty = $0.state { true } else { false } }.map(\.path)
         let place = host.osds.first { $0.uuid == osd.uuid }?.path
         if let place, empty.contains(place) { return .newDisk(place) }
-        // Whichever disk cannot be told may be its own.
+        // Any disk that cannot be identified may belong to this OSD.
         let isClear = !states.contains { $0.state.isRefused }
         guard isClear else { return nil }
         return empty.first.map(Reason.newDisk) ?? .unnamed
     }
 
-    /// Whether the OSD is on a disk of any host, wherever that has been put; of those the estate gives to Ceph.
+    /// Whether the OSD is on a listed disk of any host. Its disk may have been moved between hosts.
     private func isSeen(_ uuid: String, _ seen: CephSeen) -> Bool {
         for member in goal.members {
             if let host = seen.hosts[member.host], host.keeps(uuid, for: member) { return true }
@@ -92,7 +94,7 @@ extension CephFormation {
         return false
     }
 
-    /// Directories of OSDs that the cluster no longer has and no disk of the estate speaks for.
+    /// Returns the actions that delete the directories of OSDs that are neither in the cluster nor on a listed disk.
     private func leftovers(_ seen: CephSeen, _ cluster: CephCluster) -> [Action] {
         goal.members.flatMap { member -> [Action] in
             guard let host = seen.hosts[member.host] else { return [] }
@@ -103,7 +105,7 @@ extension CephFormation {
         }
     }
 
-    /// Hosts that left the estate and have no OSD any more, with the keys of their servers.
+    /// Returns the actions that remove hosts, with their daemons' keys, that have left the estate and have no OSDs.
     private func places(_ cluster: CephCluster, without removed: Set<Int>) -> [Action] {
         cluster.places.sorted().filter { name in
             goal.member(name) == nil && !cluster.osds.contains { $0.value.host == name && !removed.contains($0.key) }
@@ -114,16 +116,17 @@ extension CephFormation {
     }
 }
 
-/// What of it somebody must know or decide.
+/// Problems with removing OSDs that need the operator's attention.
 extension CephFormation {
-    /// Dead OSDs that must stay, and living ones that cannot be emptied.
+    /// Returns errors for dead OSDs that cannot be removed yet, and for running OSDs that cannot be emptied.
     func hindrances(_ seen: CephSeen) -> [Failure] {
         guard let cluster = seen.cluster else { return [] }
         let kept = mayRemoveDead(cluster) ? [] : dead(seen, cluster).map { Self.kept($0.id, of: $0.host, cluster) }
         return kept + [lack(seen, cluster)].compactMap(\.self)
     }
 
-    /// Why nothing may be applied: the firewall would part Ceph from data that has not moved yet.
+    /// Returns the problems that block the whole apply: a renamed host, or a removed host that still stores data. The
+    /// new firewall rules would cut Ceph off from that data.
     package func obstacles(_ seen: CephSeen) -> [Failure] {
         let renames = renames(seen)
         guard renames.isEmpty else { return renames }
@@ -135,7 +138,7 @@ extension CephFormation {
                 .refused,
                 "\(host) has left the estate, and Ceph's data is still on it: \(names)",
                 next:
-                    "put \(host) back without its disks and apply: its data moves; then take it out. Or switch it off for good"
+                    "add \(host) back without `disks` and run `trivet apply` to move its data, then remove it. Or power it off permanently"
             )
         }
     }
@@ -144,15 +147,15 @@ extension CephFormation {
         let idle = cluster.groups - cluster.activeGroups
         return Failure(
             .refused,
-            "osd.\(osd) is dead and cannot be removed now: its copies may be needed",
+            "osd.\(osd) is down and cannot be removed now: its replicas may be needed",
             host: host,
-            words: (idle > 0 ? "\(idle) of \(cluster.groups) placement groups do not serve\n" : "")
-                + (cluster.lost > 0 ? "of \(cluster.lost) objects no copy is found" : ""),
-            next: "wait until `trivet storage` says that the files can be used, then `trivet apply` again"
+            words: (idle > 0 ? "\(idle) of \(cluster.groups) placement groups are inactive\n" : "")
+                + (cluster.lost > 0 ? "\(cluster.lost) objects have no available replica" : ""),
+            next: "wait until `trivet storage` shows that all data is available, then run `trivet apply` again"
         )
     }
 
-    /// No room for what has to move: each of three copies lies on another host.
+    /// Returns an error if the remaining OSDs cannot hold three replicas of all data on three different hosts.
     private func lack(_ seen: CephSeen, _ cluster: CephCluster) -> Failure? {
         let leaving = leaving(seen)
         guard let first = leaving.first else { return nil }
@@ -164,21 +167,21 @@ extension CephFormation {
         guard hosts.count < 3 || hosts.map({ min($0, copy) }).reduce(0, +) < cluster.used else { return nil }
         return Failure(
             .refused,
-            "\(leaving.map { "osd.\($0)" }.joined(separator: ", ")) cannot be emptied: the other disks have no room for it",
+            "\(leaving.map { "osd.\($0)" }.joined(separator: ", ")) cannot be emptied: the other disks do not have enough free space",
             host: cluster.osds[first]?.host,
-            words: "\(ByteCount.text(cluster.used)) of three copies lie on all disks",
-            next: "add a disk first, or leave these in the estate file"
+            words: "\(ByteCount.text(cluster.used)) is in use, counting all three replicas",
+            next: "add a disk first, or keep these disks in the estate file"
         )
     }
 }
 
 extension HostCeph {
-    /// Whether the estate calls this device by any name.
+    /// Whether the estate file lists this device under any of its paths.
     func isNamed(_ device: String, by member: CephGoal.Member) -> Bool {
         member.disks.contains { disks[$0]?.device == device }
     }
 
-    /// Whether an OSD is on one of the disks that the estate names here.
+    /// Whether the OSD is on one of the disks that the estate file lists for this host.
     fileprivate func keeps(_ uuid: String, for member: CephGoal.Member) -> Bool {
         if disks.values.contains(where: { $0.label?.uuid == uuid }) { return true }
         let device = osds.first { $0.uuid == uuid }?.device

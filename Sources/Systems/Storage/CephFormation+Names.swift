@@ -17,14 +17,15 @@ extension CephFormation {
         }
         return Failure(
             .refused,
-            "it still has the directory of the monitor \(monitor.name), which has left this estate's Ceph",
+            "the host still has the directory of the monitor \(monitor.name), which has left this estate's Ceph",
             host: name,
             next:
                 "on the host, run `systemctl disable --now \(Self.monitorUnit(monitor.name))` and `mv /var/lib/ceph/mon/ceph-\(monitor.name) /root/`, then `trivet apply` again"
         )
     }
 
-    /// An OSD that is down does not count: its disk may have been moved here from a dead host.
+    /// Detects a renamed host by a running OSD that Ceph knows under another host name. A down OSD does not count,
+    /// because its disk may have been moved here from a dead host.
     private func renamedOSD(on host: HostCeph, named name: String, _ cluster: CephCluster?) -> Failure? {
         for osd in host.osds where osd.device != nil {
             guard let known = cluster?.osds[osd.id], known.uuid == osd.uuid, known.isUp,

@@ -1,9 +1,9 @@
 import Estate
 package import Planning
 
-/// What manual action is required.
+/// Detects Ceph problems that the operator must resolve manually.
 extension CephFormation {
-    /// Whether no monitor of this cluster has ever had a quorum: none has data, or keys of a bootstrap still lie about.
+    /// Whether the cluster has never had a quorum: there are no OSDs, and no monitor has data or bootstrap keys remain.
     func needsBootstrap(_ seen: CephSeen) -> Bool {
         guard seen.hosts.values.allSatisfy(\.osds.isEmpty) else { return false }
         return seen.hosts.values.allSatisfy(\.monitors.isEmpty) || seen.hosts.values.contains(where: \.hasSeed)
@@ -17,14 +17,14 @@ extension CephFormation {
         return cluster.fsid == goal.fsid ? moved(seen, cluster) : otherCluster(nil, cluster.fsid)
     }
 
-    /// Another Ceph on one of the hosts.
+    /// Returns an error if a host has a monitor or OSD of another Ceph cluster.
     private func stranger(_ seen: CephSeen) -> Failure? {
         for member in goal.members {
             guard let host = seen.hosts[member.host] else { continue }
             if let monitor = host.monitors.first(where: { $0.fsid != goal.fsid }) {
                 return Failure(
                     .refused,
-                    "there is data of a monitor that is not of this estate: \(monitor.name)",
+                    "found the data of a Ceph monitor that does not belong to this estate: \(monitor.name)",
                     host: member.host,
                     words: monitor.fsid.map { "it belongs to the cluster \($0)" },
                     next:
@@ -39,21 +39,21 @@ extension CephFormation {
     private func otherCluster(_ host: String?, _ fsid: String) -> Failure {
         Failure(
             .refused,
-            "there is another Ceph cluster, \(fsid); this estate's would be \(goal.fsid)",
+            "there is another Ceph cluster, \(fsid); this estate's cluster ID is \(goal.fsid)",
             host: host,
-            next: "Trivet does not take over a cluster it did not make; is secrets.yaml.age that of this estate?"
+            next: "check that secrets.yaml.age belongs to this estate. Trivet only manages clusters that it created"
         )
     }
 
-    /// Two clusters would be two truths, so everybody must be seen before the first is made.
+    /// Refuses to create the cluster unless all hosts are reachable, because one of them may already have a cluster.
     private func bootstrapObstacle(_ seen: CephSeen) -> Failure? {
         let unseen = goal.members.map(\.host).filter { seen.hosts[$0] == nil }
         guard unseen.isEmpty else {
             let names = unseen.joined(separator: ", ")
             return Failure(
                 .unreachable,
-                "a Ceph cluster may already live on \(names), which cannot be seen: no second one is made",
-                next: "bring \(names) back, or take it out of the estate file, then `trivet apply` again"
+                "cannot create a Ceph cluster: one may already exist on \(names), which cannot be reached",
+                next: "bring \(names) back, or remove it from the estate file, then run `trivet apply` again"
             )
         }
         return refusals(seen).first
@@ -63,28 +63,30 @@ extension CephFormation {
         let monitors = goal.members.filter(\.isMonitor).map(\.host)
         let whole = monitors.filter { seen.hosts[$0]?.has(monitor: $0) ?? false }
         let awake = whole.filter { seen.hosts[$0]?.runs(Self.monitorUnit($0)) ?? false }
-        // Those that sleep are woken first.
+        // Report nothing while there are stopped monitors that the plan can start.
         guard awake == whole else { return nil }
         let unseen = monitors.filter { seen.hosts[$0] == nil }.joined(separator: ", ")
         let emptied = monitors.filter { seen.hosts[$0] != nil && !whole.contains($0) }.joined(separator: ", ")
         let next =
             switch (unseen.isEmpty, emptied.isEmpty) {
-            case (false, _): "start \(unseen); nothing is lost, files can be neither read nor written meanwhile"
-            case (true, false): "the monitors' data on \(emptied) is gone: docs/troubleshooting/index.md says how to bring it back"
+            case (false, _): "start \(unseen). No data is lost, but shared storage is unavailable until then"
+            case (true, false): "recover the lost monitor data on \(emptied): see docs/troubleshooting/storage.md"
             case (true, true):
-                "wait 10 s for the election, then run the same command again; else `journalctl -u 'ceph-mon@*'`"
+                "wait 10 s for the election and try again. If that fails, read `journalctl -u 'ceph-mon@*'`"
             }
-        let words = awake.isEmpty ? "none of its monitors" : "of its monitors only \(awake.joined(separator: ", "))"
-        return Failure(.refused, "Ceph has no quorum: \(words) can be seen", next: next)
+        let words =
+            awake.isEmpty
+            ? "no monitor is reachable" : "monitors are reachable only on \(awake.joined(separator: ", "))"
+        return Failure(.refused, "Ceph has no quorum: \(words)", next: next)
     }
 
-    /// Whether a dead monitor's host has come back with another address and without its data: as another machine.
+    /// Whether a dead monitor's host was replaced by a new server, which has another address and no monitor data.
     func isReplaced(_ member: CephGoal.Member, _ seen: CephSeen, _ cluster: CephCluster) -> Bool {
         guard let address = cluster.monitors[member.host], let host = seen.hosts[member.host] else { return false }
         return address != member.address && !host.has(monitor: member.host) && !cluster.quorum.contains(member.host)
     }
 
-    /// A monitor's address is part of its identity.
+    /// Returns an error if a monitor host's address has changed, because the address is part of a monitor's identity.
     private func moved(_ seen: CephSeen, _ cluster: CephCluster) -> Failure? {
         let moved = goal.members.first { member in
             guard let address = cluster.monitors[member.host], !isReplaced(member, seen, cluster) else { return false }
@@ -93,20 +95,20 @@ extension CephFormation {
         return moved.map { member in
             Failure(
                 .refused,
-                "its monitor listens at \(cluster.monitors[member.host] ?? ""), the estate says \(member.address)",
+                "the Ceph monitor listens at \(cluster.monitors[member.host] ?? ""), but the estate file has \(member.address)",
                 host: member.host,
-                next: "give the host its old address back, or apply once without it and then with it"
+                next: "restore the host's old address, or run `trivet apply` once without the host and then with it"
             )
         }
     }
 }
 
-/// What becomes of a disk.
+/// Decides whether and how Ceph can use each disk.
 extension CephFormation {
     enum DiskState: Equatable {
-        /// Nothing is on it, or what was begun here by us.
+        /// The disk is empty, or holds only an OSD that Trivet began to create.
         case empty(bytes: Int)
-        /// An OSD of this cluster that its host no longer knows.
+        /// The disk holds an intact OSD of this cluster, for which the host has no directory.
         case whole(osd: Int)
         case used(osd: Int)
         case refused(String)
@@ -114,7 +116,7 @@ extension CephFormation {
         var isRefused: Bool { if case .refused = self { true } else { false } }
     }
 
-    /// The disks that are left alone, and why.
+    /// Returns an error for each disk or OSD that must be left unchanged.
     package func refusals(_ seen: CephSeen) -> [Failure] {
         let disks = goal.members.flatMap { member in
             member.disks.compactMap { path in
@@ -130,7 +132,7 @@ extension CephFormation {
         if let advice = adviceForOwnDisk(path, on: member, host, seen.cluster) {
             return Failure(
                 .refused,
-                "the disk \(path) is left as it is",
+                "the disk \(path) is left unchanged",
                 host: member.host,
                 words: reason,
                 next: advice
@@ -141,20 +143,20 @@ extension CephFormation {
                 .refused,
                 "the disk \(path) is too small for Ceph: \(reason)",
                 host: member.host,
-                next: "name a disk of at least \(ByteCount.text(Self.smallest)) in hosts.\(member.host).disks"
+                next: "list a disk of at least \(ByteCount.text(Self.smallest)) in hosts.\(member.host).disks"
             )
         }
         guard host.disks[path] == nil else {
             return Failure(
                 .refused,
-                "the disk \(path) is not taken, because something is on it",
+                "the disk \(path) is not used for Ceph, because it is not empty",
                 host: member.host,
                 words: reason,
                 next:
-                    "if nothing on it is needed: `trivet host wipe \(member.host) \(path)`, then `trivet apply` again"
+                    "if nothing on it is needed, run `trivet host wipe \(member.host) \(path)`, then `trivet apply` again"
             )
         }
-        // An OSD is linked to the stable name of a disk that the estate may know by another.
+        // An OSD links to its disk's stable path, while the estate file may use another, such as /dev/sdb.
         let diskless = Names.isUnstableDevice(path) ? host.osds.first { $0.device == nil } : nil
         guard let osd = host.osds.first(where: { $0.path == path }) ?? diskless else {
             return Failure(
@@ -166,14 +168,14 @@ extension CephFormation {
         }
         return Failure(
             .refused,
-            "the disk \(path) of osd.\(osd.id) is gone",
+            "the disk \(path) of osd.\(osd.id) is missing",
             host: member.host,
             next:
-                "plug it in again, or put an empty disk in its place, or take it out of hosts.\(member.host).disks; then `trivet apply` again"
+                "reconnect it, replace it with an empty disk, or remove it from hosts.\(member.host).disks. Then run `trivet apply` again"
         )
     }
 
-    /// A refused disk may hold this estate's data, and then must not be wiped.
+    /// Returns a remedy for a refused disk that may hold this estate's data and therefore must not be wiped.
     private func adviceForOwnDisk(_ path: String, on member: CephGoal.Member, _ host: HostCeph, _ cluster: CephCluster?)
         -> String?
     {
@@ -183,10 +185,10 @@ extension CephFormation {
         }
         guard cluster == nil, disk.label?.fsid == goal.fsid else { return nil }
         return
-            "it holds this estate's data. Start the monitors' hosts, or see \"The monitors' data is gone\" in docs/troubleshooting/index.md"
+            "it holds this estate's data. Start the monitors' hosts, or see \"The monitors' data is gone\" in docs/troubleshooting/storage.md"
     }
 
-    /// The kernel may have given the name of an OSD's disk to another one, which nobody should be advised to wipe.
+    /// Detects that the kernel may have given an OSD's device name to another disk, which must then not be wiped.
     private func renaming(of path: String, on member: CephGoal.Member, _ host: HostCeph) -> Failure? {
         let unnamed = host.osds.first { osd in osd.device.map { !host.isNamed($0, by: member) } ?? false }
         guard Names.isUnstableDevice(path), let osd = unnamed, let stable = osd.path, !Names.isUnstableDevice(stable)
@@ -197,7 +199,7 @@ extension CephFormation {
             .refused,
             "\(path) is not an empty disk or an OSD, and osd.\(osd.id) is on \(stable): the disks may have changed their names",
             host: member.host,
-            next: "write names from /dev/disk/by-id into hosts.\(member.host).disks, then `trivet apply` again"
+            next: "use names from /dev/disk/by-id in hosts.\(member.host).disks, then run `trivet apply` again"
         )
     }
 
@@ -219,24 +221,24 @@ extension CephFormation {
         disk.bytes >= Self.smallest ? .empty(bytes: disk.bytes) : .refused("it has \(ByteCount.text(disk.bytes))")
     }
 
-    /// Bytes. What an OSD keeps for itself leaves little to nothing of a smaller disk.
+    /// The minimum disk size in bytes. An OSD's own overhead would use up most of a smaller disk.
     private static let smallest = 5 << 30
 
     private func known(_ osd: HostCeph.OSD, _ cluster: CephCluster?) -> DiskState {
         guard let cluster, cluster.osds[osd.id]?.uuid != osd.uuid else { return .used(osd: osd.id) }
-        return .refused("osd.\(osd.id), which the cluster does not know any more")
+        return .refused("osd.\(osd.id), which is no longer part of the cluster")
     }
 
     private func labelled(_ label: HostCeph.Disk.Label, _ cluster: CephCluster?) -> DiskState {
         guard let osd = label.osd, let fsid = label.fsid else {
-            // Nothing there can read the label yet. One that has a place among the hosts was finished once.
+            // The host has no tool to read the label yet. An OSD that has a host in the CRUSH map was fully created.
             let known = cluster?.osds.first { $0.value.uuid == label.uuid && $0.value.host != nil }
             return known.map { .whole(osd: $0.key) } ?? .refused("an unfinished OSD")
         }
-        guard fsid == goal.fsid else { return .refused("osd.\(osd) of another Ceph, \(fsid)") }
+        guard fsid == goal.fsid else { return .refused("osd.\(osd) of another Ceph cluster, \(fsid)") }
         guard let cluster else { return .refused("osd.\(osd) of this estate's Ceph, whose monitors are gone") }
         guard cluster.osds[osd]?.uuid == label.uuid else {
-            return .refused("osd.\(osd), which the cluster does not know any more")
+            return .refused("osd.\(osd), which is no longer part of the cluster")
         }
         return .whole(osd: osd)
     }

@@ -1,10 +1,10 @@
 package import Planning
 
-/// All that was seen of Ceph.
+/// The observed state of Ceph on each host and in the cluster.
 package struct CephSeen: Sendable, Equatable {
-    /// A host that cannot be reached is absent.
+    /// The Ceph state of each reachable host, by host name.
     package var hosts: [String: HostCeph]
-    /// Nil without a quorum of monitors.
+    /// The cluster's state, or nil if the monitors have no quorum.
     package var cluster: CephCluster?
 
     package init(hosts: [String: HostCeph], cluster: CephCluster?) {
@@ -13,14 +13,14 @@ package struct CephSeen: Sendable, Equatable {
     }
 }
 
-/// Makes a Ceph cluster of bare hosts and disks, and keeps it as the estate says. Pure: what was seen goes in, what is left
-/// to do comes out. It looks at what is, never at what was done last time.
+/// Plans the actions that create the Ceph cluster and keep it in line with the estate file. It does no I/O and relies
+/// only on the observed state, never on earlier runs.
 package struct CephFormation: Sendable {
     package var goal: CephGoal
 
     package init(goal: CephGoal) { self.goal = goal }
 
-    /// Everything left to do, in order, or why nothing may be done.
+    /// Returns the remaining actions in order, or the problem that blocks all of them.
     package func actions(_ seen: CephSeen) -> Result<[Action], Failure> {
         if let obstacle = obstacle(seen) { return .failure(obstacle) }
         guard let cluster = seen.cluster else { return .success(awakening(seen)) }
@@ -30,7 +30,7 @@ package struct CephFormation: Sendable {
         return .success(actions + monitors(seen, cluster) + rest(seen, cluster))
     }
 
-    /// There is no quorum: either there never was one, or its monitors sleep.
+    /// Returns the actions for a cluster without a quorum: either bootstrap it or start its stopped monitors.
     private func awakening(_ seen: CephSeen) -> [Action] {
         let sleeping = goal.members.filter { member in
             guard let host = seen.hosts[member.host], member.isMonitor else { return false }
@@ -40,15 +40,15 @@ package struct CephFormation: Sendable {
             return sleeping.map { .start(unit: Self.monitorUnit($0.host), host: $0.host) }
         }
         let monitors = goal.members.filter(\.isMonitor).map(\.host)
-        // Keys with which a monitor was made already go before others.
+        // Prefer bootstrap keys that have already been used to create a monitor.
         let seeded = goal.members.map(\.host).filter { seen.hosts[$0]?.hasSeed ?? false }
         let seed = seeded.first { seen.hosts[$0]?.has(monitor: $0) ?? false } ?? seeded.first
         let empty = CephCluster(fsid: goal.fsid, monitors: [:], quorum: [])
         return [.create(monitors: monitors, seed: seed)] + rest(seen, empty)
     }
 
-    /// The monitors that come and go. The dead go before others come, the living afterwards: so the quorum never shrinks on
-    /// the way.
+    /// Returns the actions that add and remove monitors. Dead monitors are removed before the additions and running
+    /// ones after them, so that the quorum never shrinks in between.
     private func monitors(_ seen: CephSeen, _ cluster: CephCluster) -> [Action] {
         let wanted = goal.members.filter(\.isMonitor)
         let departed = cluster.monitors.keys.sorted().filter { name in
@@ -66,7 +66,7 @@ package struct CephFormation: Sendable {
             guard let host = seen.hosts[member.host] else { return false }
             return !host.has(monitor: member.host)
         }.map { .addMonitor(host: $0.host) }
-        // Data of a monitor that the cluster no longer has.
+        // Delete the leftover data of monitors that are no longer in the cluster.
         let left: [Action] = goal.members.filter { member in
             !member.isMonitor && cluster.monitors[member.host] == nil
                 && seen.hosts[member.host]?.has(monitor: member.host) ?? false
@@ -78,7 +78,7 @@ package struct CephFormation: Sendable {
         return removed.filter(isDead) + added + removed.filter { !isDead($0) } + left
     }
 
-    /// All but the monitors: first what the cluster is told, then hosts side by side, then what needs their disks.
+    /// Returns the actions that follow the monitors: cluster settings, each host's daemons, then pools and CephFS.
     private func rest(_ seen: CephSeen, _ cluster: CephCluster) -> [Action] {
         told(cluster) + departures(seen, cluster)
             + goal.members.flatMap { member in
@@ -141,7 +141,7 @@ package struct CephFormation: Sendable {
         }
     }
 
-    /// The estate names its disk: it runs, and data may lie on it.
+    /// Returns the action, if any, that makes the OSD on a listed disk run and store data.
     private func kept(_ osd: Int, on name: String, _ host: HostCeph, _ cluster: CephCluster?) -> Action? {
         guard host.runs("ceph-osd@\(osd)") else { return .start(unit: "ceph-osd@\(osd)", host: name) }
         guard let known = cluster?.osds[osd], known.isUp, !known.isIn else { return nil }
@@ -163,7 +163,7 @@ package struct CephFormation: Sendable {
         return actions
     }
 
-    /// Whether every monitor that can be seen runs.
+    /// Whether all monitors on reachable hosts are running.
     package func isAwake(_ seen: CephSeen) -> Bool {
         goal.members.allSatisfy { member in
             guard let host = seen.hosts[member.host], host.has(monitor: member.host) else { return true }
@@ -171,7 +171,7 @@ package struct CephFormation: Sendable {
         }
     }
 
-    /// What the file system still waits for, in words.
+    /// Describes the components that CephFS is still waiting for.
     package func missing(_ cluster: CephCluster) -> [String] {
         let down = cluster.osds.filter { !$0.value.isUp }.keys.sorted().map { "osd.\($0)" }
         let groups = cluster.groups - cluster.activeGroups
@@ -180,7 +180,7 @@ package struct CephFormation: Sendable {
             + (isActive ? [] : ["a metadata server"])
     }
 
-    /// Ceph writes numbers its own way: `2` becomes `2.000000`.
+    /// Compares two setting values, numerically if possible, because Ceph stores `2` as `2.000000`.
     private static func same(_ stored: String, _ wanted: String) -> Bool {
         if let left = Double(stored), let right = Double(wanted) { return left == right }
         return stored == wanted
@@ -194,7 +194,7 @@ extension HostCeph {
 
     func runs(_ unit: String) -> Bool { services[unit].map { $0.isActive && $0.isEnabled } ?? false }
 
-    /// Whether the key that lies here is the one the cluster knows.
+    /// Whether this host's key for the Ceph user matches the cluster's.
     func holds(_ user: String, of cluster: CephCluster) -> Bool {
         guard let known = cluster.users[user]?.fingerprint else { return false }
         return keys[user] == known
@@ -202,7 +202,7 @@ extension HostCeph {
 }
 
 extension CephGoal.Ratios {
-    /// Ceph keeps them with fewer digits.
+    /// Compares the ratios with a tolerance, because Ceph stores them with less precision.
     fileprivate func isNear(_ other: CephGoal.Ratios) -> Bool {
         let pairs = [(nearFull, other.nearFull), (backfillFull, other.backfillFull), (full, other.full)]
         return pairs.allSatisfy { abs($0 - $1) < 0.001 }

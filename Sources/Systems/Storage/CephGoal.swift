@@ -1,12 +1,12 @@
-/// Ceph as it is to be.
+/// The desired state of the Ceph cluster.
 package struct CephGoal: Sendable, Equatable {
     package struct Member: Sendable, Equatable {
         package var host: String
         package var address: String
         package var isMonitor: Bool
-        /// Runs a manager and a metadata server.
+        /// Whether the host runs a Ceph manager and a metadata server.
         package var isServer: Bool
-        /// Whole devices by their paths, each for one OSD.
+        /// The paths of the block devices, each of which holds one OSD.
         package var disks: [String]
 
         package init(host: String, address: String, isMonitor: Bool, isServer: Bool, disks: [String]) {
@@ -21,7 +21,7 @@ package struct CephGoal: Sendable, Equatable {
     package struct Pool: Sendable, Equatable {
         package var name: String
         package var placementGroups: Int
-        /// Nil for the pools of the file system: that marks them itself.
+        /// The pool's application tag. It is nil for CephFS pools, which Ceph tags itself.
         package var application: String?
 
         package init(_ name: String, placementGroups: Int, application: String? = nil) {
@@ -31,7 +31,7 @@ package struct CephGoal: Sendable, Equatable {
         }
     }
 
-    /// An option in Ceph's own store of settings.
+    /// An option in Ceph's configuration database.
     package struct Setting: Sendable, Equatable {
         package var who: String
         package var name: String
@@ -45,9 +45,9 @@ package struct CephGoal: Sendable, Equatable {
     }
 
     package struct User: Sendable, Equatable {
-        /// Such as `client.trivet`.
+        /// The Ceph user name, such as `client.trivet`.
         package var name: String
-        /// What it may do, by the kind of daemon asked.
+        /// The user's permissions by daemon type, such as `mon` or `osd`.
         package var capabilities: [String: String]
 
         package init(_ name: String, _ capabilities: [String: String]) {
@@ -56,7 +56,7 @@ package struct CephGoal: Sendable, Equatable {
         }
     }
 
-    /// From which share of a disk on Ceph warns, stops moving data there, and refuses writes.
+    /// The disk usage ratios at which Ceph warns, stops moving data to a disk, and refuses writes.
     package struct Ratios: Sendable, Equatable {
         package var nearFull: Double
         package var backfillFull: Double
@@ -73,7 +73,7 @@ package struct CephGoal: Sendable, Equatable {
         package var name: String
         package var metadataPool: String
         package var dataPool: String
-        /// By name, as `ceph fs set` takes them.
+        /// The file system's options, named as in `ceph fs set`.
         package var settings: [String: Int]
 
         package init(_ name: String, metadataPool: String, dataPool: String, settings: [String: Int]) {
@@ -90,11 +90,11 @@ package struct CephGoal: Sendable, Equatable {
     package var members: [Member]
     package var settings: [Setting]
     package var ratios: Ratios
-    /// Warnings that tell of nothing that anybody should fix, and why.
+    /// The codes of harmless health warnings to mute, each with the reason.
     package var muted: [String: String]
     package var pools: [Pool]
     package var fileSystem: FileSystem
-    /// Their keys lie on every host.
+    /// The Ceph users whose keys are installed on every host.
     package var users: [User]
 
     package init(

@@ -1,17 +1,17 @@
-/// What Trivet's Ceph calls its parts; more than one module knows.
+/// The names of Trivet's Ceph pools, users and files, which several modules share.
 package enum CephNames {
     package static let fileSystem = "trivet"
     package static let metadataPool = "trivet_meta"
     package static let dataPool = "trivet_data"
-    /// Holds the locks that say which host has a volume.
+    /// The pool for the locks that record which host holds each exclusive volume.
     package static let fencePool = "trivet_fence"
 
     package static let admin = "client.admin"
-    /// Mounts the file system for containers.
+    /// The Ceph user that mounts the file system for containers.
     package static let user = "client.trivet"
-    /// Sets quotas, makes and removes snapshots, by a mount that nobody else sees.
+    /// The Ceph user that sets quotas and manages snapshots, through a private mount.
     package static let keeper = "client.trivet-keeper"
-    /// Blocklists a lost host's client.
+    /// The Ceph user that locks volumes and blocklists the clients of a lost host.
     package static let fenceUser = "client.trivet-fence"
 
     package static let settings = "/etc/ceph/ceph.conf"

@@ -1,18 +1,18 @@
 import FoundationEssentials
 package import Planning
 
-/// A host's part of Ceph, and what the monitors told that host meanwhile.
+/// One host's Ceph state, with the monitors' responses to any commands that were sent through that host.
 package struct CephObservation: Sendable, Codable {
     package struct Question: Sendable, Codable {
         package var disks: [String]
-        /// Run where the host has a monitor.
+        /// A command that queries the monitors. It runs only if the host has a monitor.
         package var speech: Command?
     }
 
     package var host: HostCeph
     private var heard: CommandResult?
 
-    /// Nil without a quorum, and where nobody was asked.
+    /// The monitors' responses, or nil if there is no quorum or no command was sent.
     var answers: [CephAnswer]? { heard.flatMap(CephSpeaker.answers) }
 
     package init(host: HostCeph, heard: CommandResult?) {

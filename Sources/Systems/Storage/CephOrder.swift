@@ -31,7 +31,8 @@ package struct CephOrder: Sendable, Equatable, Encodable {
         self.arguments = arguments
     }
 
-    /// Marks OSDs as down, but only those that Ceph's own map has at this address. ``CephSpeaker`` compares them on the same connection.
+    /// Marks OSDs as down, but only those that Ceph's OSD map lists at `address`. ``CephSpeaker`` checks this on the
+    /// same connection.
     package static func down(_ osds: [Int], at address: String) -> CephOrder {
         CephOrder("osd down", ["ids": .list(osds.map(String.init)), "only_at": .text(address)])
     }
@@ -41,9 +42,9 @@ package struct CephOrder: Sendable, Equatable, Encodable {
     }
 }
 
-/// What the monitors said to an order.
+/// The Ceph monitors' response to a command.
 package struct CephAnswer: Sendable, Equatable, Decodable {
-    /// 0, or an error number below it.
+    /// Zero on success, otherwise a negative error number.
     package var status: Int
     package var output: String
     package var words: String
@@ -57,8 +58,8 @@ package struct CephAnswer: Sendable, Equatable, Decodable {
     package var succeeded: Bool { status == 0 }
 }
 
-/// Speaks with the monitors from one of their hosts: any number of orders over one connection, in the time that Ceph's own
-/// command line takes for none.
+/// Sends a batch of commands to the Ceph monitors over one connection, in about the time that the `ceph` CLI needs just
+/// to start.
 package enum CephSpeaker {
     private struct Speech: Encodable {
         var user: String
@@ -66,7 +67,9 @@ package enum CephSpeaker {
         var orders: [CephOrder]
     }
 
-    /// - Parameter patience: seconds until the monitors must have a quorum.
+    /// Returns the host command that sends `orders` to the monitors.
+    ///
+    /// - Parameter patience: how many seconds to wait for a monitor quorum.
     package static func command(_ orders: [CephOrder], as user: String = CephNames.admin, patience: Int = 5) -> Command
     {
         let encoder = JSONEncoder()
@@ -82,7 +85,7 @@ package enum CephSpeaker {
         )
     }
 
-    /// - Returns: nil without a quorum, or where nobody can ask.
+    /// Decodes the responses. Returns nil if there is no quorum or the host could not send the commands.
     package static func answers(_ result: CommandResult) -> [CephAnswer]? {
         result.succeeded ? answers(result.output) : nil
     }
@@ -91,6 +94,7 @@ package enum CephSpeaker {
         try? JSONDecoder().decode([CephAnswer].self, from: Data(text.utf8))
     }
 
-    /// A list of all keys leaves the host as fingerprints only. It ends without a goodbye: that may wait for somebody lost.
+    /// The Python client. It replaces the keys in `auth ls` output with hashes, so they do not leave the host. It exits
+    /// without closing the connection, which could block on a lost host.
     static let program = String(decoding: PackageResources.speaker_py, as: UTF8.self)
 }

@@ -1,10 +1,10 @@
 import Estate
 import Planning
 
-/// The numbers Ceph runs with.
+/// The configuration of Trivet's Ceph cluster.
 package enum CephSettings {
-    /// What a daemon must know before it can ask its cluster, and what differs from host to host. All else lies in Ceph's own
-    /// store, where it takes effect at once.
+    /// Returns `ceph.conf`, which holds only host-specific options and those that a daemon needs to reach the cluster.
+    /// All others are in Ceph's configuration database, where changes take effect immediately.
     static func file(fsid: String, monitors: [Host], host: Host, network: AddressRange?, memory: Int) -> String {
         """
         # Written by trivet apply. Other settings: `ceph config dump`.
@@ -44,68 +44,70 @@ package enum CephSettings {
         """
     }
 
-    /// A tenth of the host's memory for each disk, at most three tenths for all; between Ceph's least and its usual 4 GiB.
+    /// Returns each OSD's memory target: 10 % of the host's memory, with at most 30 % for all OSDs together. The result
+    /// is clamped between Ceph's minimum and its default of 4 GiB.
     static func osdMemory(_ memory: Int, disks: Int) -> Int {
         let share = min(memory / 10, memory * 3 / 10 / max(1, disks))
         return min(4 << 30, max(896 << 20, share)).roundedDown(to: 64 << 20)
     }
 
-    /// A sixteenth of the host's memory, 512 MiB to 4 GiB. It grows to it only as there are files.
+    /// Returns the metadata server's cache limit: a sixteenth of the host's memory, from 512 MiB to 4 GiB. The cache
+    /// only grows that large if there are enough files.
     static func cacheMemory(_ memory: Int) -> Int {
         min(4 << 30, max(512 << 20, memory / 16)).roundedDown(to: 64 << 20)
     }
 
-    /// Made for hosts on one network, where a silent one is soon known to be lost.
+    /// The options for Ceph's configuration database, tuned for fast failure detection on a single network.
     static let stored: [CephGoal.Setting] = [
-        // Every client is newer than the fault that this was left open for.
+        // Only old clients without the security fix need this option, and Trivet has none.
         CephGoal.Setting("mon", "auth_allow_insecure_global_id_reclaim", "false"),
-        // Another host's OSD is missed after 8 s, and a history of slowness does not stretch that.
+        // An OSD is reported down after 8 s without a heartbeat, even if it has been slow before.
         CephGoal.Setting("global", "osd_heartbeat_interval", "2"),
         CephGoal.Setting("global", "osd_heartbeat_grace", "8"),
         CephGoal.Setting("mon", "mon_osd_adjust_heartbeat_grace", "false"),
-        // In milliseconds; by default a twentieth of the grace, which is meant for one of 20 s.
+        // The threshold is in milliseconds. Its default, 5 % of the heartbeat grace, assumes a grace of 20 s.
         CephGoal.Setting("global", "mon_warn_on_slow_ping_time", "1000"),
-        // A lost monitor is missed after 2 s, and the others go on 0.5 s later, or 1 s when their calls cross. A false alarm costs them 10 ms. What they watch
-        // is looked at every 2 s.
+        // A lost monitor is detected after 2 s. The election takes 0.5 s, or 1 s if two monitors call it at once. A
+        // false alarm costs 10 ms. The monitors run their periodic checks every 2 s.
         CephGoal.Setting("mon", "mon_lease", "1"),
         CephGoal.Setting("mon", "mon_election_timeout", "0.5"),
         CephGoal.Setting("mon", "mon_tick_interval", "2"),
-        // Changes are few here; by default each waits up to a second for others to go with it.
+        // Map changes are rare here. By default, each waits up to a second to be batched with others.
         CephGoal.Setting("mon", "paxos_propose_interval", "0.05"),
-        // Whoever spoke with a lost host's monitor finds another after 3 s, when the others have gone on without it. By default
-        // that takes half a minute, in which it hears of no new map: the next metadata server hung for 20 s.
+        // Clients of a lost monitor switch to another after 3 s, when the election is over. By default they get no new
+        // maps for half a minute, which stalls the next metadata server for 20 s.
         CephGoal.Setting("global", "mon_client_ping_interval", "1"),
         CephGoal.Setting("global", "mon_client_ping_timeout", "3"),
         CephGoal.Setting("global", "mon_client_hunt_interval", "1"),
-        // What was sent to a lost OSD is sent to its successor once the sender has a new map; by default it asks for one after
-        // 10 to 15 s.
+        // A client resends requests for a lost OSD once it has a new OSD map. By default it fetches one only after 10
+        // to 15 s.
         CephGoal.Setting("global", "objecter_timeout", "1.5"),
         CephGoal.Setting("global", "objecter_tick_interval", "0.5"),
         CephGoal.Setting(CephNames.fenceUser, "objecter_timeout", "0.2"),
         CephGoal.Setting(CephNames.fenceUser, "objecter_tick_interval", "0.1"),
-        // The successor of a lost OSD serves once that one's lease for reads has run out: 3.2 s, as a share of the grace, and not 6.4.
+        // A new primary OSD must wait for the lost one's read lease. This shortens the lease from 6.4 s to 3.2 s.
         CephGoal.Setting("global", "osd_pool_default_read_lease_ratio", "0.4"),
         CephGoal.Setting("global", "mds_beacon_interval", "2"),
         CephGoal.Setting("global", "mds_beacon_grace", "8"),
         CephGoal.Setting("mon", "mon_mgr_beacon_grace", "12"),
-        // A volume may have 90 scheduled snapshots, those of updates and that of a backup. Ceph's default allows only 100.
+        // A volume may have 90 scheduled snapshots, plus those for updates and a backup. The default limit is 100.
         CephGoal.Setting("mds", "mds_max_snaps_per_dir", "150"),
-        // Chosen by the number of disks instead.
+        // Trivet derives the number of placement groups from the number of disks instead.
         CephGoal.Setting("global", "osd_pool_default_pg_autoscale_mode", "off"),
-        // In percent; Trivet watches the hosts' own disks itself.
+        // Warn only below 10 % free space, because Trivet monitors the hosts' system disks itself.
         CephGoal.Setting("mon", "mon_data_avail_warn", "10"),
     ]
 
     /// How long the next metadata server waits for clients to reconnect. It blocklists those that come later.
     ///
-    /// `ceph-fuse` follows the short timers above, and is back in two seconds. The kernel's client ignores them. Unless its host's agent
-    /// frees it from a lost monitor, it needs up to 40 s, so it keeps Ceph's default. A lost host's clients are blocklisted before the
-    /// takeover, and are not waited for.
+    /// `ceph-fuse` follows the short timeouts in ``stored`` and reconnects in two seconds. The kernel client ignores
+    /// them and needs up to 40 s unless its agent disconnects it from a lost monitor, so it keeps Ceph's default. A
+    /// lost host's clients are blocklisted before the takeover, and are not waited for.
     static func reconnectTimeout(hasKernelClients: Bool) -> CephGoal.Setting {
         CephGoal.Setting("mds", "mds_reconnect_timeout", hasKernelClients ? "45" : "6")
     }
 
-    /// Early enough that a lost disk's data still finds room on the others, and that full means something can be removed.
+    /// The disk usage limits. They leave enough space to rebuild a lost disk's data, and to delete files when full.
     package static let ratios = CephGoal.Ratios(nearFull: 0.75, backfillFull: 0.85, full: 0.92)
 
     static let muted = ["MGR_MODULE_ERROR": "no manager module is used, so none is loaded"]
@@ -114,11 +116,11 @@ package enum CephSettings {
         CephNames.fileSystem,
         metadataPool: CephNames.metadataPool,
         dataPool: CephNames.dataPool,
-        // Seconds after which a silent client's files are free for others, and after which it is blocklisted.
+        // The seconds until an unresponsive client's files are released, and until the client is blocklisted.
         settings: ["session_timeout": 30, "session_autoclose": 120, "standby_count_wanted": 1]
     )
 
-    /// Together some ninety placement groups for each disk, with three copies.
+    /// Returns the pools, sized for about 90 placement groups per disk with three replicas.
     static func pools(disks: Int) -> [CephGoal.Pool] {
         let data = max(32, min(2048, (disks * 64 / 3).powerOfTwo))
         return [
@@ -128,7 +130,7 @@ package enum CephSettings {
         ]
     }
 
-    /// Each may do what it is for and no more. Blocklisting a client is a matter for the monitors and the metadata servers.
+    /// The Ceph users, each with the least privileges it needs. Fencing involves both monitors and metadata servers.
     static let users = [
         CephGoal.User(
             CephNames.user,
@@ -141,7 +143,7 @@ package enum CephSettings {
         CephGoal.User(
             CephNames.fenceUser,
             [
-                // To list and evict clients.
+                // Listing and evicting clients requires full access to the metadata server.
                 "mds": "allow *",
                 "mgr": "allow r",
                 "mon": #"allow r, allow command "osd blocklist", allow command "osd down""#,
@@ -153,6 +155,6 @@ package enum CephSettings {
 
 extension Int {
     fileprivate func roundedDown(to step: Int) -> Int { self / step * step }
-    /// The largest power of two that is not larger.
+    /// The largest power of two that does not exceed this number.
     fileprivate var powerOfTwo: Int { self < 1 ? 1 : 1 << (Int.bitWidth - 1 - leadingZeroBitCount) }
 }

@@ -1,14 +1,14 @@
 import Estate
 import Planning
 
-/// How one action is performed.
+/// Performs the planned Ceph actions.
 extension CephWork {
     func perform(_ action: CephFormation.Action) async throws {
         switch action {
         case .create(let monitors, let seed): try await create(monitors, seed: seed)
         case .seal(let hosts):
             for host in hosts {
-                try await on(host, CephCommands.removeSeed, "removing the keys that created the cluster failed")
+                try await on(host, CephCommands.removeSeed, "removing the cluster's bootstrap keys failed")
             }
         case .addMonitor(let host): try await addMonitor(host)
         case .removeMonitor(let name, let host): try await removeMonitor(name, host)
@@ -28,7 +28,8 @@ extension CephWork {
         case .prepare(let disk, let host, _): try await prepare(disk, on: host)
         case .adopt(let osd, let disk, let host): try await adopt(osd, disk, on: host)
         case .removeOSD(let osd, let host, let isReachable, _): try await purge(osd, on: isReachable ? host : nil)
-        case .clear(let osd, let host): try await on(host, CephCommands.removeOSD(osd), "removing its directory failed")
+        case .clear(let osd, let host):
+            try await on(host, CephCommands.removeOSD(osd), "removing the OSD's directory failed")
         case .retire(let osd, let host, _): try await retire(osd, on: host)
         case .configure, .limit, .mute, .grant, .readmit, .removeHost, .makePool, .growPool, .makeFileSystem,
             .setFileSystem:
@@ -36,15 +37,15 @@ extension CephWork {
         }
     }
 
-    /// All monitors have the same keys before the first of them is made.
+    /// Bootstraps the cluster. All monitor hosts receive the same keys before the first monitor is created.
     private func create(_ monitors: [String], seed: String?) async throws {
         guard let first = seed ?? monitors.first else { return }
-        let keys = Secret(try await on(first, CephCommands.makeSeed, "making the keys of the cluster failed").output)
+        let keys = Secret(try await on(first, CephCommands.makeSeed, "creating the cluster's keys failed").output)
         for host in monitors where host != first {
-            try await on(host, CephCommands.putSeed(keys), "handing the cluster's keys over failed")
+            try await on(host, CephCommands.putSeed(keys), "copying the cluster's keys failed")
         }
         try await sideBySide(monitors) { host in
-            try await on(host, CephCommands.create(host, goal), "making the monitor failed")
+            try await on(host, CephCommands.create(host, goal), "creating the Ceph monitor failed")
         }
         try await waitForQuorum(of: Set(monitors))
     }
@@ -56,20 +57,20 @@ extension CephWork {
         try await on(
             host,
             CephCommands.addMonitor(member, fsid: goal.fsid, map: map, key: key),
-            "making the monitor failed"
+            "creating the Ceph monitor failed"
         )
         try await waitForQuorum(of: [host])
     }
 
     private func removeMonitor(_ name: String, _ host: String?) async throws {
         try await order([CephOrder("mon remove", ["name": .text(name)])])
-        if let host { try await on(host, CephCommands.removeMonitor(host), "removing its data failed") }
+        if let host { try await on(host, CephCommands.removeMonitor(host), "removing the monitor's data failed") }
     }
 
     private func start(_ unit: String, on host: String) async throws {
         try await on(host, CephCommands.start(unit: unit), "starting \(unit) failed")
         guard unit == CephFormation.monitorUnit(host) else { return }
-        // With the others still asleep there is no quorum yet; the last one waits for it.
+        // There may be no quorum while other monitors are stopped, so wait only after starting the last one.
         let seen = await see()
         if seen.cluster == nil, CephFormation(goal: goal).isAwake(seen) { try await waitForQuorum(of: [host]) }
     }
@@ -84,10 +85,10 @@ extension CephWork {
         let uuid = begun.lines.first ?? ""
         let answer = try await order([CephOrder("osd new", ["uuid": .text(uuid)])])[0]
         guard let id = Int(answer.output.filter { !$0.isWhitespace }) else {
-            throw Failure(.failed, "Ceph gave no number for the new OSD", words: answer.output)
+            throw Failure(.failed, "Ceph returned no ID for the new OSD", words: answer.output)
         }
         let making = CephCommands.makeOSD(id, uuid: uuid, disk: disk, key: try await osdKey(id))
-        try await on(host, making, "making osd.\(id) of \(disk) failed")
+        try await on(host, making, "creating osd.\(id) on \(disk) failed")
     }
 
     private func adopt(_ osd: Int, _ disk: String, on host: String) async throws {
@@ -100,7 +101,7 @@ extension CephWork {
         return try await key(of: "osd.\(id)", making: may)
     }
 
-    /// - Parameter capabilities: makes the user with them where there is none.
+    /// Returns a Ceph user's key. If `capabilities` is given, a missing user is created with them.
     private func key(of user: String, making capabilities: [String: String]? = nil) async throws -> Secret {
         var orders = [CephOrder("auth get-key", ["entity": .text(user)])]
         if let capabilities {
@@ -125,12 +126,12 @@ extension CephWork {
 }
 
 extension [String: String] {
-    /// As `ceph auth` takes them: pairs in one list.
+    /// The capabilities in the form that `ceph auth` expects: a flat list of daemon types and permissions.
     fileprivate var asCaps: [String] { sorted { $0.key < $1.key }.flatMap { [$0.key, $0.value] } }
 }
 
 extension CephFormation.Action {
-    /// What the monitors are told for it.
+    /// The monitor commands that perform this action.
     fileprivate var orders: [CephOrder] {
         switch self {
         case .configure(let settings):

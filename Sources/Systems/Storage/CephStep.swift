@@ -1,6 +1,6 @@
 package import Planning
 
-/// Makes a Ceph cluster of the hosts and their disks, as ``CephFormation`` says, and waits until the file system can be used.
+/// The apply step that sets up the Ceph cluster as ``CephFormation`` plans it, and waits until CephFS is usable.
 package struct CephStep: ClusterStep {
     package let goal: CephGoal
 
@@ -34,7 +34,7 @@ package struct CephStep: ClusterStep {
     }
 }
 
-/// Speaks with Ceph's monitors and hosts, and performs what a cluster step asks for.
+/// Runs the commands on the Ceph monitors and hosts for ``CephStep``.
 struct CephWork: Sendable {
     let goal: CephGoal
     let work: StepWork
@@ -47,7 +47,7 @@ struct CephWork: Sendable {
 
     init(_ goal: CephGoal, _ hosts: any HostAccess) { self.init(goal, StepWork(hosts: hosts)) }
 
-    /// How every host sees Ceph, and what its monitors say. With a quorum any of them tells of everything.
+    /// Reads each host's Ceph state and the cluster's state. Any monitor in the quorum can report the latter.
     func see() async -> CephSeen {
         let goal = goal
         let speaker = speakers.first
@@ -71,9 +71,9 @@ struct CephWork: Sendable {
     }
 }
 
-/// Questions and orders to the monitors.
+/// Queries and commands for the Ceph monitors.
 extension CephWork {
-    /// The hosts that may ask: the monitors', in the order of the estate.
+    /// The reachable monitor hosts, in the order of the estate file. Only they can send admin commands.
     private var speakers: [String] { hosts.reachable.filter { goal.member($0)?.isMonitor ?? false } }
 
     fileprivate static func ask(_ orders: [CephOrder], _ host: String, of hosts: any HostAccess, patience: Int) async
@@ -91,7 +91,7 @@ extension CephWork {
         return nil
     }
 
-    /// Nil while no manager daemon answers.
+    /// Returns the usage of the OSDs, or nil if no Ceph manager responds.
     func usage(of osds: [Int]) async -> CephUsage? {
         for host in speakers {
             if let answers = await Self.ask(CephUsage.questions(of: osds), host, of: hosts, patience: 5) {
@@ -101,31 +101,31 @@ extension CephWork {
         return nil
     }
 
-    /// Has the monitors carry orders out.
+    /// Sends commands to the Ceph monitors.
     ///
-    /// - Throws: ``Failure`` with Ceph's words when one is refused.
+    /// - Throws: a ``Failure`` with Ceph's message if it rejects a command.
     @discardableResult
     func order(_ orders: [CephOrder]) async throws -> [CephAnswer] {
         try await Self.order(orders, through: hosts, speakers)
     }
 
-    /// - Throws: ``Failure`` once the monitors have not agreed for so long.
+    /// Waits until the named monitors are in the quorum, and throws after 60 s.
     func waitForQuorum(of names: Set<String>) async throws {
         try await work.time.poll(within: .seconds(60), every: .milliseconds(200)) {
             await cluster().map { names.isSubset(of: $0.quorum) } ?? false ? .done(()) : .waiting(nil)
         } late: { _ in
             throw Failure(
                 .timeout,
-                "the monitors on \(names.sorted().joined(separator: ", ")) did not agree within 60 s",
+                "the monitors on \(names.sorted().joined(separator: ", ")) did not reach a quorum within 60 s",
                 next: "read `journalctl -u 'ceph-mon@*'` there, then run `trivet apply` again"
             )
         }
     }
 }
 
-/// Without a goal: questions and orders that any host with a monitor takes.
+/// Sends queries and commands to Ceph through any monitor host, for callers that have no ``CephGoal``.
 package enum CephMonitors {
-    /// Nil without a quorum, and where no Ceph is.
+    /// Returns the cluster's state, or nil if there is no quorum or no Ceph cluster.
     package static func cluster(through hosts: any HostAccess) async -> CephCluster? {
         for host in hosts.reachable {
             if let answers = await CephWork.ask(CephCluster.questions, host, of: hosts, patience: 5) {
@@ -157,6 +157,6 @@ extension CephWork {
             }
             return answers
         }
-        throw Failure(.unreachable, "no monitor of Ceph answers", next: "see `trivet storage`")
+        throw Failure(.unreachable, "no Ceph monitor responds", next: "see `trivet storage`")
     }
 }

@@ -1,11 +1,11 @@
 import FoundationEssentials
 import Planning
 
-/// What a manager daemon knows of OSDs, asked only of those that are to go.
+/// The usage of OSDs as the Ceph manager reports it. It is queried only when OSDs are being removed.
 package struct CephUsage: Sendable, Equatable {
     package struct Load: Sendable, Equatable {
         package var bytes: Int
-        /// Placement groups with a copy on it.
+        /// The number of placement groups with a replica on the OSD.
         package var groups: Int
 
         package init(bytes: Int, groups: Int) {
@@ -15,7 +15,7 @@ package struct CephUsage: Sendable, Equatable {
     }
 
     package var loads: [Int: Load]
-    /// Those that Ceph says it can do without: no copy lies on them alone.
+    /// The OSDs that Ceph reports as safe to destroy.
     package var spare: Set<Int>
 
     package static func questions(of osds: [Int]) -> [CephOrder] {
@@ -23,7 +23,7 @@ package struct CephUsage: Sendable, Equatable {
             + osds.map { CephOrder("osd safe-to-destroy", ["ids": .list(["\($0)"]), "format": .text("json")]) }
     }
 
-    /// - Returns: nil when no manager answers.
+    /// Decodes the responses to ``questions(of:)``. Returns nil if no Ceph manager responded.
     package init?(_ answers: [CephAnswer], of osds: [Int]) {
         guard let first = answers.first, first.succeeded, answers.count == osds.count + 1,
             let table = try? JSONDecoder().decode(Table.self, from: Data(first.output.utf8))

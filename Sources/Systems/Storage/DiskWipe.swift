@@ -1,11 +1,11 @@
 package import Planning
 
-/// Makes a disk empty, so that Ceph may have it. The only thing in Trivet that takes away what it did not make.
+/// Erases a disk so that Ceph can use it. This is the only place where Trivet destroys data that it did not create.
 package enum DiskWipe {
-    /// What tells a disk from all others.
+    /// A value that identifies the disk to be wiped.
     package enum Mark: Sendable, Equatable {
         case serial(String)
-        /// Of a disk without a serial number.
+        /// The size in bytes, for a disk without a serial number.
         case size(Int)
 
         package var text: String {
@@ -22,19 +22,21 @@ package enum DiskWipe {
         package var contents: [String]
     }
 
-    /// Prints the disk's serial number; nothing where it has none.
+    /// Prints the disk's serial number, or nothing if it has none.
     package static func serial(of disk: String) -> Command {
         CephCommands.file.call("serial", [disk], shell: ["sh"], timeout: 20)
     }
 
+    /// Checks whether a disk may be wiped.
+    ///
     /// - Parameters:
-    ///   - host: as it was seen with this disk.
-    ///   - serial: the answer to ``serial(of:)``.
-    /// - Returns: why it must not be wiped, or what one should know before.
+    ///   - host: the host's Ceph state, including this disk.
+    ///   - serial: the result of ``serial(of:)``.
+    /// - Returns: a description of the disk for the operator, or the reason why it must not be wiped.
     package static func judge(_ disk: String, of host: HostCeph, serial: CommandResult) -> Result<Portrait, Failure> {
         guard let found = host.disks[disk] else {
             return .failure(
-                Failure(.invalid, "there is no disk \(disk)", next: "ls -l /dev/disk/by-id there")
+                Failure(.invalid, "there is no disk \(disk)", next: "run `ls -l /dev/disk/by-id` on the host")
             )
         }
         let osd = host.osds.first { $0.device == found.device }
@@ -43,7 +45,7 @@ package enum DiskWipe {
                 Failure(
                     .refused,
                     "osd.\(osd.id) keeps its data on \(disk)",
-                    next: "take it out of Ceph first: docs/troubleshooting/index.md, a disk that is to go"
+                    next: "remove the disk from Ceph first: see docs/guides/replace-disk.md"
                 )
             )
         }
@@ -65,7 +67,7 @@ package enum DiskWipe {
         )
     }
 
-    /// A stopped OSD's directory, signatures of partitions, those of the disk, and what lies at its ends.
+    /// Erases all signatures and both ends of the disk, and deletes the directory of a stopped OSD that used it.
     package static func wipe(_ disk: String) -> Command {
         CephCommands.file.call("wipe", [disk], timeout: 120)
     }

@@ -1,24 +1,24 @@
 package import FoundationEssentials
 
-/// How a host's mount of the estate's files is.
+/// The state of a host's CephFS mount.
 package struct FilesStatus: Sendable, Equatable, Codable {
     package enum State: String, Sendable, Codable {
         case working
-        /// It takes questions and does not answer.
+        /// Requests to the mount block without a response.
         case hung
-        /// Ceph takes nothing more from its client: others have taken this host for gone.
+        /// Ceph rejects the mount's client, because other hosts considered this host lost.
         case blocklisted
-        /// It answers, with an error.
+        /// Requests to the mount fail with an error.
         case broken
         case missing
     }
 
     package var state: State
-    /// Since when it is not working.
+    /// When the mount entered its current state, or nil while it works.
     package var since: Date?
-    /// What it answers instead.
+    /// The error message of a broken mount.
     package var words: String?
-    /// As Ceph knows it: `10.0.0.2:0/2224108165`.
+    /// The address of the mount's Ceph client, such as `10.0.0.2:0/2224108165`.
     package var client: String?
     /// Ceph's OSDs on this host.
     package var osds: [Int]?
@@ -39,18 +39,18 @@ package struct FilesStatus: Sendable, Equatable, Codable {
         self.osds = osds
     }
 
-    /// What of it does not work, as a sentence about the host; nil when all is well.
+    /// Describes what is wrong with the host's mount, or returns nil if it works.
     ///
-    /// - Parameter now: by the host's own clock.
+    /// - Parameter now: the current time on that host's clock.
     package func problem(of host: String, now: Date?) -> String? {
         switch state {
         case .working: return nil
         case .hung:
             let seconds = since.flatMap { start in now.map { Int(max(0, $0.timeIntervalSince(start))) } }
-            return "the files on \(host) do not answer" + (seconds.map { ", for \($0) s now" } ?? "")
-        case .blocklisted: return "the files on \(host) are blocklisted in Ceph and are being remounted"
-        case .broken: return "the files on \(host) cannot be used: \(words ?? "an error")"
-        case .missing: return "the files are not mounted on \(host)"
+            return "CephFS on \(host) is not responding" + (seconds.map { " (for \($0) s)" } ?? "")
+        case .blocklisted: return "the CephFS client on \(host) is blocklisted, so CephFS is being remounted"
+        case .broken: return "CephFS on \(host) cannot be used: \(words ?? "unknown error")"
+        case .missing: return "CephFS is not mounted on \(host)"
         }
     }
 }

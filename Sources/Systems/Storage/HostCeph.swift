@@ -1,9 +1,9 @@
-/// What a host has of Ceph. A host that cannot be reached has none.
+/// The Ceph daemons, keys and disks found on one reachable host.
 package struct HostCeph: Sendable, Equatable, Codable {
-    /// A monitor's data.
+    /// A Ceph monitor's data directory.
     package struct Monitor: Sendable, Equatable, Codable {
         package var name: String
-        /// The cluster that Trivet made it for; nil when it is unfinished or somebody else's.
+        /// The ID of the monitor's cluster, or nil if the monitor is unfinished or was not created by Trivet.
         package var fsid: String?
 
         package init(name: String, fsid: String?) {
@@ -17,9 +17,9 @@ package struct HostCeph: Sendable, Equatable, Codable {
         package var id: Int
         package var uuid: String
         package var fsid: String
-        /// Major and minor number of its disk; nil when the disk is gone, or another has come into its place.
+        /// The major and minor number of the OSD's disk, or nil if the disk is missing or has been replaced.
         package var device: String?
-        /// Where its disk is, or was.
+        /// The device path that the OSD links to, even if that disk is missing.
         package var path: String?
 
         package init(id: Int, uuid: String, fsid: String, device: String?, path: String? = nil) {
@@ -31,12 +31,12 @@ package struct HostCeph: Sendable, Equatable, Codable {
         }
     }
 
-    /// A device of the estate file.
+    /// A block device that the estate file lists.
     package struct Disk: Sendable, Equatable, Codable {
-        /// What says that a disk is one of Ceph's.
+        /// The BlueStore label that identifies a disk as a Ceph OSD.
         package struct Label: Sendable, Equatable, Codable {
             package var uuid: String
-            /// Nil while it is not ready, and when nothing there can read it.
+            /// The OSD's ID, or nil if the OSD is unfinished or the host has no tool to read the label.
             package var osd: Int?
             package var fsid: String?
 
@@ -48,7 +48,7 @@ package struct HostCeph: Sendable, Equatable, Codable {
         }
         package var device: String
         package var bytes: Int
-        /// Such as `gpt partition table`; empty when there is nothing on it.
+        /// Descriptions of the disk's contents, such as `gpt partition table`. A blank disk has none.
         package var contents: [String]
         package var label: Label?
 
@@ -79,16 +79,16 @@ package struct HostCeph: Sendable, Equatable, Codable {
     }
 
     package var monitors: [Monitor]
-    /// Whether the keys of a cluster that is being bootstrapped lie here.
+    /// Whether the host stores the keys of a cluster that is being bootstrapped.
     package var hasSeed: Bool
-    /// By unit name.
+    /// The state of each Ceph daemon, by systemd unit name.
     package var services: [String: Service]
-    /// Fingerprints of the keys that lie here, by whose they are.
+    /// The hashes of the keys stored on the host, by Ceph user.
     package var keys: [String: String]
     package var osds: [OSD]
-    /// The estate's disks by path; one that is not there is absent.
+    /// The disks that the estate file lists, by path. Missing disks have no entry.
     package var disks: [String: Disk]
-    /// The UUIDs of OSDs whose making has begun and not ended, by the path of their disks.
+    /// The UUIDs of partly created OSDs, by disk path.
     package var unfinished: [String: String]
 
     package init(

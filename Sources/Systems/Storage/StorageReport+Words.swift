@@ -2,14 +2,14 @@ import Escaping
 import FoundationEssentials
 
 extension StorageReport.Disk {
-    /// `up`, `down since …`; of one that is to have no data whether any is left.
+    /// The OSD's state for display, such as `up`. For an OSD that is being emptied, it shows how much is left.
     package var state: String {
-        guard isUp else { return since.map { "dead since \(Self.time($0))" } ?? "dead" }
+        guard isUp else { return since.map { "down since \(Self.time($0))" } ?? "down" }
         guard !isIn else { return "up" }
-        return parts.map { $0 > 0 ? "being emptied, \($0) parts left" : "empty, not used" } ?? "up, not used"
+        return parts.map { $0 > 0 ? "being emptied, \($0) placement groups left" : "empty, not used" } ?? "up, not used"
     }
 
-    /// With what to do about it, as far as Ceph and the agents can tell.
+    /// Returns a copy with advice for the operator, based on the reports of Ceph and the agents.
     func advised(places: [StorageReport.Place], hosts: Set<String>?) -> Self {
         var disk = self
         disk.advice = advice(places.first { $0.host == host }, isOfEstate: hosts?.contains(host) ?? true)
@@ -21,21 +21,21 @@ extension StorageReport.Disk {
         switch (isUp, isOfEstate) {
         case (true, true):
             return isIn
-                ? nil : "\(what) takes no data: `trivet apply` removes it once it is empty, or adds it again"
+                ? nil : "\(what) is marked out: run `trivet apply` to remove it once it is empty, or to use it again"
         case (true, false):
-            return "\(what) still holds data, and \(host) has left the estate: `trivet plan` says what to do"
-        case (false, false): return "\(what) is dead, and \(host) has left the estate: `trivet apply` removes it"
+            return "\(what) still holds data, and \(host) has left the estate: run `trivet plan` for the next steps"
+        case (false, false): return "\(what) is down, and \(host) has left the estate: run `trivet apply` to remove it"
         case (false, true): break
         }
         guard place?.files != nil else {
             return
-                "\(what) is away with its host: bring \(host) back; with a new machine in its place `trivet host replace \(host)`"
+                "\(what) is down because its host is unreachable: bring \(host) back, or set up a new server with `trivet host replace \(host)`"
         }
         return
-            "\(what) is dead, and its host is there: `trivet plan` says whether its disk is; with an empty disk in its place `trivet apply` makes a new one"
+            "\(what) is down, but its host is up: run `trivet plan` to check the disk. To replace it, install an empty disk and run `trivet apply`"
     }
 
-    /// To the minute, in UTC.
+    /// Formats a date to the minute, in UTC.
     private static func time(_ date: Date) -> String {
         "\(date.ISO8601Format().prefix(16).replacingBytes("T", with: " ")) UTC"
     }

@@ -1,21 +1,21 @@
 package import FoundationEssentials
 
-/// All that `trivet storage` shows.
+/// The data that `trivet storage` shows.
 package struct StorageReport: Sendable, Equatable, Codable {
-    /// One disk of Ceph's.
+    /// One Ceph OSD and its disk.
     package struct Disk: Sendable, Equatable, Codable {
         package var host: String
-        /// `osd.0`
+        /// The OSD's name, such as `osd.0`.
         package var name: String
         package var isUp: Bool
-        /// Data may lie on it.
+        /// Whether Ceph may place data on this OSD.
         package var isIn: Bool
         package var space: Amount?
-        /// Parts of the data of which a copy lies on it.
+        /// The number of placement groups with a replica on this OSD.
         package var parts: Int?
-        /// Since when it is down, as far as Ceph knows.
+        /// When the OSD went down, if Ceph knows.
         package var since: Date?
-        /// What to do next, where it is not as it should be.
+        /// The next step for the operator, if the OSD has a problem.
         package var advice: String?
 
         package init(
@@ -37,14 +37,14 @@ package struct StorageReport: Sendable, Equatable, Codable {
         }
     }
 
-    /// What one host does for Ceph, and how its own mount is.
+    /// The state of one host's Ceph daemons and CephFS mount.
     package struct Place: Sendable, Equatable, Codable {
         package var host: String
-        /// Nil when it has none, or when nobody can say.
+        /// Whether the host's monitor is in the quorum, or nil if it has no monitor or its state is unknown.
         package var monitor: Bool?
-        /// `active`, `standby` or what else the metadata server is up to; nil when it has none.
+        /// The state of the host's metadata server, such as `active` or `standby`, or nil if it has none.
         package var server: String?
-        /// Nil when its agent does not answer.
+        /// The state of the host's CephFS mount, or nil if its agent does not respond.
         package var files: FilesStatus?
 
         package init(host: String, monitor: Bool? = nil, server: String? = nil, files: FilesStatus? = nil) {
@@ -58,19 +58,19 @@ package struct StorageReport: Sendable, Equatable, Codable {
     package var status: StorageStatus
     package var problems: [String]
     package var doing: [String]
-    /// Seconds, where it can be told.
+    /// The estimated seconds until recovery completes, if known.
     package var remaining: Int?
     package var mayLoseAHost: Bool
-    /// Why not.
+    /// The reason why storage is not fault-tolerant, or nil if it is.
     package var refusal: String?
     package var places: [Place]
     package var disks: [Disk]
-    /// Bytes that can still be written into the files, each counted once.
+    /// The bytes that can still be written to CephFS, after allowing for replication.
     package var left: Int?
-    /// Ceph's words on each of its warnings.
+    /// Ceph's own message for each health warning.
     package var details: [String]
 
-    /// - Parameter hosts: of the estate; nil where nobody says.
+    /// - Parameter hosts: the names of the estate's hosts, or nil if they are unknown.
     package init(
         status: StorageStatus,
         places: [Place] = [],
@@ -83,7 +83,7 @@ package struct StorageReport: Sendable, Equatable, Codable {
         problems = status.problems
         doing = status.doing
         remaining = status.remaining
-        refusal = status.isCeph ? status.refusal : "the files of each host are on that host only"
+        refusal = status.isCeph ? status.refusal : "each volume is stored on one host only"
         mayLoseAHost = refusal == nil
         self.places = places
         self.disks = disks.map { $0.advised(places: places, hosts: hosts) }

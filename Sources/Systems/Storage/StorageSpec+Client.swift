@@ -2,7 +2,7 @@ import Estate
 import Planning
 
 extension StorageSpec {
-    /// The choice does not depend on `fsync_guard`, so that switching the guard never remounts the files.
+    /// Whether the host uses the kernel's CephFS client. This ignores `fsync_guard`, so toggling it causes no remount.
     func usesKernelClient(on facts: Facts) -> Bool {
         switch client {
         case .auto: facts.kernelHasCeph && facts.kernelAllowsTracing

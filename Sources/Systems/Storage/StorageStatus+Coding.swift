@@ -1,7 +1,7 @@
 extension StorageStatus.Copies {
     private enum Key: CodingKey {
         case objects, missing, missingShare, misplaced, lost, blocked, thin, parts, recovering
-        /// A released name of `recovering`.
+        /// An older JSON key for `recovering`, kept for compatibility.
         case mending
     }
 

@@ -1,13 +1,14 @@
 package import FoundationEssentials
 
 extension StorageStatus {
-    /// The status while Ceph does not say how it is. On a busy host its tools take longer than anybody waits, so that an expired
-    /// question proves nothing. What hosts see of their mounts does: each look at them asks the monitors and the metadata server.
+    /// Returns the status to report when querying Ceph fails. A timeout alone proves no outage, because Ceph's tools
+    /// are slow on a busy host. Failing mounts do, because each mount check contacts the monitors and the metadata
+    /// server.
     ///
     /// - Parameters:
-    ///   - isLate: whether the question expired.
-    ///   - files: of the hosts whose agents answer.
-    ///   - isAlone: whether all other hosts are gone, or there are none. Otherwise one host's word is not enough.
+    ///   - isLate: whether the query timed out.
+    ///   - files: the mount states of the hosts whose agents respond.
+    ///   - isAlone: whether no other host is reachable. Otherwise two hosts must report a failing mount.
     package static func unanswered(
         _ words: String,
         isLate: Bool,
@@ -23,19 +24,19 @@ extension StorageStatus {
         return StorageStatus(engine: "ceph", silence: words, doubt: isLate ? .slow : .failed)
     }
 
-    /// 0 all is well, 1 something is amiss, 2 files cannot be used.
+    /// The severity: 0 if storage is healthy, 1 if it has a problem, and 2 if data is unavailable.
     package var severity: Int {
         silence != nil && doubt == nil || copies.blocked > 0 ? 2 : problems.isEmpty ? 0 : 1
     }
 
-    /// What stands in front of ``refusal``.
+    /// The verdict that is printed before ``refusal``.
     package var refusalHead: String {
-        doubt == nil ? "no host can fail right now" : "whether a host can fail is not known"
+        doubt == nil ? "not fault-tolerant" : "fault tolerance is unknown"
     }
 }
 
 extension FilesStatus {
-    /// Seconds: longer than another metadata server needs to take over, and than a busy host keeps anybody waiting.
+    /// The seconds after which a mount counts as failed. This outlasts a metadata server failover and load spikes.
     private static let patience = 30.0
 
     fileprivate func hasFailed(at now: Date) -> Bool {

@@ -2,81 +2,82 @@ import EngineTypes
 import Estate
 
 extension StorageStatus {
-    /// What is wrong with the files, one sentence each.
+    /// The problems with shared storage, one sentence each.
     package var problems: [String] {
         guard isCeph else { return [] }
         if let silence {
             return switch doubt {
-            case .slow: ["Ceph answers slowly: \(silence)"]
-            case .failed: ["Ceph does not say how the files are: \(silence)"]
-            case nil: ["Ceph does not answer, the files cannot be used: \(silence)"]
+            case .slow: ["Ceph responds slowly: \(silence)"]
+            case .failed: ["cannot read Ceph's status: \(silence)"]
+            case nil: ["Ceph does not respond, so shared storage is unavailable: \(silence)"]
             }
         }
         var problems: [String] = []
         let away = monitors.all - monitors.working
-        if away > 0 { problems.append("\(monitors.working) of \(monitors.all) monitors of Ceph are there") }
-        if disks.working < disks.all { problems.append("\(disks.working) of \(disks.all) disks of Ceph are up") }
+        if away > 0 { problems.append("\(monitors.working) of \(monitors.all) Ceph monitors are up") }
+        if disks.working < disks.all { problems.append("\(disks.working) of \(disks.all) Ceph disks are up") }
         if server == nil {
-            problems.append("Ceph has no metadata server: the files cannot be used")
+            problems.append("Ceph has no metadata server: shared storage is unavailable")
         } else if !serverIsReady {
-            problems.append("another metadata server is taking over: the files answer again in a moment")
+            problems.append("another metadata server is taking over: shared storage will respond again shortly")
         }
-        if copies.lost > 0 { problems.append("of \(copies.lost) objects no copy is found") }
+        if copies.lost > 0 { problems.append("\(copies.lost) Ceph objects have no available replica") }
         if copies.blocked > 0 {
-            problems.append("\(share(copies.blocked)) of the files' data cannot be read or written now")
+            problems.append("\(share(copies.blocked)) of the data in Ceph cannot be read or written now")
         } else if copies.thin > 0 {
-            problems.append("\(share(copies.thin)) of the files' data has fewer copies than it should")
+            problems.append("\(share(copies.thin)) of the data in Ceph has too few replicas")
         }
-        if let fullness, fullness >= 0.75 { problems.append("the files' disks are \(Int(fullness * 100)) % full") }
+        if let fullness, fullness >= 0.75 { problems.append("the Ceph disks are \(Int(fullness * 100)) % full") }
         return problems + warnings.map(Self.remedied)
     }
 
-    /// A monitor may count an operation as slow for good that was answered long ago; nothing but its restart ends that.
+    /// Adds a remedy to a monitor's `slow ops` warning. The monitor can keep counting a finished operation as slow
+    /// until it is restarted.
     package static func remedied(_ warning: String) -> String {
         guard warning.contains("slow ops"), let mark = warning.firstRange(of: "mon.") else { return warning }
         let monitor = warning[mark.upperBound...].prefix { $0.isLetter || $0.isNumber || $0 == "-" }
         return
-            "\(warning); where that stays, `trivet host shell \(monitor) -- systemctl restart ceph-mon@\(monitor)` ends it"
+            "\(warning); if this persists, run `trivet host shell \(monitor) -- systemctl restart ceph-mon@\(monitor)`"
     }
 
-    /// Why no host can fail as far as the files are concerned; nil when one may.
+    /// The reason why shared storage would not survive the loss of a host, or nil if it would.
     package var refusal: String? {
         guard isCeph else { return nil }
-        if silence != nil { return doubt == .slow ? "Ceph answers slowly" : "Ceph does not answer" }
-        if copies.blocked > 0 || copies.lost > 0 { return "the files are not whole" }
-        if copies.thin > 0 || disks.working < disks.all { return "the files lack copies" }
+        if silence != nil { return doubt == .slow ? "Ceph responds slowly" : "Ceph does not respond" }
+        if copies.blocked > 0 || copies.lost > 0 { return "some data in Ceph is unavailable" }
+        if copies.thin > 0 || disks.working < disks.all { return "some data in Ceph has too few replicas" }
         if monitors.working - 1 < monitors.all / 2 + 1 {
-            return "\(monitors.working) of \(monitors.all) monitors of Ceph are there"
+            return "\(monitors.working) of \(monitors.all) Ceph monitors are up"
         }
-        if server == nil || standbys == 0 { return "Ceph has no metadata server in reserve" }
+        if server == nil || standbys == 0 { return "Ceph has no standby metadata server" }
         return nil
     }
 
-    /// What Ceph is doing about it, and how long it will take.
+    /// Describes Ceph's recovery and rebalancing, with the estimated time left.
     package var doing: [String] {
         guard isCeph, silence == nil else { return [] }
         var doing: [String] = []
         if copies.missing > 0 {
-            let left = "\(copies.missing) copies are missing (\(percent(copies.missingShare)))"
+            let left = "\(copies.missing) replicas are missing (\(percent(copies.missingShare)))"
             doing.append(
-                copies.recovering > 0 || pace != nil ? "\(left) and are being made\(rate)" : "\(left)\(waiting)"
+                copies.recovering > 0 || pace != nil ? "\(left) and are being rebuilt\(rate)" : "\(left)\(waiting)"
             )
         }
         if copies.misplaced > 0 {
             doing.append(
-                "\(copies.misplaced) copies are being moved to where they belong\(copies.missing > 0 ? "" : rate)"
+                "\(copies.misplaced) replicas are being rebalanced\(copies.missing > 0 ? "" : rate)"
             )
         }
         return doing
     }
 
-    /// Seconds until all copies are there, at the present pace.
+    /// The estimated seconds until all replicas are in place, at the current recovery rate.
     package var remaining: Int? {
         guard let pace, pace.objects > 0, copies.missing + copies.misplaced > 0 else { return nil }
         return max(1, (copies.missing + copies.misplaced) / pace.objects)
     }
 
-    /// Share of the disks that is used.
+    /// The used fraction of Ceph's disk space, from 0 to 1.
     package var fullness: Double? {
         guard let space, space.total > 0 else { return nil }
         return Double(space.used) / Double(space.total)
@@ -85,12 +86,12 @@ extension StorageStatus {
     private var rate: String {
         guard let pace, pace.objects > 0 || pace.bytes > 0 else { return "" }
         let time = remaining.map { ", about \(Self.time($0)) left" } ?? ""
-        return ", \(ByteCount.text(pace.bytes)) a second\(time)"
+        return ", \(ByteCount.text(pace.bytes)) per second\(time)"
     }
 
     private var waiting: String {
-        if disks.working < disks.all { return "; they are made again when the disks are back" }
-        return "; nothing is being done about it yet"
+        if disks.working < disks.all { return "; they will be rebuilt when the disks are back" }
+        return "; recovery has not started yet"
     }
 
     private func share(_ parts: Int) -> String { percent(copies.parts > 0 ? Double(parts) / Double(copies.parts) : 1) }

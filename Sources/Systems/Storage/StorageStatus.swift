@@ -1,26 +1,26 @@
 package import FoundationEssentials
 
-/// How the estate's files are kept, and how well. On Ceph it is what Ceph says of itself; with a plain directory on each
-/// host there is nothing to ask.
+/// The estate's storage engine and its health, as Ceph reports it. The `directory` engine has no health data.
 package struct StorageStatus: Sendable, Equatable, Codable {
-    /// The data: each kept in several copies, on as many hosts.
+    /// The state of replication. Ceph stores each replica of an object on a different host.
     package struct Copies: Sendable, Equatable, Codable {
-        /// Objects, each counted once.
+        /// The number of objects, not counting replicas.
         package var objects: Int
-        /// Copies that are missing.
+        /// The number of missing replicas.
         package var missing: Int
-        /// Share of all copies, 0 to 1.
+        /// The fraction of all replicas that is missing, from 0 to 1.
         package var missingShare: Double
-        /// Copies that are being moved to where they belong.
+        /// The number of replicas that are being moved to other OSDs.
         package var misplaced: Int
-        /// Objects of which no copy is found.
+        /// The number of unfound objects, which have no available replica.
         package var lost: Int
-        /// Parts of the data that cannot be read or written now, of all parts.
+        /// The number of placement groups that cannot be read or written now.
         package var blocked: Int
-        /// Parts that have fewer copies than they should, or are not known to have all.
+        /// The number of placement groups that lack replicas, or are not known to have all of them.
         package var thin: Int
+        /// The total number of placement groups.
         package var parts: Int
-        /// Parts that are being fixed now.
+        /// The number of placement groups that are being recovered or backfilled.
         package var recovering: Int
 
         package init(
@@ -46,7 +46,7 @@ package struct StorageStatus: Sendable, Equatable, Codable {
         }
     }
 
-    /// What is fixed in a second.
+    /// The recovery rate per second.
     package struct Pace: Sendable, Equatable, Codable {
         package var objects: Int
         package var bytes: Int
@@ -57,7 +57,7 @@ package struct StorageStatus: Sendable, Equatable, Codable {
         }
     }
 
-    /// Daemons of a kind, all and those that work.
+    /// The number of daemons of one type, and how many of them are up.
     package struct Crew: Sendable, Equatable, Codable {
         package var all: Int
         package var working: Int
@@ -68,25 +68,25 @@ package struct StorageStatus: Sendable, Equatable, Codable {
         }
     }
 
-    /// Why nothing proves that files cannot be used while Ceph does not say how it is.
+    /// How a status query to Ceph failed, in cases where storage may still be working.
     package enum Doubt: String, Sendable, Codable {
-        /// The question expired, as it does on a busy host.
+        /// The query timed out, which is common on a busy host.
         case slow
-        /// The answer was an error.
+        /// The query returned an error.
         case failed
     }
 
-    /// `ceph` or `directory`.
+    /// The storage engine: `ceph` or `directory`.
     package var engine: String
-    /// Why Ceph does not say how it is; then nothing else is known of it.
+    /// The reason why Ceph's status could not be read. If it is set, the cluster's figures are unknown.
     package var silence: String?
-    /// Nil while Ceph answers, and where hosts cannot use their files.
+    /// How the status query failed. It is nil if Ceph responded, or if failing mounts confirm an outage.
     package var doubt: Doubt?
     package var monitors: Crew
     /// The hosts whose monitors form the quorum.
     package var quorum: [String]
     package var disks: Crew
-    /// Disks that data may lie on.
+    /// The number of OSDs on which Ceph may place data.
     package var usedDisks: Int
     /// The host of the active metadata server; nil when there is none.
     package var server: String?
@@ -94,13 +94,13 @@ package struct StorageStatus: Sendable, Equatable, Codable {
     package var standbys: Int
     package var copies: Copies
     package var pace: Pace?
-    /// Of all disks together, in bytes.
+    /// The used and total bytes of all Ceph disks together.
     package var space: Amount?
-    /// When they take no more as they fill now; nil where that is far away or not known.
+    /// When Ceph will be full at the current growth rate, or nil if that is far off or unknown.
     package var fullAt: Date?
-    /// Ceph's own warnings that are not said here in other words.
+    /// The Ceph health warnings that the other properties do not cover.
     package var warnings: [String]
-    /// What Ceph says of a time that is over; nil when nothing.
+    /// Notes about recent problems that may be over by now, or nil if there are none.
     package var remarks: [String]?
 
     package init(

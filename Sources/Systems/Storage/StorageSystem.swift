@@ -1,16 +1,18 @@
 package import Estate
 package import Planning
 
-/// Ceph on three hosts and more: its packages, settings and units. What makes a cluster of them is ``CephFormation``.
+/// Defines Ceph's packages, settings and units for three or more hosts. ``CephFormation`` forms the cluster.
 package enum StorageSystem: System {
     package static let name = SystemName("storage")
 
     package static let held = ["ceph-common", "ceph-fuse", "ceph-mds", "ceph-mgr", "ceph-mon", "ceph-osd"]
     private static let targets = ["ceph", "ceph-mon", "ceph-mgr", "ceph-osd", "ceph-mds"]
     private static let daemons = ["ceph-mon@", "ceph-mgr@", "ceph-osd@", "ceph-mds@"]
-    /// A directory without any manager module.
-    /// Loading them takes 195 MB, and on Debian 13 each ends with a Python error. For the balancer, `ceph fs status` or the Prometheus
-    /// module on Debian 12 remove both `mgr` lines from `ceph.conf`, until the next apply.
+    /// An empty directory that is used as the Ceph manager's module path. The modules take 195 MB, and on Debian 13
+    /// each fails with a Python error.
+    ///
+    /// To use the balancer, `ceph fs status` or the Prometheus module on Debian 12, remove both `mgr` lines from
+    /// `ceph.conf`. The next apply restores them.
     static let noModules = "/etc/ceph/no-modules"
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {
@@ -38,8 +40,8 @@ package enum StorageSystem: System {
             ] + targets.map { .unit(Unit("\($0).target")) }
     }
 
-    /// An engine that fails three times in a row is tried again all the same, and so is an OSD that was called down six times in ten
-    /// minutes and has ended itself, without an error. None is the one that goes when memory is short.
+    /// A drop-in that restarts Ceph daemons without limit and protects them from the OOM killer. It also restarts after
+    /// a clean exit, which is how an OSD stops when it is marked down six times in ten minutes.
     private static let daemon = """
         [Unit]
         After=chrony.service
@@ -56,27 +58,29 @@ package enum StorageSystem: System {
     private static let relinkPath = "/etc/trivet/relink-osd"
     private static let relink = "ExecStartPre=-+/bin/sh \(relinkPath) %i\n"
 
-    /// Devices belong to root again after each start of the host. The link to the disk lies where the user ceph can change it, so it
-    /// counts only where it leads to a disk of Ceph's.
+    /// Gives the OSD's device to the user `ceph`, because it belongs to root after each boot. That user can change the
+    /// link to the device, so the target must be a BlueStore disk.
     static let ownDisk = """
         ExecStartPre=+/bin/sh -c 'disk=$$(readlink -e /var/lib/ceph/osd/ceph-%i/block); \
         if [ -b "$$disk" ] && head -c 22 "$$disk" | grep -q "^bluestore block device"; then chown ceph:ceph "$$disk"; fi'
 
         """
 
-    /// It reports to a manager module that is not loaded.
+    /// A drop-in that keeps `ceph-crash` from starting, because it reports to a manager module that is not loaded.
     private static let crash = """
         [Unit]
         ConditionPathExists=/etc/ceph/ceph.client.crash.keyring
 
         """
 
-    /// The memory in GB that a host needs without applications. Ceph's monitor and metadata server need one more, and so does each disk.
+    /// The memory in GB that a host needs without applications. Ceph's monitor and metadata server together add 1 GB,
+    /// and so does each disk.
     package static func memoryNeeded(by host: Host, of estate: Estate) -> Int {
         estate.storage.engine == .ceph && !host.disks.isEmpty ? 2 + host.disks.count : 1
     }
 
-    /// Three, five from seven hosts on; the first of the file, so that the choice is stable.
+    /// The number of Ceph monitors: three, or five with seven or more hosts. They run on the first hosts in the estate
+    /// file, so that the choice is stable.
     static func monitors(of estate: Estate) -> Int { estate.hosts.count < 7 ? 3 : 5 }
 
     package static func clusterStep(in design: Design) -> (any ClusterStep)? {

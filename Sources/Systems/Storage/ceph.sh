@@ -1,31 +1,31 @@
 # shellcheck shell=sh
-# What is done on a host for Ceph, by a POSIX shell as root. Each function may be cut off anywhere and run again, and what becomes visible
-# becomes so whole. Keys come in on standard input and never stand among the arguments.
+# Ceph operations on a host, run as root by a POSIX shell. Each function can be interrupted and run again, and its
+# results appear atomically. Keys are passed on standard input, never as arguments.
 
-# The keys of a cluster from its first thought until its monitors have agreed.
+# The bootstrap keyring of a new cluster. It is kept until the monitors have a quorum.
 seed=/var/lib/trivet/ceph-seed
-# Who is making an OSD of which disk: a file called by the OSD's UUID that holds the disk's path.
+# Tracks OSDs that are being created. Each file is named after an OSD's UUID and contains its disk's path.
 unfinished=/var/lib/trivet/ceph-unfinished
 monitors=/var/lib/ceph/mon
 osds=/var/lib/ceph/osd
-# In a monitor's data: it is finished, and for which cluster.
+# The file that marks a monitor's data directory as complete. It contains the cluster ID.
 mark=trivet-fsid
 
 umask 077
 
-# In a directory of Ceph's own its user may have put links that lead anywhere.
+# Runs a command as the user ceph, who could have placed symlinks in Ceph's directories that root must not follow.
 own() { setpriv --reuid=ceph --regid=ceph --clear-groups "$@"; }
 
-# A unit that failed counts its starts; it is given a fresh count.
+# Enables and starts a unit, after resetting the start counter of a failed one.
 start_unit() {
     systemctl reset-failed "$1" 2> /dev/null || true
     systemctl enable -q --now "$1"
 }
 
-# Ceph's tools talk a lot when all is well.
+# Runs a command and shows its output only on failure, because Ceph's tools are verbose.
 guarded() { said=$("$@" 2>&1) || { echo "$said" >&2; exit 1; }; }
 
-# ring NAME KEY: a key ring with one key.
+# ring NAME KEY: prints a keyring with one key.
 ring() { printf '[%s]\n\tkey = %s\n' "$1" "$2"; }
 
 # ---- Monitors
@@ -49,13 +49,13 @@ put_seed() {
 
 remove_seed() { rm -f $seed; }
 
-# A directory that the user ceph may read, and that goes whatever happens.
+# Creates a temporary directory for files that the user ceph needs to read. It is removed on exit.
 make_scratch() {
     scratch=$(mktemp -d)
     trap 'rm -rf "$scratch"' EXIT
 }
 
-# From $scratch/map and $scratch/keys, beside its place first, unless it is there.
+# Creates a missing monitor from $scratch/map and $scratch/keys in a staging directory, then moves it into place.
 make_monitor() {
     [ ! -e "$monitors/ceph-$name/$mark" ] || return 0
     rm -rf $monitors/.trivet
@@ -68,7 +68,8 @@ make_monitor() {
     mv -T $monitors/.trivet "$monitors/ceph-$name"
 }
 
-# create_monitor NAME FSID RING ADDRESS…: one of the first monitors, from the seed; the admin's key becomes RING.
+# create_monitor NAME FSID RING ADDRESS…: creates an initial monitor from the bootstrap keyring, and writes the admin
+# key to the file RING.
 create_monitor() {
     make_scratch
     name=$1 fsid=$2 admin=$3
@@ -82,7 +83,7 @@ create_monitor() {
     start_unit "ceph-mon@$name"
 }
 
-# add_monitor NAME FSID ADDRESS MAP: of a cluster that lives; MAP is that of its monitors, in Base64.
+# add_monitor NAME FSID ADDRESS MAP: adds a monitor to a running cluster. MAP is the monitor map in Base64.
 add_monitor() {
     make_scratch
     name=$1 fsid=$2
@@ -94,13 +95,13 @@ add_monitor() {
     start_unit "ceph-mon@$name"
 }
 
-# remove_monitor NAME RING
+# remove_monitor NAME RING: stops the monitor, and deletes its data and the admin keyring RING.
 remove_monitor() {
     systemctl disable -q --now "ceph-mon@$1"
     rm -rf "$monitors/ceph-$1" "$2"
 }
 
-# put_key USER RING
+# put_key USER RING: writes the key from standard input to the keyring file RING.
 put_key() {
     ring "$1" "$(cat)" > "$2.new"
     mv "$2.new" "$2"
@@ -108,7 +109,7 @@ put_key() {
 
 # ---- Managers and metadata servers
 
-# serve mgr|mds NAME
+# serve mgr|mds NAME: installs the daemon's key from standard input and restarts the daemon.
 serve() {
     place=/var/lib/ceph/$1/ceph-$2
     own install -d "$place"
@@ -119,7 +120,7 @@ serve() {
     systemctl restart "ceph-$1@$2"
 }
 
-# remove_server mgr|mds NAME
+# remove_server mgr|mds NAME: stops the daemon and deletes its directory.
 remove_server() {
     systemctl disable -q --now "ceph-$1@$2"
     rm -rf "/var/lib/ceph/$1/ceph-$2"
@@ -127,7 +128,7 @@ remove_server() {
 
 # ---- Disks
 
-# Sets $number to a disk's, as MAJOR:MINOR.
+# Sets $number to the disk's device number, as MAJOR:MINOR.
 number_of() {
     number=$(stat -Lc '%t:%T' "$1")
     number=$(printf '%d:%d' "0x${number%:*}" "0x${number#*:}")
@@ -141,7 +142,7 @@ layers() {
         $3 ~ "^/" { print "mounted at " $3 }'
 }
 
-# Says what is on the disk $1 and says nothing of an empty one. Whoever has a disk open is not asked.
+# Prints the contents of the disk $1, or nothing if it is empty. It does not check for processes that have it open.
 contents() {
     known=$(
         wipefs --no-act --noheadings --output TYPE,LABEL "$1" 2>/dev/null | while read -r type label; do
@@ -153,7 +154,7 @@ contents() {
     elif ! cmp -s -n 1048576 "$1" /dev/zero; then echo "data of an unknown kind"; fi
 }
 
-# Prints the disk's serial number; nothing where it has none.
+# Prints the disk's serial number, or nothing if it has none.
 serial() {
     number_of "$1"
     serial=$(lsblk --nodeps --noheadings --output SERIAL "$1" 2>/dev/null) || true
@@ -161,7 +162,7 @@ serial() {
     echo "$serial" | awk '{ $1 = $1; print }'
 }
 
-# Makes a disk empty: a stopped OSD's directory, signatures of partitions, those of the disk, and what lies at its ends.
+# Erases all signatures and both ends of a disk, and deletes the directory of a stopped OSD that used it.
 wipe() {
     number=$(stat -Lc '%t:%T' "$1")
     for place in $osds/ceph-*; do
@@ -184,13 +185,13 @@ wipe() {
 
 # ---- OSDs
 
-# Looks at the disk once more and notes that it is being made into an OSD; prints the OSD's UUID.
+# Checks again that the disk is empty, records that an OSD is being created on it, and prints the OSD's UUID.
 begin_osd() {
     disk=$1 uuid=
     mkdir -p $unfinished
     for note in $unfinished/*; do
         [ -e "$note" ] && [ "$(cat "$note")" = "$disk" ] || continue
-        # That one was finished after all.
+        # Drop the record if its OSD was completed. Otherwise reuse its UUID.
         if grep -qs "${note##*/}" $osds/ceph-*/fsid; then rm "$note"; else uuid=${note##*/}; fi
     done
     if [ -z "$uuid" ] || ! head -c 60 "$disk" | grep -aq "$uuid"; then
@@ -205,7 +206,7 @@ begin_osd() {
     echo "$uuid"
 }
 
-# An OSD's directory beside its place, with the link to its disk and the key.
+# Creates a staging directory for an OSD, with its key and the link to its disk.
 prepare_osd() {
     id=$1 disk=$2 key=$(cat) work=$osds/.trivet-$1
     rm -rf "$work"
@@ -215,10 +216,10 @@ prepare_osd() {
     chown ceph:ceph "$disk"
 }
 
-# make_osd ID DISK UUID
+# make_osd ID DISK UUID: creates the OSD and starts it.
 make_osd() {
     prepare_osd "$1" "$2"
-    # What an earlier try has left.
+    # Erase anything that an earlier attempt wrote.
     dd if=/dev/zero of="$disk" bs=1M count=4 conv=notrunc,fsync status=none
     guarded ceph-osd -i "$id" --mkfs --osd-uuid "$3" --osd-data "$work" --setuser ceph --setgroup ceph
     mv -T "$work" "$osds/ceph-$id"
@@ -226,7 +227,7 @@ make_osd() {
     start_unit "ceph-osd@$id"
 }
 
-# adopt_osd ID DISK: gives an OSD that lies whole on a disk its directory back.
+# adopt_osd ID DISK: recreates the directory of an OSD that is intact on its disk, and starts it.
 adopt_osd() {
     prepare_osd "$1" "$2"
     guarded ceph-bluestore-tool prime-osd-dir --dev "$disk" --path "$work" --no-mon-config
@@ -236,13 +237,13 @@ adopt_osd() {
     start_unit "ceph-osd@$id"
 }
 
-# Stops a dead or an empty OSD for good.
+# Stops and disables a dead or emptied OSD.
 stop_osd() {
     systemctl disable -q --now "ceph-osd@$1"
     systemctl reset-failed "ceph-osd@$1" 2> /dev/null || true
 }
 
-# Of one that Ceph no longer has; its disk is left as it is.
+# Removes the directory of an OSD that is no longer in the cluster. Its disk is not changed.
 remove_osd() {
     systemctl disable -q --now "ceph-osd@$1"
     rm -rf "$osds/ceph-$1"
