@@ -4,7 +4,7 @@ import Hosts
 import Platform
 import Systems
 
-/// A disk that may fill up, and what of Trivet's concern lies on it.
+/// The usage of a monitored disk, and whether it stores images or logs that can be pruned.
 struct WatchedDisk: Sendable, Equatable {
     var path: String
     var space: Amount
@@ -19,13 +19,13 @@ protocol DiskProbe: Sendable {
     func disks() async -> [WatchedDisk]
 }
 
-/// The root disk, and where they lie on others, those with what Docker, the databases and Ceph have, and with the logs.
+/// Measures the root disk and any separate disks that store logs or the data of Docker, the databases or Ceph.
 struct HostDiskProbe: DiskProbe {
     static let logs = "/var/log"
     static let images = "/var/lib/docker"
     static let engines = [DatabaseNames.data, "/var/lib/ceph", "/var/lib/containerd"]
 
-    /// Where Docker says that its data lies; nil when it does not say.
+    /// Returns Docker's data directory, or nil if Docker does not report it.
     let images: @Sendable () async -> String?
 
     func disks() async -> [WatchedDisk] {

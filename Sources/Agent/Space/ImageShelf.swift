@@ -5,15 +5,15 @@ import FoundationEssentials
 import Platform
 import Systems
 
-/// The images on this host, who needs them, and the way out for one that nobody needs.
+/// Finds and removes the images on this host that are no longer needed.
 struct ImageShelf: Sendable {
     let docker: Docker.Client
     let peers: Peers
     let journal: Journal
 
-    /// Asked of the local manager, else of the first peer that is one.
+    /// Returns the images that services use or may roll back to, from the local Swarm manager or else from a peer.
     ///
-    /// - Throws: where no manager with a quorum answers: then nobody knows what a service may be rolled back to.
+    /// - Throws: if no manager with a quorum responds, because the rollback images are then unknown.
     func wanted() async throws -> [String] {
         do {
             return try await localWanted()
@@ -33,11 +33,11 @@ struct ImageShelf: Sendable {
             }
     }
 
-    /// Looks at all of it again; the images that may go, the longest unused first.
+    /// Returns the images that can be removed right now, least recently used first.
     ///
-    /// - Parameter now: asked after an image was seen for the first time, so that no such time is of the future.
+    /// - Parameter now: called after new images are recorded, so that their first-seen time is never in the future.
     func unneeded(now: @Sendable () -> Date, grace: Int) async throws -> [HostImage] {
-        // Containers last: one that is made meanwhile from an image of the list is seen.
+        // List containers last, to include any that is created from a listed image in the meantime.
         let images = try await docker.images()
         let wanted = try await wanted()
         let containers = try await docker.containers()
@@ -48,22 +48,22 @@ struct ImageShelf: Sendable {
             .choose(from: all, now: now(), grace: grace)
     }
 
-    /// So that their age is known when there is need.
+    /// Records the current images and their use, so that their age is known when the disk fills up.
     func look() async throws {
         let images = try await docker.images()
         let used = Set(try await docker.containers().compactMap(\.imageID))
         _ = try await journal.note(images: Set(images.map(\.id)), used: used)
     }
 
-    /// By its names, never by force: Docker itself keeps what a container uses.
+    /// Removes an image by its references and without force, so Docker keeps an image that a container uses.
     ///
-    /// - Returns: false when it stays after all.
+    /// - Returns: false if Docker refused to remove it.
     func remove(_ image: HostImage) async throws -> Bool {
         for reference in image.references {
             do {
                 try await docker.remove(image: reference)
             } catch let failure as Docker.Failure where failure.code == .notFound {
-                // With the last tag go the digests of the same name.
+                // Removing the last tag also removes the digests of the same repository.
                 continue
             } catch let failure as Docker.Failure where failure.code == .conflict {
                 return false

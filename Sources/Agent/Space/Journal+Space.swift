@@ -2,7 +2,7 @@ import FoundationEssentials
 import Platform
 import Systems
 
-/// How full the disks were, and how long images have lain here: both bounded, and neither worth more than a forecast.
+/// Stores disk usage samples and image ages. Both tables are bounded, and losing them costs only a forecast.
 extension Journal {
     struct Sighting: Sendable, Equatable {
         var seen: Date
@@ -18,11 +18,11 @@ extension Journal {
         CREATE TABLE IF NOT EXISTS image (id TEXT PRIMARY KEY, seen REAL NOT NULL, used REAL) WITHOUT ROWID;
         """
 
-    /// At most one sample an hour of each disk, for thirty days.
+    /// Records the used bytes of each disk, at most once an hour, and keeps the samples for 30 days.
     func note(fills: [String: Int]) throws {
         let time = now().timeIntervalSince1970
         try database.transaction {
-            // A clock that was ahead for a while leaves samples of the future: they would hold up all others.
+            // A clock that was ahead leaves samples dated in the future, which would block new samples.
             try database.run("DELETE FROM fill WHERE time > ? OR time <= ?", .real(time), .real(time - Self.kept))
             for (disk, used) in fills {
                 let newest = try database.rows("SELECT max(time) FROM fill WHERE disk = ?", .text(disk)) { $0.real(0) }
@@ -40,9 +40,9 @@ extension Journal {
         return samples.reduce(into: [:]) { all, sample in all[sample.0, default: []].append(sample.1) }
     }
 
-    /// Notes the images that lie here now and those of them that are used; forgets the others.
+    /// Records the images that are on this host and which of them are in use. Forgets all other images.
     ///
-    /// - Returns: of each, since when it has been here and when it was last used.
+    /// - Returns: for each image, when it was first seen and when it was last used.
     func note(images: Set<String>, used: Set<String>) throws -> [String: Sighting] {
         let time = now()
         return try database.transaction {

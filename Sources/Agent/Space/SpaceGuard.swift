@@ -5,8 +5,8 @@ import Platform
 import ServiceLifecycle
 import Systems
 
-/// Watches how full the host's disks are. Past the threshold it removes what nothing needs, one thing after the other until
-/// there is room: old logs, what builds keep, images. Never a volume, never a container.
+/// Monitors disk usage on this host. Above the threshold it removes old logs, the build cache and unused images, in
+/// that order, until there is enough free space. It never removes volumes or containers.
 actor SpaceGuard: Service {
     struct Totals: Sendable, Equatable {
         var images = 0
@@ -24,11 +24,11 @@ actor SpaceGuard: Service {
     private let now: @Sendable () -> Date
     private let clock: any Clock<Duration>
 
-    /// What it does beside removing images.
+    /// The operations other than image removal, which tests can replace.
     struct Dependencies: Sendable {
         var pruneLogs: @Sendable () async throws -> Int
         var pruneBuilds: @Sendable () async throws -> Int
-        /// Of all of Ceph; nil where there is none or it does not answer.
+        /// Returns the usage of the whole Ceph cluster, or nil if there is no cluster or it does not respond.
         var files: @Sendable () async -> Amount?
     }
 
@@ -75,7 +75,7 @@ actor SpaceGuard: Service {
         if full.isEmpty { hindrance = nil }
         guard !full.isEmpty, now() >= nextTidying else { return }
         for disk in full { await tidy(disk) }
-        // What has nothing to give now need not be asked twice a minute.
+        // If the cleanup did not free enough, wait five minutes instead of retrying every 30 seconds.
         let stays = await probe.disks().filter(isFull)
         nextTidying = stays.isEmpty ? .distantPast : now().addingTimeInterval(300)
         for disk in stays where told.insert(disk.path).inserted { await tell(disk) }
@@ -90,7 +90,7 @@ actor SpaceGuard: Service {
         hindrance = nil
         do { try await removeImages(on: disk) } catch {
             hindrance = "\(error)"
-            logger.warning("no images are removed", metadata: ["problem": "\(error)"])
+            logger.warning("cannot remove unused images", metadata: ["problem": "\(error)"])
         }
     }
 
@@ -99,11 +99,11 @@ actor SpaceGuard: Service {
             let bytes = try await body()
             if bytes > 0 { await note(what, subject: disk.path, bytes: bytes, of: disk) }
         } catch {
-            logger.warning("a chore of the disks failed", metadata: ["chore": "\(what)", "problem": "\(error)"])
+            logger.warning("a disk cleanup task failed", metadata: ["chore": "\(what)", "problem": "\(error)"])
         }
     }
 
-    /// All is looked at again before each: in between somebody may have come to need it.
+    /// Removes unused images one by one. It lists them again each time, because one may have come into use.
     private func removeImages(on disk: WatchedDisk) async throws {
         var kept: Set<String> = []
         while !Task.isCancelled, let before = await current(disk), isFull(before) {
@@ -139,7 +139,7 @@ actor SpaceGuard: Service {
     }
 
     private func tell(_ disk: WatchedDisk) async {
-        let why = hindrance.map { "; unused images stay: \($0)" } ?? "; nothing more may be removed now"
+        let why = hindrance.map { "; cannot remove unused images: \($0)" } ?? "; nothing else is safe to remove"
         await journal.note(
             what: JournalEntry.What.diskStaysFull,
             subject: disk.path,
@@ -148,9 +148,9 @@ actor SpaceGuard: Service {
     }
 }
 
-/// What it tells.
+/// Disk usage reports and forecasts.
 extension SpaceGuard {
-    /// As full as the disks are this moment; the days from the samples of the last hour.
+    /// Returns the current usage of each disk and, from the hourly samples, a forecast of when it will be full.
     func status() async -> SpaceStatus {
         let disks = await probe.disks().map { disk in
             DiskStatus(
@@ -163,7 +163,7 @@ extension SpaceGuard {
         return SpaceStatus(disks: disks, rules: rules, hindrance: hindrance)
     }
 
-    /// When Ceph takes no more.
+    /// Forecasts when Ceph will be too full to accept writes.
     func filesFullAt(_ status: StorageStatus?) -> Date? {
         guard let space = status?.space else { return nil }
         return forecast(Self.files, space, status?.limit ?? space.total)
@@ -178,7 +178,7 @@ extension SpaceGuard {
         nextSample = now().addingTimeInterval(3600)
         var fills = disks.reduce(into: [:]) { $0[$1.path] = $1.space.used }
         fills[Self.files] = await dependencies.files()?.used
-        // Without samples nothing is lost but a forecast; on a full disk they cannot be written.
+        // Writing samples fails on a full disk. That only affects the forecast, so the error is just logged.
         await Logger.agent.attempt("recording disk usage") { try await journal.note(fills: fills) }
         samples = (try? await journal.fills()) ?? samples
         try? await shelf.look()

@@ -7,14 +7,14 @@ import Platform
 import ServiceLifecycle
 import Systems
 
-/// The room on this host: a guard that keeps disks from filling up.
+/// The part of the agent that keeps this host's disks from filling up and reports their usage.
 struct SpacePart: AgentPart {
     let system = SystemName("space")
     let keeper: SpaceGuard
     private let host: String
 
     init(_ context: AgentContext, storage: StorageReader) {
-        // Removing takes longer than answering.
+        // Removing an image takes longer than an ordinary Docker request.
         let slow = Docker.Client(http: context.http, socket: context.paths.docker, deadline: .seconds(120))
         let place = DockerPlace(docker: context.docker)
         host = context.settings.host
@@ -36,7 +36,7 @@ struct SpacePart: AgentPart {
 
     func addRoutes(to router: Router<BasicRequestContext>) {
         router.serve(StatusAPI.space) { _ in await keeper.status() }
-        // A worker asks a manager, who does not ask in turn.
+        // Workers send this request to managers, which do not forward it.
         router.serve(ImageUpdatesAPI.wantedImages) { _ in
             try await keeper.shelf.localWanted()
         }
@@ -46,27 +46,27 @@ struct SpacePart: AgentPart {
 
     func metrics(_ page: inout MetricsPage) async {
         let disks = await keeper.status().disks
-        page.family("trivet_disk_used_bytes", "gauge", "Used bytes of a disk that is watched.")
+        page.family("trivet_disk_used_bytes", "gauge", "Used bytes of a monitored disk.")
         for disk in disks { page.sample([("path", disk.path)], disk.space.used) }
-        page.family("trivet_disk_size_bytes", "gauge", "Size of a disk that is watched.")
+        page.family("trivet_disk_size_bytes", "gauge", "Size of a monitored disk.")
         for disk in disks { page.sample([("path", disk.path)], disk.space.total) }
-        page.family("trivet_disk_used_inodes", "gauge", "Used inodes of a disk that is watched.")
+        page.family("trivet_disk_used_inodes", "gauge", "Used inodes of a monitored disk.")
         for disk in disks { if let inodes = disk.inodes { page.sample([("path", disk.path)], inodes.used) } }
-        page.family("trivet_disk_size_inodes", "gauge", "All inodes of a disk that is watched.")
+        page.family("trivet_disk_size_inodes", "gauge", "Total inodes of a monitored disk.")
         for disk in disks { if let inodes = disk.inodes { page.sample([("path", disk.path)], inodes.total) } }
-        page.family("trivet_disk_full_timestamp_seconds", "gauge", "When a disk will be full as it fills now.")
+        page.family("trivet_disk_full_timestamp_seconds", "gauge", "When a disk will be full at the current rate.")
         for disk in disks {
             if let day = disk.fullAt { page.sample([("path", disk.path)], Int(day.timeIntervalSince1970)) }
         }
         let totals = await keeper.totals
-        page.family("trivet_images_removed_total", "counter", "Images that nothing needed, removed to make room.")
+        page.family("trivet_images_removed_total", "counter", "Unused images removed to free disk space.")
         page.sample([], totals.images)
-        page.family("trivet_space_freed_bytes_total", "counter", "Bytes freed to make room.")
+        page.family("trivet_space_freed_bytes_total", "counter", "Bytes freed by automatic disk cleanup.")
         page.sample([], totals.bytes)
     }
 }
 
-/// Where Docker keeps its data, asked once.
+/// Caches the path of Docker's data directory.
 private actor DockerPlace {
     private let docker: Docker.Client
     private var known: String?

@@ -44,8 +44,8 @@ struct VolumeGroupsPart: AgentPart, Service {
         }
     }
 
-    /// The leader's agent acts. Swarm cannot move a group by itself, so the next manager by name takes over from an agent
-    /// that is silent or not upgraded yet.
+    /// Whether this agent should move the labels. Normally the Swarm leader's agent does. Swarm cannot move a group by
+    /// itself, so the next manager by name takes over if that agent is unresponsive or not upgraded yet.
     private func isResponsible(among nodes: [HostStatus.Node]) async -> Bool {
         let managers = nodes.filter(\.leader) + nodes.filter { $0.manager && $0.reachable }
         let earlier = managers.map(\.address).prefix { $0 != context.settings.address }

@@ -1,9 +1,9 @@
 import FoundationEssentials
 
-/// Docker's folders of its containers. One that is being made has a folder and no settings in it yet.
+/// Detects containers that Docker is still creating. They have a directory but no `config.v2.json` yet.
 struct ContainerFolders {
     var root = "/var/lib/docker/containers"
-    /// What Docker left behind when it was killed is of no container that will come.
+    /// The running Docker daemon. Directories that predate it were left by a killed daemon and are ignored.
     var docker: DockerProcess? = .running
 
     var isMaking: Bool {

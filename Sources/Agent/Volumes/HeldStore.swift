@@ -2,11 +2,11 @@ import FoundationEssentials
 import Hosts
 import Systems
 
-/// Where it is remembered across restarts which volumes this host holds.
+/// Persists the list of volumes that this host holds across agent restarts.
 protocol HeldStore: Sendable {
-    /// Nil when nothing, or nothing readable, is remembered.
+    /// Returns the stored list, or nil if it is missing or unreadable.
     func read() -> HeldVolumes?
-    /// On the disk when it returns.
+    /// Stores the list. It is on disk when this returns.
     func write(_ held: HeldVolumes) throws
 }
 

@@ -2,10 +2,10 @@ import Escaping
 import FoundationEssentials
 import Systems
 
-/// What is mounted where, as the kernel tells it; reading it touches no file system.
+/// The kernel's mount table. Reading it does not access any mounted file system.
 struct MountTable: Sendable, Equatable {
     struct Line: Sendable, Equatable {
-        /// What of the file system is mounted: `/` or a directory of it.
+        /// The directory within the file system that is mounted, such as `/`.
         var root: String
         var place: String
         var type: String
@@ -13,7 +13,8 @@ struct MountTable: Sendable, Equatable {
 
     let lines: [Line]
 
-    /// `36 35 98:0 /volumes/site_pages /var/www rw,noatime shared:1 - ceph 10.0.0.1:/ rw`
+    /// Parses `mountinfo` lines such as
+    /// `36 35 98:0 /volumes/site_pages /var/www rw,noatime shared:1 - ceph 10.0.0.1:/ rw`.
     init(_ text: String) {
         lines = text.split(separator: "\n").compactMap { line in
             let words = line.split(separator: " ")
@@ -24,7 +25,7 @@ struct MountTable: Sendable, Equatable {
 
     static func own() -> MountTable { MountTable(HostFacts.text("/proc/self/mountinfo") ?? "") }
 
-    /// The type of what is mounted at the very path, the topmost of several; nil when nothing is.
+    /// Returns the file system type of the topmost mount at exactly `path`, or nil if there is none.
     func type(at path: String) -> String? { lines.last { $0.place == path }?.type }
 
     /// Volumes that are mounted somewhere, such as in a container.
@@ -36,7 +37,7 @@ struct MountTable: Sendable, Equatable {
         }
     }
 
-    /// Volumes that any process of this host has in its mounts; each namespace is read once.
+    /// Returns the volumes that any process on this host has mounted. Each mount namespace is read once.
     static func mountedVolumes() -> Set<String> {
         var seen: Set<String> = []
         var found: Set<String> = []
@@ -57,7 +58,7 @@ struct MountTable: Sendable, Equatable {
     }
 }
 
-/// Which start of this host it is: the kernel's, and that of the first process, for hosts that share a kernel.
+/// Identifies the current boot by the kernel's boot ID and, for hosts that share a kernel, the start time of PID 1.
 enum BootID {
     static func read() -> String {
         let kernel = HostFacts.text("/proc/sys/kernel/random/boot_id")?.trimmed ?? ""

@@ -4,8 +4,8 @@ import Hummingbird
 import Logging
 import ServiceLifecycle
 
-/// Where Docker finds the volume driver. Should something else take its place, such as what stood in for the agent while
-/// it was away, the agent takes it back.
+/// Serves the volume driver on Docker's plugin socket. If another process, such as ``VolumeStandIn``, replaces the
+/// socket, this binds the path again.
 struct PluginListener: Service {
     let path: String
     let plugin: VolumePlugin
@@ -21,7 +21,7 @@ struct PluginListener: Service {
         }
     }
 
-    /// Until the place is lost.
+    /// Serves requests until the socket is removed or replaced.
     private func serve() async {
         let (running, isRunning) = AsyncStream<Void>.makeStream()
         await withTaskGroup(of: Void.self) { group in
@@ -62,13 +62,13 @@ struct PluginListener: Service {
         while SocketPlace.identity(of: path) == own {
             guard (try? await Beat.wait(clock: clock)) != nil else { return }
         }
-        logger.notice("the place of the volume driver was taken", metadata: ["where": "\(path)"])
+        logger.notice("the volume driver's socket was replaced", metadata: ["where": "\(path)"])
     }
 }
 
-/// Tells one socket at a path from the next.
+/// Distinguishes a socket file from a later one at the same path.
 enum SocketPlace {
-    /// Nil when no socket lies there.
+    /// Returns the identity of the socket file, or nil if there is no socket at the path.
     static func identity(of path: String) -> FileStamp? {
         FileStamp(path).flatMap { $0.isSocket ? $0 : nil }
     }

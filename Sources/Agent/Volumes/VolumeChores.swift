@@ -4,8 +4,8 @@ import Logging
 import ServiceLifecycle
 import Systems
 
-/// What must be done once and not by every host: purging, quotas of the estate, scheduled snapshots. The agent beside the
-/// Swarm's leader does it; where each host has volumes of its own, each does it.
+/// Purges the trash, applies quotas and takes scheduled snapshots. With Ceph only the Swarm leader's agent does this.
+/// With the `directory` engine each host purges its own trash.
 struct VolumeChores: Service {
     let files: VolumeFiles
     let trash: VolumeTrash
@@ -20,7 +20,7 @@ struct VolumeChores: Service {
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
                 group.addTask { while await pause(.seconds(30)) { await pass() } }
-                // What is large takes long to purge; quotas and snapshots do not wait for it.
+                // Purging a large volume is slow, so it runs separately from quotas and snapshots.
                 group.addTask { while await pause(.seconds(300)) { await empty() } }
             }
         }
@@ -47,7 +47,7 @@ struct VolumeChores: Service {
             try await files.setRegistryQuota(bytes: registry.quota(of: seen.total))
         }
         full.put(filled.sorted { ($0.name ?? "") < ($1.name ?? "") })
-        await logger.attempt("making snapshots") { try await makeSnapshots(config) }
+        await logger.attempt("creating snapshots") { try await makeSnapshots(config) }
     }
 
     func empty() async {
@@ -56,7 +56,7 @@ struct VolumeChores: Service {
         if isMine { await logger.attempt("purging the trash") { try await trash.purge() } }
     }
 
-    /// A quota that changed in the estate, or one that was not there yet when the volume was made.
+    /// Applies quotas that were changed or added in the estate file after the volume was created.
     private func setQuotas(_ config: VolumeConfig, _ seen: [String: VolumeFiles.Measure]) async throws {
         for (name, entry) in config.volumes.sorted(by: { $0.key < $1.key }) {
             guard let quota = entry.quota, let measure = seen[name], !Self.isSame(measure.quota, quota) else {
@@ -66,14 +66,15 @@ struct VolumeChores: Service {
         }
     }
 
-    /// A share of what the disks hold moves a little with what lies on them.
+    /// Whether the registry's current quota can stay. The default quota is a share of the capacity, which varies
+    /// slightly with usage, so it may be off by 10 %.
     static func isKept(_ seen: Int?, _ registry: VolumeConfig.Registry, of total: Int) -> Bool {
         let quota = registry.quota(of: total)
         if registry.quota == nil, let seen, abs(seen - quota) < quota / 10 { return true }
         return isSame(seen, quota)
     }
 
-    /// CephFS rounds quotas, by up to 4 MiB.
+    /// Compares quotas with a tolerance, because CephFS rounds them by up to 4 MiB.
     static func isSame(_ seen: Int?, _ wanted: Int) -> Bool {
         guard let seen else { return false }
         return seen == wanted || (wanted >= 4 << 20 && abs(seen - wanted) < 4 << 20)
@@ -90,7 +91,7 @@ struct VolumeChores: Service {
                 if let made = work.make { try await files.makeSnapshot(made, of: name) }
                 for old in work.remove { try await files.removeSnapshot(old, of: name) }
             } catch {
-                // One volume's trouble must not cost the others their snapshots.
+                // A failure on one volume must not prevent the snapshots of the others.
                 await journal.note(
                     what: JournalEntry.What.snapshotFailed,
                     subject: name,

@@ -2,14 +2,15 @@ import Estate
 import Planning
 import Systems
 
-/// The agent as Docker's volume driver.
+/// The agent's implementation of the Docker volume driver.
 struct VolumeDriverAnswers: VolumeAnswers {
     let keeper: VolumeKeeper
     let trash: VolumeTrash
 
     private var files: VolumeFiles { keeper.files }
 
-    /// What exists, or what is known where the file system does not say: Docker asks for this while it starts.
+    /// Lists the volumes. Docker calls this during startup, so it falls back to the known names if the file system does
+    /// not respond.
     func list() async throws -> [VolumePlugin.Volume] {
         let names: [String]
         do {
@@ -37,13 +38,13 @@ struct VolumeDriverAnswers: VolumeAnswers {
         for key in options.keys where key != "quota" {
             throw Planning.Failure(
                 .invalid,
-                "the driver has no option `\(key)`",
-                next: "it has one: quota, such as 20G"
+                "the volume driver has no option `\(key)`",
+                next: "use the only supported option, `quota`, with a size such as 20G"
             )
         }
         let asked = try options["quota"].map { text in
             guard let bytes = ByteCount.parse(text) else {
-                throw Planning.Failure(.invalid, "`\(text)` is not a size", next: "write it as in 20G")
+                throw Planning.Failure(.invalid, "`\(text)` is not a valid size", next: "use a size such as 20G")
             }
             return bytes
         }
@@ -57,7 +58,7 @@ struct VolumeDriverAnswers: VolumeAnswers {
 
     func unmount(_ name: String, id: String) async throws { try await keeper.unmount(name, id: id) }
 
-    /// Without touching the file system: what the estate names, and what is held.
+    /// Returns the volumes that the estate defines or this host holds, without accessing their file system.
     private func known() async -> [String] {
         let named = (try? files.config().volumes.keys).map(Array.init) ?? []
         return Set(named + (await keeper.holds().held)).sorted()

@@ -5,7 +5,7 @@ import Hosts
 import Planning
 import Systems
 
-/// What is asked again and again is read by system calls.
+/// Frequent reads, which use system calls instead of child processes.
 extension VolumeFiles {
     func list(within seconds: Double) async throws -> [String] {
         try await read(within: seconds) { try Self.volumes($0) }
@@ -23,7 +23,7 @@ extension VolumeFiles {
         var total: Int
     }
 
-    /// The registry's files, and how much the whole file system holds; nil while there are none.
+    /// Returns the registry's usage and the file system's capacity, or nil if the registry has no directory yet.
     func measureRegistry(within seconds: Double) async throws -> RegistryUsage? {
         let seen = try await read(within: seconds) {
             RegistryUsage(files: Self.measure("\($0)/registry"), total: try FileSystem.facts($0).size)
@@ -43,7 +43,7 @@ extension VolumeFiles {
         try FileSystem.names(in: "\(root)/volumes", directoriesOnly: true).filter(VolumeName.isValid)
     }
 
-    /// - Parameter body: gets the root.
+    /// Runs `body` with the root path of the volumes' file system, and throws if it exceeds the timeout.
     func read<Value: Sendable>(within seconds: Double, _ body: @escaping @Sendable (String) throws -> Value)
         async throws -> Value
     {
@@ -51,7 +51,7 @@ extension VolumeFiles {
         try checkMount(config)
         let value: Value? = try await reader.read(within: seconds) {
             let value = try body(config.root)
-            // Afterwards: a mount that went meanwhile must not pass for one without volumes.
+            // Check after reading, so that a mount that has just disappeared is not mistaken for an empty one.
             if let refusal = Self.refusal(config) { try check(refusal, config) }
             return value
         }
@@ -74,7 +74,7 @@ extension VolumeFiles {
         )
     }
 
-    /// A plain directory does not know its size.
+    /// Measures the volumes by walking their files. Unlike CephFS, a local directory does not track its size.
     private func walk(within seconds: Double) async throws -> [String: Measure] {
         let result = try await succeed("measuring the volumes") {
             $0.command("measure", within: seconds).whileProgressing

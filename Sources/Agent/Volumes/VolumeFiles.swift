@@ -5,7 +5,7 @@ import Hosts
 import Planning
 import Systems
 
-/// The directories of the volumes, changed through ``VolumeRunner`` alone.
+/// Manages the directories of the volumes. All changes run through ``VolumeRunner``.
 struct VolumeFiles: LocalVolumes {
     struct Measure: Sendable, Equatable {
         var size: Int?
@@ -13,19 +13,19 @@ struct VolumeFiles: LocalVolumes {
     }
 
     let runner: VolumeRunner
-    /// Where the config lies.
     var configPath = VolumeConfig.path
     var mounts: @Sendable () -> MountTable = { MountTable.own() }
 
     let reader = FileSystemReader(mostStuck: 8)
     private let memo = FileMemo<VolumeConfig>()
 
-    /// Never an old one: an apply may have written it just now.
+    /// Returns the current volume configuration. The file is checked each time, as `trivet apply` may just have changed
+    /// it.
     func config() throws -> VolumeConfig { try memo.value(of: configPath) { try readConfig() } }
 
     private func readConfig() throws -> VolumeConfig {
         guard let data = FileManager.default.contents(atPath: configPath) else {
-            throw Planning.Failure(.failed, "this host does not know of volumes yet", next: "trivet apply")
+            throw Planning.Failure(.failed, "this host has no volume configuration yet", next: "trivet apply")
         }
         do {
             return try JSONDecoder().decode(VolumeConfig.self, from: data)
@@ -34,12 +34,12 @@ struct VolumeFiles: LocalVolumes {
                 .failed,
                 "\(configPath) is not valid",
                 words: "\(error)",
-                next: "`trivet apply` rewrites it"
+                next: "run `trivet apply` to rewrite it"
             )
         }
     }
 
-    /// Whether the volume is there, on the file system that the estate wants.
+    /// Whether the volume exists. Throws if the mounted file system does not match the configured storage engine.
     func exists(_ name: String, within seconds: Double) async throws -> Bool {
         let status = try await perform { $0.command("has_volume", [name], within: seconds) }.status
         if status == VolumeScripts.Refusal.missing.rawValue { return false }
@@ -48,7 +48,7 @@ struct VolumeFiles: LocalVolumes {
     }
 
     func make(_ name: String, quota: Int?, within seconds: Double) async throws {
-        try await succeed("making the volume \(name)") { scripts in
+        try await succeed("creating the volume \(name)") { scripts in
             guard let quota else { return scripts.command("make_volume", [name, ""], within: seconds) }
             return scripts.keeping("make_volume", [name, String(quota)], within: seconds)
         }
@@ -66,7 +66,7 @@ struct VolumeFiles: LocalVolumes {
         }
     }
 
-    /// Nil when there was no such volume.
+    /// Moves the volume to the trash. Returns its name there, or nil if the volume did not exist.
     func remove(_ name: String, now: Int) async throws -> TrashName? {
         let result = try await succeed("removing the volume \(name)") {
             $0.command("remove_volume", [name, String(now)], within: 60)
@@ -74,11 +74,11 @@ struct VolumeFiles: LocalVolumes {
         return result.lines.first.flatMap { Int($0) }.map { TrashName(name: name, seconds: $0) }
     }
 
-    /// With the quota of the one that was there.
+    /// Renames `name` to `aside` and `other` to `name`. The replacement inherits the quota of the replaced volume.
     func replace(_ name: String, by other: String, keeping aside: String) async throws {
         let quota = try config().engine == .ceph ? try await measure(within: 30)[name]?.quota : nil
         if let quota { try await setQuota(other, bytes: quota) }
-        try await succeed("putting \(other) in the place of \(name)") {
+        try await succeed("replacing \(name) with \(other)") {
             $0.command("replace_volume", [name, other, aside], within: 60)
         }
     }
@@ -89,7 +89,7 @@ struct VolumeFiles: LocalVolumes {
         }
     }
 
-    /// What is large takes long; whoever else asks is not held up by it.
+    /// Permanently deletes a volume from the trash. This can be slow, but does not block other operations.
     func purge(_ trash: TrashName) async throws {
         try await succeed("purging \(trash.text)") { $0.keeping("purge", [trash.text], within: 3600).whileProgressing }
     }
@@ -113,7 +113,7 @@ struct VolumeFiles: LocalVolumes {
         guard !good else { return }
         switch VolumeScripts.Refusal(rawValue: status) {
         case .missing: throw Planning.Failure(.invalid, "\(what) failed: it does not exist")
-        case .present: throw Planning.Failure(.invalid, "\(what) failed: it exists already")
+        case .present: throw Planning.Failure(.invalid, "\(what) failed: it already exists")
         case .setAside:
             let names = words.split(separator: "\n").joined(separator: " and ")
             throw Planning.Failure(
@@ -126,7 +126,7 @@ struct VolumeFiles: LocalVolumes {
                 .failed,
                 "\(what) failed",
                 words: words,
-                next: "is the package `attr` installed on the host? `trivet apply` installs it"
+                next: "check that the package `attr` is installed on the host; `trivet apply` installs it"
             )
         default: throw Planning.Failure(.failed, "\(what) failed", words: Planning.Failure.tail(words, lines: 3))
         }
@@ -134,7 +134,7 @@ struct VolumeFiles: LocalVolumes {
 }
 
 extension VolumeFiles {
-    /// The kernel's own list of mounts says what is there without touching it.
+    /// Throws unless the mount matches the storage engine. It reads only the mount table, so it cannot hang.
     func checkMount(_ config: VolumeConfig) throws {
         let type = mounts().type(at: config.root)
         let isCeph = type == "ceph" || (type?.hasPrefix("fuse.ceph") ?? false)
@@ -143,22 +143,22 @@ extension VolumeFiles {
             let seen = type.map { "it is \($0)" } ?? "nothing is mounted there"
             throw Self.wrongPlace("\(config.root) is not CephFS: \(seen)")
         case .directory where isCeph:
-            throw Self.wrongPlace("\(config.root) is CephFS, but the estate wants a plain directory there")
+            throw Self.wrongPlace("\(config.root) is CephFS, but the estate is configured for a plain directory")
         default: break
         }
     }
 
-    /// What the script saw when it stood there.
+    /// Throws if the volume script's exit status reports a missing or wrong file system.
     func check(_ refusal: VolumeScripts.Refusal, _ config: VolumeConfig) throws {
         switch refusal {
-        case .noRoot: throw Self.wrongPlace("\(config.root) is not there")
-        case .otherFileSystem: throw Self.wrongPlace("\(config.root) is not on the file system that the estate wants")
-        case .noVolumes: throw Self.wrongPlace("\(config.root)/volumes is not there; is its disk mounted?")
+        case .noRoot: throw Self.wrongPlace("\(config.root) does not exist")
+        case .otherFileSystem: throw Self.wrongPlace("\(config.root) is not on the configured file system")
+        case .noVolumes: throw Self.wrongPlace("\(config.root)/volumes does not exist; is its disk mounted?")
         case .missing, .present, .tool, .setAside: break
         }
     }
 
     private static func wrongPlace(_ what: String) -> Planning.Failure {
-        Planning.Failure(.refused, what, next: "`trivet plan` tells what is amiss, `trivet apply` mounts it")
+        Planning.Failure(.refused, what, next: "run `trivet plan` to see the problem, then `trivet apply` to mount it")
     }
 }

@@ -2,29 +2,31 @@ import Estate
 import Planning
 import Systems
 
-/// Lets a copy have a volume that nobody uses: it is made where the estate wants it, and no container gets it meanwhile.
+/// Reserves an unused volume while files are copied into it, so that no container can mount it. A volume that the
+/// estate defines is created if necessary.
 struct VolumeFilling: Sendable {
     let reader: VolumeReader
     let journal: Journal
 
     private var files: VolumeFiles { reader.files }
 
-    /// Asked again before each pass of a copy. What is not asked again is let go as soon as no copy runs.
+    /// Reserves the volume. Call this before each pass of a copy, because the reservation lapses when no copy is
+    /// running.
     ///
-    /// - Returns: where the volume lies.
+    /// - Returns: the volume's path.
     func begin(_ name: String) async throws -> String {
         let config = try files.config()
         let seen = await reader.estate()
-        // An exclusive volume's gate knows of other hosts though they are silent.
+        // Unresponsive peers do not matter for an exclusive volume, because its lock shows whether they use it.
         let counted = seen.missing.filter { host, _ in
             host == reader.host || (config.engine == .ceph && !config.isExclusive(name))
         }
         if let (host, why) = counted.min(by: { $0.key < $1.key }) {
             throw Planning.Failure(
                 .refused,
-                "\(host) cannot say whether it uses the volume \(name)",
+                "cannot determine whether \(host) uses the volume \(name)",
                 words: why,
-                next: "`trivet status` tells what is wrong there"
+                next: "run `trivet status` to check that host"
             )
         }
         let place = reader.place(config)
@@ -34,8 +36,8 @@ struct VolumeFilling: Sendable {
             guard let entry = config.volumes[name] else {
                 throw Planning.Failure(
                     .invalid,
-                    "there is no volume \(name), and none of the estate's stacks has it",
-                    next: "trivet volume list; after a change of the estate file: trivet apply"
+                    "there is no volume \(name), and none of the estate's stacks defines it",
+                    next: "check the name with `trivet volume list`, or run `trivet apply` if you just added it"
                 )
             }
             try await files.make(name, quota: entry.quota, within: 30)
@@ -44,7 +46,9 @@ struct VolumeFilling: Sendable {
         return config.path(of: name)
     }
 
-    /// - Parameter detail: what was copied; nil when that did not come to its end.
+    /// Releases the volume's reservation.
+    ///
+    /// - Parameter detail: a summary of the copy for the event journal, or nil if the copy did not finish.
     func end(_ name: String, who: String, detail: String?) async throws {
         try await reader.keeper.unmount(name, id: HeldVolumes.copy)
         guard let detail else { return }

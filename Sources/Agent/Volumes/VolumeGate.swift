@@ -1,13 +1,13 @@
-/// Stands before each volume that only one host may use at a time. All calls are about this very host.
+/// Controls this host's access to exclusive volumes, which only one host may use at a time.
 protocol VolumeGate: Sendable {
-    /// Returns once this host alone may use the volume. Asked again for what this host has already, it returns as well.
+    /// Returns once this host has exclusive use of the volume. It also succeeds if this host already holds it.
     ///
-    /// - Throws: in words, when another host has it or nobody can tell; then this host does not have it.
+    /// - Throws: if another host holds the volume or the holder cannot be determined.
     func acquire(_ volume: String) async throws
 
-    /// Lets go of the volume if this host has it, and never of what another host has. Asked again it returns as well.
+    /// Releases the volume if this host holds it, and otherwise does nothing.
     func release(_ volume: String) async throws
 
-    /// Whether another host has the volume.
+    /// Whether another host holds the volume.
     func isElsewhere(_ volume: String) async throws -> Bool
 }

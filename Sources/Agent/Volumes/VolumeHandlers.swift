@@ -7,7 +7,7 @@ import NIOCore
 import Planning
 import Systems
 
-/// What the agent answers about volumes.
+/// Serves the agent's volume API.
 struct VolumeHandlers: Sendable {
     let reader: VolumeReader
     let trash: VolumeTrash
@@ -38,7 +38,9 @@ struct VolumeHandlers: Sendable {
         order(VolumesAPI.replace, on: router) { order in
             guard let other = order.other, let aside = order.aside, [other, aside].allSatisfy(VolumeName.isValid),
                 Set([order.volume, other, aside]).count == 3
-            else { throw Planning.Failure(.invalid, "another volume, and a name for what is there, are needed") }
+            else {
+                throw Planning.Failure(.invalid, "a replacement volume and a new name for the old one are required")
+            }
             try await trash.replace(order.volume, by: other, keeping: aside, who: order.who)
             return VolumeReply()
         }
@@ -61,17 +63,17 @@ struct VolumeHandlers: Sendable {
             await Self.reply {
                 guard let order = try? await call.body()
                 else {
-                    throw Planning.Failure(.invalid, "volume and who are needed")
+                    throw Planning.Failure(.invalid, "the request must contain `volume` and `who`")
                 }
                 guard VolumeName.isValid(order.volume) else {
-                    throw Planning.Failure(.invalid, "`\(order.volume)` cannot name a volume")
+                    throw Planning.Failure(.invalid, "`\(order.volume)` is not a valid volume name")
                 }
                 return try await body(order)
             }
         }
     }
 
-    /// What went wrong travels in the one shape, so that the command line says it as the agent does.
+    /// Puts any error into the reply as a structured failure, so that the CLI prints the agent's own message.
     private static func reply(_ body: () async throws -> VolumeReply) async -> VolumeReply {
         do {
             return try await body()
@@ -87,15 +89,15 @@ extension VolumeHandlers {
         guard config.engine == .ceph else {
             throw Planning.Failure(
                 .invalid,
-                "there are no quotas here: the volumes lie in a plain directory, and only CephFS can enforce them",
-                next: "`storage: { engine: ceph }` needs three hosts with disks"
+                "quotas require CephFS, but this estate stores its volumes in a plain directory",
+                next: "set `storage: { engine: ceph }`, which needs three hosts with disks"
             )
         }
         guard config.volumes[order.volume]?.quota == nil else {
             throw Planning.Failure(
                 .invalid,
-                "the estate file says the quota of \(order.volume)",
-                next: "change it there under the stack's `volumes:`, then `trivet apply`"
+                "the estate file sets the quota of \(order.volume)",
+                next: "change it there under the stack's `volumes:`, then run `trivet apply`"
             )
         }
         guard let bytes = order.quota, bytes >= 0 else {
@@ -120,7 +122,11 @@ extension VolumeHandlers {
         try files.refuseOnDirectory()
         let name = order.snapshot ?? "manual-" + SnapshotRota.stamp(now())
         guard VolumeName.isValid(name) else {
-            throw Planning.Failure(.invalid, "`\(name)` cannot name a snapshot", next: "use letters, digits, _ . and -")
+            throw Planning.Failure(
+                .invalid,
+                "`\(name)` is not a valid snapshot name",
+                next: "use letters, digits, _ . and -"
+            )
         }
         if order.isRemoval == true {
             try await files.removeSnapshot(name, of: order.volume)
@@ -138,7 +144,7 @@ extension VolumeHandlers {
 }
 
 extension Journal {
-    /// What the agent did because somebody said so.
+    /// Records an action that the agent performed at the request of `who`.
     func note(who: String, what: String, subject: String, detail: String = "") {
         Logger.agent.attempt("recording an event") {
             try record(JournalNote(who: who, what: what, subject: subject, detail: detail))

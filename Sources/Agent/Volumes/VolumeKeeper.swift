@@ -4,13 +4,14 @@ import Logging
 import Planning
 import Systems
 
-/// Counts who uses which volume on this host, and stands at the gate: the first mount acquires, the last unmount releases.
-/// Each step is written down before the next is taken, so that an agent that is killed between any two loses nothing:
-/// 1. a hold is noted, then the gate is asked, then Docker gets its answer;
-/// 2. a hold is struck out, then the gate lets go, then the volume is forgotten.
-/// What is noted and not used after all is let go by ``reconcile(with:)``.
+/// Tracks the mounts of each volume on this host. The first mount acquires the volume's lock, and the last unmount
+/// releases it. Each step is saved before the next, so the agent can be killed at any point:
+/// - A mount records the hold, acquires the lock, and then responds to Docker.
+/// - An unmount removes the hold, releases the lock, and then forgets the volume.
+///
+/// ``reconcile(with:)`` releases holds that no container uses.
 actor VolumeKeeper {
-    /// Docker waits two minutes for a mount; it is told in words before.
+    /// The mount timeout in seconds. It is below Docker's two minutes, so that Docker receives a useful error.
     static let patience: Double = 100
 
     let files: VolumeFiles
@@ -19,16 +20,16 @@ actor VolumeKeeper {
     private let journal: Journal
     private let logger: Logger
     private let now: @Sendable () -> Duration
-    /// Ends what uses a volume on this host, and says what that was.
+    /// Kills the containers and processes that use a volume on this host, and returns their names.
     private let end: @Sendable (_ volume: String) async -> [String]
     private let turns = KeyedLock()
     private var held: HeldVolumes
-    /// The gate has said yes since this agent started.
+    /// The volumes whose lock has been confirmed since this agent started.
     private var confirmed: Set<String> = []
-    /// Why the gate said no to what containers of this host use all the same.
+    /// The error for each volume that local containers use although its lock could not be acquired.
     private var troubles: [String: String] = [:]
     private var lastLook: HeldVolumes.Look?
-    /// What is remembered was compared with what runs.
+    /// Whether the saved holds have been reconciled with the running containers.
     private var isSure = false
 
     init(
@@ -52,7 +53,7 @@ actor VolumeKeeper {
         held.begin(boot: boot)
     }
 
-    /// Docker's mount: where the volume lies, once this host may use it.
+    /// Handles Docker's mount request. Returns the volume's path once this host may use it.
     func mount(_ name: String, id: String) async throws -> String {
         let deadline = ContinuousClock.now + .seconds(Self.patience)
         return try await turns.take(name) {
@@ -61,8 +62,8 @@ actor VolumeKeeper {
             guard try await self.files.exists(name, within: Self.left(until: deadline)) else {
                 throw Planning.Failure(
                     .refused,
-                    "there is no volume \(name) any more",
-                    next: "`trivet volume list --removed` shows whether it can be restored"
+                    "the volume \(name) no longer exists",
+                    next: "run `trivet volume list --removed` to see whether it can be restored"
                 )
             }
             try await self.hold(name, id: id, isExclusive: config.isExclusive(name), until: deadline)
@@ -74,7 +75,7 @@ actor VolumeKeeper {
         try await turns.take(name) { try await self.letGo(name, id: id) }
     }
 
-    /// Whether a container of this host, or a mount under way, has the volume.
+    /// Whether a container on this host uses the volume or is currently mounting it.
     func isHeld(_ name: String) -> Bool { held.isHeld(name) }
 
     struct Holds {
@@ -84,12 +85,12 @@ actor VolumeKeeper {
 
     func holds() -> Holds { Holds(held: held.held, isSure: isSure) }
 
-    /// What the gate said once need not hold any more: it is asked again for all that is held.
+    /// Discards all lock confirmations, so that the next reconciliation rechecks every held volume.
     func doubt() { confirmed = [] }
 
     enum Yielding: Sendable { case held, unsure, free }
 
-    /// Another host wants the volume: lets go of it if nothing here uses it, with no mount of it under way meanwhile.
+    /// Releases the volume for another host, unless it is in use or being mounted on this host.
     func yield(_ name: String) async throws -> Yielding {
         guard !held.isHeld(name) else { return .held }
         guard isSure else { return .unsure }
@@ -102,7 +103,7 @@ actor VolumeKeeper {
 
     func trouble(of name: String) -> String? { troubles[name] }
 
-    /// Alone with a volume that nobody has, such as to remove it.
+    /// Runs `body` with exclusive access to an unused volume, for example to remove it.
     func alone<Value: Sendable>(with name: String, _ body: @Sendable () async throws -> Value) async throws -> Value {
         let deadline = ContinuousClock.now + .seconds(Self.patience)
         return try await turns.take(name) {
@@ -125,7 +126,7 @@ actor VolumeKeeper {
     private static func left(until deadline: ContinuousClock.Instant) throws -> Double {
         let left = Double((deadline - .now).components.seconds)
         guard left >= 1 else {
-            throw Planning.Failure(.timeout, "others who asked for the volume before took too long")
+            throw Planning.Failure(.timeout, "timed out waiting for earlier operations on the volume")
         }
         return left
     }
@@ -138,13 +139,13 @@ actor VolumeKeeper {
     ) async throws {
         try change { $0.take(name, id: id, at: now()) }
         do {
-            // Each time: what the gate said was said of the mount there was then.
+            // Acquire on every mount, because CephFS may have been remounted since the last confirmation.
             if isExclusive { try await acquire(name, until: deadline) }
             confirmed.insert(name)
             troubles[name] = nil
         } catch {
             await journal.note(what: JournalEntry.What.volumeRefused, subject: name, detail: Self.line(error))
-            // Whatever of it fails is done by the next reconciliation.
+            // If this cleanup fails, the next reconciliation completes it.
             await Logger.agent.attempt("releasing the volume \(name)") { try await letGo(name, id: id) }
             throw error
         }
@@ -155,7 +156,7 @@ actor VolumeKeeper {
         try await withDeadline(seconds: try Self.left(until: deadline)) {
             try await gate.acquire(name)
         } onExpiry: {
-            Planning.Failure(.timeout, "it could not be made sure in time that no other host uses the volume \(name)")
+            Planning.Failure(.timeout, "timed out verifying that no other host uses the volume \(name)")
         }
     }
 
@@ -164,7 +165,7 @@ actor VolumeKeeper {
         await release(name)
     }
 
-    /// Docker has done its part when the hold is struck out; a gate that does not answer is asked again.
+    /// Releases the lock of a volume that has no holds left. A failure is retried later and is not reported to Docker.
     private func release(_ name: String) async {
         guard held.isLoose(name) else { return }
         confirmed.remove(name)
@@ -173,11 +174,11 @@ actor VolumeKeeper {
             try await gate.release(name)
             try change { $0.forget(name) }
         } catch {
-            logger.warning("a volume is not let go yet", metadata: ["volume": "\(name)", "problem": "\(error)"])
+            logger.warning("cannot release a volume yet", metadata: ["volume": "\(name)", "problem": "\(error)"])
         }
     }
 
-    /// On the disk first; what could not be written down has not happened.
+    /// Edits the held volumes. The edit takes effect only after it has been written to disk.
     private func change(_ edit: (inout HeldVolumes) -> Void) throws {
         var next = held
         edit(&next)
@@ -188,7 +189,8 @@ actor VolumeKeeper {
 }
 
 extension VolumeKeeper {
-    /// For a copy: no container gets the volume. It ends by ``unmount(_:id:)``, or by itself when no copy runs any more.
+    /// Keeps containers from mounting the volume while files are copied into it. The reservation ends with
+    /// ``unmount(_:id:)``, or automatically when no copy is running.
     func reserve(_ name: String) async throws {
         let deadline = ContinuousClock.now + .seconds(Self.patience)
         try await turns.take(name) {
@@ -209,11 +211,11 @@ extension VolumeKeeper {
         throw Planning.Failure(
             .locked,
             "files are being copied into the volume \(name)",
-            next: "it is tried again by itself; the copy lets go when it ends"
+            next: "wait for the copy to finish; the mount is retried automatically"
         )
     }
 
-    /// Compares with what Docker runs: lets go what nothing uses, asks the gate again for what is used.
+    /// Compares the holds with Docker's containers. Releases unused volumes and confirms the locks of used ones.
     func reconcile(with look: HeldVolumes.Look) async throws {
         let before = Set(held.held)
         let previous = lastLook
@@ -223,14 +225,14 @@ extension VolumeKeeper {
             await journal.note(
                 what: JournalEntry.What.volumeLetGo,
                 subject: name,
-                detail: "no container uses it, and Docker did not say so"
+                detail: "no container uses it, but no unmount request arrived from Docker"
             )
         }
         isSure = previous != nil
         try await settle()
     }
 
-    /// What is left to do at the gate: also after a start, before Docker answers.
+    /// Completes pending lock releases and confirmations. This also works at startup, before Docker responds.
     func settle() async throws {
         for name in held.loose {
             try await turns.take(name) { await self.release(name) }
@@ -252,12 +254,12 @@ extension VolumeKeeper {
             troubles[name] = Self.line(error)
             let ended = await endUsers(of: name)
             guard isNews || !ended.isEmpty else { return }
-            let detail = ended.isEmpty ? "" : "; ended here: \(ended.joined(separator: ", "))"
+            let detail = ended.isEmpty ? "" : "; killed on this host: \(ended.joined(separator: ", "))"
             await journal.note(what: JournalEntry.What.volumeRefused, subject: name, detail: Self.line(error) + detail)
         }
     }
 
-    /// Two hosts must not write to a volume, and the other has its lock.
+    /// Kills the volume's local users if another host holds its lock, because two hosts must not write to it.
     private func endUsers(of name: String) async -> [String] {
         guard (try? await gate.isElsewhere(name)) == true else { return [] }
         return await end(name)

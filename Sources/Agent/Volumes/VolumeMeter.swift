@@ -4,12 +4,12 @@ import Logging
 import ServiceLifecycle
 import Systems
 
-/// How large the volumes are, and how fast they grow. CephFS knows it; a plain directory must be walked through, and
-/// nobody waits for that.
+/// Measures the size and growth of volumes in the background. CephFS tracks sizes, but walking a plain directory can
+/// take longer than a request may wait.
 actor VolumeMeter: Service {
     struct Reading: Sendable, Equatable {
         var measure: VolumeFiles.Measure
-        /// Bytes a day.
+        /// The growth in bytes per day.
         var growth: Int?
     }
 
@@ -36,7 +36,7 @@ actor VolumeMeter: Service {
         history = saved ?? VolumeHistory()
     }
 
-    /// Soon after the start, every hour, and whenever somebody asks.
+    /// Measures a minute after startup, then every hour and on demand.
     func run() async throws {
         await cancelWhenGracefulShutdown {
             var pause = Duration.seconds(60)
@@ -59,14 +59,14 @@ actor VolumeMeter: Service {
         let before = history
         history.note(sizes, at: now())
         guard history != before, let data = try? JSONEncoder().encode(history) else { return }
-        // Without the history nothing is lost but a column of a listing.
+        // A failed write is only logged, because the history just feeds the growth column of the volume list.
         Logger.agent.attempt("writing \(path)") { try HostFile.write(path, Array(data), mode: "0600") }
     }
 
-    /// What was measured last, without measuring again.
+    /// Returns the last measurements without measuring again.
     func known() -> [String: VolumeFiles.Measure] { last }
 
-    /// What was measured just now, or where that takes longer the last time.
+    /// Starts a measurement and waits up to 1.2 s for it. If it takes longer, returns the previous results.
     func recent() async -> [String: Reading] {
         let before = passes
         wanted.raise()

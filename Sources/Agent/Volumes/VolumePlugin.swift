@@ -5,9 +5,9 @@ import NIOCore
 import Planning
 import Systems
 
-/// Docker's protocol for volume drivers: POST alone, and what went wrong in `Err` with status 200
-/// (docs.docker.com/engine/extend/plugins_volume). A question whose answer was lost may be asked again, and then without
-/// its body: Docker has read it to its end.
+/// Implements Docker's volume plugin protocol (docs.docker.com/engine/extend/plugins_volume). Every request is a POST,
+/// and errors are returned in `Err` with status 200. If a response is lost, Docker may retry with an empty body,
+/// because it has already consumed the original.
 struct VolumePlugin: Sendable {
     struct Question: Decodable, Sendable {
         enum CodingKeys: String, CodingKey {
@@ -87,7 +87,10 @@ struct VolumePlugin: Sendable {
                 return try Answers.json(try await body(question ?? Question()))
             } catch {
                 let line = VolumeKeeper.line(error)
-                logger.info("Docker was refused", metadata: ["question": "\(path)", "why": "\(line)"])
+                logger.info(
+                    "refused a volume request from Docker",
+                    metadata: ["question": "\(path)", "why": "\(line)"]
+                )
                 return try Answers.json(Reply(error: "trivet: \(line)"))
             }
         }
@@ -95,23 +98,23 @@ struct VolumePlugin: Sendable {
 
     private func name(of question: Question) throws -> String {
         guard let name = question.name, !name.isEmpty else {
-            throw Planning.Failure(.invalid, "no volume was named; ask again")
+            throw Planning.Failure(.invalid, "the request has no volume name; try again")
         }
         guard VolumeName.isValid(name) else {
-            throw Planning.Failure(.invalid, "`\(name)` cannot name a volume")
+            throw Planning.Failure(.invalid, "`\(name)` is not a valid volume name")
         }
         return name
     }
 
     private func id(of question: Question) throws -> String {
         guard let id = question.id, !id.isEmpty else {
-            throw Planning.Failure(.invalid, "no mount was named; ask again")
+            throw Planning.Failure(.invalid, "the request has no mount ID; try again")
         }
         return id
     }
 }
 
-/// Who answers Docker's questions.
+/// The operations behind Docker's volume plugin requests.
 protocol VolumeAnswers: Sendable {
     func list() async throws -> [VolumePlugin.Volume]
     /// - Throws: when there is no such volume.

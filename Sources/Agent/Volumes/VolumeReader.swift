@@ -7,9 +7,9 @@ import Hosts
 import Planning
 import Systems
 
-/// What this host knows of volumes, and through its peers the estate.
+/// Reads the state of the volumes on this host and, through its peers, in the whole estate.
 struct VolumeReader: Sendable {
-    /// Volume → the containers of this host with it, stopped ones too.
+    /// This host's containers, including stopped ones, keyed by the volume that they use.
     typealias Users = [String: [VolumeStatus.User]]
 
     let host: String
@@ -18,17 +18,17 @@ struct VolumeReader: Sendable {
     let meter: VolumeMeter
     let docker: Docker.Client
     let peers: Peers
-    /// Less than peers wait for the whole answer.
+    /// The timeout for each local query, in seconds. It is shorter than the time that peers wait for the response.
     var patience = 1.2
 
-    /// Where a volume lies: everywhere on CephFS, else on this host.
+    /// Returns the host that stores the volumes, or nil with CephFS, where all hosts share them.
     func place(_ config: VolumeConfig) -> String? { config.engine == .directory ? host : nil }
 
     func users(within seconds: Double) async throws -> Users {
         try await withDeadline(seconds: seconds) {
             try await docker.containers()
         } onExpiry: {
-            Planning.Failure(.timeout, "Docker does not answer")
+            Planning.Failure(.timeout, "Docker does not respond")
         }.reduce(into: [:]) { users, container in
             let name = (container.names?.first ?? container.id).trimmingBytePrefix("/")
             let user = VolumeStatus.User(host: host, container: name, isRunning: container.isAlive)
@@ -97,7 +97,7 @@ struct VolumeReader: Sendable {
 }
 
 extension Docker.Container {
-    /// Running, or not ended for good: between two runs too.
+    /// Whether the container is running, paused or about to restart.
     var isAlive: Bool { [.running, .paused, .restarting].contains(state) }
 
     var trivetVolumes: Set<String> {

@@ -3,7 +3,7 @@ import Logging
 import ServiceLifecycle
 import Systems
 
-/// Compares again and again what is held with what Docker runs, and sees that Docker has loaded the driver.
+/// Periodically reconciles the held volumes with Docker's containers, and ensures that Docker has loaded the driver.
 struct VolumeReconciler: Service {
     let docker: Docker.Client
     let keeper: VolumeKeeper
@@ -14,7 +14,7 @@ struct VolumeReconciler: Service {
     var pause: @Sendable () async throws -> Void = { try await Beat.wait(.seconds(10)) }
 
     struct Memory {
-        /// The start of the Docker that was seen to have loaded the driver.
+        /// The start time of the Docker daemon that is known to have loaded the volume driver.
         var loadedSince: Duration?
     }
 
@@ -28,7 +28,7 @@ struct VolumeReconciler: Service {
                     lastProblem = nil
                 } catch {
                     if !Task.isCancelled, lastProblem != "\(error)" {
-                        logger.warning("volumes cannot be compared with containers", metadata: ["problem": "\(error)"])
+                        logger.warning("cannot reconcile volumes with containers", metadata: ["problem": "\(error)"])
                     }
                     lastProblem = "\(error)"
                 }
@@ -38,18 +38,18 @@ struct VolumeReconciler: Service {
     }
 
     func pass(_ memory: inout Memory) async throws {
-        // What was held before the host was started is let go though Docker may never answer.
+        // Release the volumes held before the last reboot first, because Docker may never respond.
         try await keeper.settle()
         let started = dockerStarted()
         if started == nil || started != memory.loadedSince { memory.loadedSince = try await load() ? started : nil }
-        // Before the list: what is made between the two is in the list.
+        // Check this before listing, so that a container created between the two calls appears in the list.
         let isMaking = isMaking()
         let containers = try await docker.containers()
         let uses = containers.filter(\.isAlive).reduce(into: [String: Set<String>]()) { uses, container in
             for volume in container.trivetVolumes { uses[volume, default: []].insert(container.id) }
         }
         let isAsked = await keeper.holds().held.contains { uses[$0] == nil }
-        // All processes are looked through only where Docker knows of no use.
+        // Scan the mounts of all processes only if a held volume has no container.
         let look = HeldVolumes.Look(
             uses: uses,
             mounted: isAsked ? mounted() : [],
@@ -60,10 +60,10 @@ struct VolumeReconciler: Service {
         try await keeper.reconcile(with: look)
     }
 
-    /// Swarm gives tasks with volumes only to hosts whose Docker has loaded the driver. Docker is asked for this when it
-    /// starts; it is asked again here, because the agent may have been away then.
+    /// Makes Docker load the volume driver, without which Swarm schedules no tasks with volumes on this host. This is
+    /// also attempted when Docker starts, but the agent may have been down then.
     ///
-    /// - Returns: whether it has; a Docker that has it keeps it until it ends.
+    /// - Returns: whether the driver was already loaded. It stays loaded until Docker exits.
     private func load() async throws -> Bool {
         guard try await docker.info().plugins?.volume?.contains(VolumeDriver.name) == false else { return true }
         _ = try await docker.volumes()

@@ -9,10 +9,10 @@ import ServiceLifecycle
 import Systemd
 import Systems
 
-/// Answers Docker in the place of an agent that is down, so that Docker starts without waiting for it: what there is, yes;
-/// a mount, no. It leaves as soon as the agent answers, and the agent takes the place back.
+/// A fallback volume driver that lets Docker start while the agent is down. It lists volumes but refuses mounts. It
+/// exits as soon as the agent responds, and the agent takes the socket back.
 package enum VolumeStandIn {
-    /// Returns when the agent is there.
+    /// Serves Docker's plugin socket until the agent is up.
     package static func run() async throws {
         umask(0o077)
         let environment = ProcessInfo.processInfo.environment
@@ -22,12 +22,12 @@ package enum VolumeStandIn {
         let directory = URL(filePath: VolumeDriver.socket).deletingLastPathComponent().path
         try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         let logger = Logger(label: "trivet") { label in StreamLogHandler.standardError(label: label) }
-        logger.notice("the agent does not answer: standing in for its volume driver")
+        logger.notice("the agent does not respond: starting the fallback volume driver")
         let listener = PluginListener(path: VolumeDriver.socket, plugin: plugin(logger), logger: logger)
         await withTaskGroup(of: Void.self) { group in
-            group.addTask { await logger.attempt("standing in for the volume driver") { try await listener.run() } }
+            group.addTask { await logger.attempt("running the fallback volume driver") { try await listener.run() } }
             group.addTask { await waitForAgent(environment) }
-            // Left without tidying up: the place may be the agent's by now.
+            // Exit without removing the socket, which may belong to the agent by now.
             await group.next()
             Glibc.exit(0)
         }
@@ -60,7 +60,7 @@ package enum VolumeStandIn {
     }
 }
 
-/// What can be said without the agent.
+/// The volume driver operations that work while the agent is down.
 struct StandInAnswers: VolumeAnswers {
     let files: VolumeFiles
     let store: any HeldStore
@@ -69,7 +69,7 @@ struct StandInAnswers: VolumeAnswers {
         try known().map { VolumePlugin.Volume(name: $0, mountpoint: try path($0)) }
     }
 
-    /// Docker asks every driver for volumes that it does not know: not each of them is Trivet's.
+    /// Returns only known volumes, because Docker queries every driver for a name that it does not recognise.
     func get(_ name: String) async throws -> VolumePlugin.Volume {
         guard try known().contains(name) else { throw Planning.Failure(.invalid, "there is no volume \(name)") }
         return VolumePlugin.Volume(name: name, mountpoint: try path(name))
@@ -83,12 +83,12 @@ struct StandInAnswers: VolumeAnswers {
     func create(_ name: String, options: [String: String]) async throws { throw Self.absence }
     func remove(_ name: String) async throws { throw Self.absence }
     func mount(_ name: String, id: String) async throws -> String { throw Self.absence }
-    /// The agent finds by itself what was unmounted while it was away.
+    /// Does nothing. The agent detects missed unmounts when it starts again.
     func unmount(_ name: String, id: String) async throws {}
 
     private static let absence = Planning.Failure(
         .refused,
         "the Trivet agent of this host is down",
-        next: "`systemctl status trivet-agent` and `journalctl -u trivet-agent` tell why"
+        next: "check `systemctl status trivet-agent` and `journalctl -u trivet-agent`"
     )
 }

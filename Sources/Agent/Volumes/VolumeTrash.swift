@@ -4,8 +4,8 @@ import FoundationEssentials
 import Planning
 import Systems
 
-/// Removing is moving to the trash, from where a volume can be restored until it is purged. What somebody holds, or what
-/// a container refers to, is never moved.
+/// Moves removed volumes to the trash, from which they can be restored until they are purged. It never moves a volume
+/// that a host holds or a container refers to.
 struct VolumeTrash: Sendable {
     let keeper: VolumeKeeper
     let reader: VolumeReader
@@ -15,7 +15,9 @@ struct VolumeTrash: Sendable {
 
     private var files: VolumeFiles { keeper.files }
 
-    /// - Parameter isDocker: Docker asks, which has looked at the containers of this host itself.
+    /// Moves a volume to the trash.
+    ///
+    /// - Parameter isDocker: true if the request comes from Docker, which has already checked this host's containers.
     @discardableResult
     func remove(_ name: String, who: String, isDocker: Bool = false) async throws -> RemovedVolume? {
         let config = try files.config()
@@ -34,7 +36,7 @@ struct VolumeTrash: Sendable {
         return removed
     }
 
-    /// Another volume gets the name; what had it stays, under a name of its own.
+    /// Renames `other` to `name`, and keeps the replaced volume under the name `aside`.
     func replace(_ name: String, by other: String, keeping aside: String, who: String) async throws {
         let config = try files.config()
         let users = try await reader.users(within: max(10, reader.patience))
@@ -44,7 +46,7 @@ struct VolumeTrash: Sendable {
         try await keeper.alone(with: name) {
             try await keeper.alone(with: other) { try await files.replace(name, by: other, keeping: aside) }
         }
-        let detail = "by \(other); what was there is \(aside)"
+        let detail = "by \(other); the previous volume is kept as \(aside)"
         await journal.note(who: who, what: JournalEntry.What.volumeReplaced, subject: name, detail: detail)
     }
 
@@ -53,7 +55,7 @@ struct VolumeTrash: Sendable {
         guard let chosen = all.last(where: { removal == nil || $0.seconds == removal }) else {
             throw Planning.Failure(
                 .invalid,
-                "there is no such volume \(name) in the trash",
+                "there is no matching volume \(name) in the trash",
                 next: "trivet volume list --removed"
             )
         }
@@ -62,14 +64,14 @@ struct VolumeTrash: Sendable {
         } catch let failure as Planning.Failure where failure.kind == .invalid {
             throw Planning.Failure(
                 .invalid,
-                "a volume \(name) exists already",
-                next: "`trivet volume remove \(name)` moves it to the trash too, then restore the other one by its time"
+                "the volume \(name) already exists",
+                next: "run `trivet volume remove \(name)` first, then restore the older volume by its removal time"
             )
         }
         await journal.note(who: who, what: JournalEntry.What.volumeRestored, subject: name)
     }
 
-    /// What has lain there long enough.
+    /// Permanently deletes the removed volumes whose retention period has expired.
     func purge() async throws {
         let keep = try files.config().keepRemovedDays
         let now = Int(now().timeIntervalSince1970)
@@ -79,12 +81,12 @@ struct VolumeTrash: Sendable {
         }
     }
 
-    /// As Docker does, what a stopped container refers to stays too.
+    /// Throws if the volume is in use. As in Docker, a stopped container also counts as a user.
     ///
     /// - Parameters:
-    ///   - users: those on this host.
-    ///   - isShared: all hosts see the same directory, and one that does not say that it does not use it may use it.
-    ///   - isStaying: there will be one of the name.
+    ///   - users: the volume's containers on this host.
+    ///   - isShared: true if all hosts share the volume. Each must then confirm that it does not use it.
+    ///   - isStaying: true if a volume with this name will still exist. Stopped containers are then ignored.
     private func refuse(
         _ users: [VolumeStatus.User],
         of name: String,
@@ -95,7 +97,7 @@ struct VolumeTrash: Sendable {
         let others =
             isShared ? await peers.ask(VolumesAPI.users) : []
         for reply in others { users += reply.value?[name] ?? [] }
-        // First whom a name can be given of; one that is only being started holds its volume all the same.
+        // Check containers first, so the error can name them. The check of holds then catches any that are starting.
         if let refusal = VolumeStatus.refusal(of: name, usedBy: users, countsStopped: !isStaying) { throw refusal }
         for reply in others { _ = try said(by: reply.peer, reply.answer) }
         if isShared { try await askHolders(of: name) }
@@ -109,7 +111,7 @@ struct VolumeTrash: Sendable {
                 throw Planning.Failure(
                     .refused,
                     "\(reply.peer.name) does not know yet which volumes it uses",
-                    next: "it will in a few seconds: run the same command again"
+                    next: "run the same command again in a few seconds"
                 )
             }
             guard !holds.mayHold(name) else {
@@ -128,9 +130,9 @@ struct VolumeTrash: Sendable {
         case .failure(let failure):
             throw Planning.Failure(
                 .refused,
-                "\(peer.name) cannot say whether it uses the volume",
+                "cannot determine whether \(peer.name) uses the volume",
                 words: failure.description,
-                next: "`trivet status` tells what is wrong there"
+                next: "run `trivet status` to check that host"
             )
         }
     }

@@ -6,33 +6,34 @@ import Hosts
 import Planning
 import Systems
 
-/// Ends what uses volumes on this host: its containers through Docker, and where that does not help every process that
-/// has the volume in its mounts.
+/// Kills the users of volumes on this host: first containers through Docker, then any process that still has the volume
+/// mounted.
 struct VolumeUsers: Sendable {
     let docker: Docker.Client
     var processes: any VolumeProcesses = HostProcesses()
-    /// Seconds for Docker's answer.
+    /// The timeout for Docker requests, in seconds.
     var patience: Double = 2
     var clock: any Clock<Duration> = ContinuousClock()
 
-    /// - Parameter volumes: which of them.
-    /// - Returns: what was ended, by name.
+    /// Kills the users of the volumes that match the predicate.
+    ///
+    /// - Returns: the names of the killed containers, followed by a count of any other killed processes.
     @discardableResult
     func end(of volumes: @escaping @Sendable (String) -> Bool) async -> [String] {
         let ended = await endContainers(volumes)
-        // Docker has heard of it then, and what it could not end is ended all the same.
+        // Give Docker time to handle the kills before killing the remaining processes directly.
         if !ended.isEmpty { try? await clock.sleep(for: .milliseconds(500)) }
         let others = processes.end { name, _ in volumes(name) }
         return ended + (others == 0 ? [] : ["\(others) more process\(others == 1 ? "" : "es")"])
     }
 
-    /// Those that have volumes from a mount that is not the present one.
+    /// Kills the processes that use a volume through any mount other than `device`, and returns their number.
     func endStrays(besides device: String) -> Int { processes.end { _, mounted in mounted != device } }
 
     private func endContainers(_ volumes: @Sendable (String) -> Bool) async -> [String] {
         let all = await answer(within: patience) { try await docker.containers() }
         let users = (all ?? []).filter { $0.isAlive && $0.trivetVolumes.contains(where: volumes) }
-        // Docker answers when the container has ended, and one that waits for the files cannot.
+        // The timeout is needed because Docker responds only once the container exits, which a hung mount prevents.
         await withDiscardingTaskGroup { group in
             for user in users {
                 group.addTask { _ = await answer(within: patience) { try await docker.kill(container: user.id) } }
@@ -42,17 +43,17 @@ struct VolumeUsers: Sendable {
     }
 }
 
-/// Processes by what they have mounted.
+/// Finds and kills processes by the volumes that they have mounted.
 protocol VolumeProcesses: Sendable {
-    /// Ends those in whose mounts the closure finds a volume, told by its name and its device.
+    /// Kills every process that has mounted a volume whose name and device match the predicate.
     ///
-    /// - Returns: how many.
+    /// - Returns: the number of killed processes.
     func end(where isMeant: (_ volume: String, _ device: String) -> Bool) -> Int
 }
 
 struct HostProcesses: VolumeProcesses {
     func end(where isMeant: (String, String) -> Bool) -> Int {
-        // The host's own mounts and the agent's are no container's.
+        // Spare the mount namespaces of the host and the agent, which do not belong to containers.
         var judged: [String: Bool] = [:]
         for process in ["1", "self"] { space(of: process).map { judged[$0] = false } }
         var count = 0
@@ -78,9 +79,11 @@ struct HostProcesses: VolumeProcesses {
         var device: String
     }
 
-    /// A line such as `36 35 0:53 /volumes/site_pages /var/www rw - fuse.ceph-fuse ceph-fuse rw`.
+    /// Finds the volumes in `mountinfo` lines such as
+    /// `36 35 0:53 /volumes/site_pages /var/www rw - fuse.ceph-fuse ceph-fuse rw`.
     ///
-    /// A backup binds a snapshot from a mount of its own. It cannot write to the volume, and must not be taken for a stray container.
+    /// Snapshots are skipped. A backup binds one from its own mount and cannot write to the volume, so it must not be
+    /// mistaken for a stray container.
     static func volumes(_ mounts: String) -> [MountedVolume] {
         mounts.split(separator: "\n").compactMap { line in
             let words = line.split(separator: " ")

@@ -6,7 +6,7 @@ import Platform
 import ServiceLifecycle
 import Systems
 
-/// The volumes on this host: Docker's driver, their sizes, snapshots and trash.
+/// The part of the agent that runs the Docker volume driver and manages volume sizes, snapshots and the trash.
 struct VolumesPart: AgentPart, StatusContributor {
     let system = VolumesSystem.name
     let services: [any Service]
@@ -71,11 +71,11 @@ struct VolumesPart: AgentPart, StatusContributor {
         let volumes = await meter.known().sorted { $0.key < $1.key }
         page.family("trivet_volume_used_bytes", "gauge", "Bytes in a volume, measured each hour.")
         for (name, measure) in volumes { if let size = measure.size { page.sample([("volume", name)], size) } }
-        page.family("trivet_volume_quota_bytes", "gauge", "How large it may grow.")
+        page.family("trivet_volume_quota_bytes", "gauge", "Quota of a volume in bytes.")
         for (name, measure) in volumes { if let quota = measure.quota { page.sample([("volume", name)], quota) } }
     }
 
-    /// Only of the host whose agent measures them.
+    /// Adds the full volumes to the status. Only the Swarm leader's agent measures and reports them.
     func contribute(to status: inout HostStatus) {
         // The entry without a name is the registry, which is not a volume.
         let volumes = full.value.filter { $0.name != nil }

@@ -1,38 +1,38 @@
 import Planning
 
-/// What runs on a host while an image comes to the estate's registry.
+/// The shell scripts that build or load an image on a host and push it to the estate's registry.
 package enum ImageScript {
-    /// The scripts' own statuses.
+    /// The exit statuses that the scripts define.
     package enum Status {
-        /// The input ended early: nobody waits for the image any more.
+        /// Standard input closed early, which means that the client no longer waits for the image.
         package static let cutOff: Int32 = 90
-        /// What was sent could not be put on the host's disk.
+        /// The upload could not be written to the host's disk.
         package static let noRoom: Int32 = 91
         package static let notBuilt: Int32 = 92
         package static let notPushed: Int32 = 93
     }
 
-    /// Where things lie in the archive that ``build(_:archive:)`` takes.
+    /// The paths inside the archive that ``build(_:archive:)`` reads.
     package enum Place {
         package static let context = "context"
-        /// The Dockerfile, and what it ignores.
+        /// The directory with the Dockerfile and its ignore file.
         package static let recipe = "recipe"
         /// A shell script that exports the values of build arguments.
         package static let variables = "variables"
         package static let logins = "docker/config.json"
     }
 
-    /// Stands behind the archive when all of it was sent.
+    /// The marker that follows the archive to show that the upload is complete.
     package static let mark = "all of it\n"
-    /// Said before the push begins.
+    /// The line that the script prints before it starts to push.
     package static let pushing = "trivet: pushing"
 
     package struct Build: Sendable, Equatable {
-        /// With the registry.
+        /// The image name, including the registry.
         package var image: String
         /// The Dockerfile's name.
         package var file: String
-        /// Of `docker build`.
+        /// Additional options for `docker build`.
         package var options: [String]
 
         package init(image: String, file: String, options: [String]) {
@@ -42,13 +42,13 @@ package enum ImageScript {
         }
     }
 
-    /// Takes an archive of so many bytes and the mark. The rest of its input lasts for as long as somebody wants the image; with it
-    /// goes all that was begun.
+    /// Returns a script that reads an archive of `size` bytes and ``mark``, then builds and pushes the image. Standard
+    /// input must stay open, because closing it cancels the build and cleans up.
     package static func build(_ build: Build, archive size: Int) -> String {
         file.script("build", ["\(size)", String(mark.dropLast()), build.image, build.file] + build.options)
     }
 
-    /// Takes what `docker save` gives of one image.
+    /// Returns a script that reads the `docker save` output of one image and pushes it as `image`.
     package static func load(as image: String) -> String { file.script("load", [image]) }
 
     private static let file = ShellFile(PackageResources.image_sh)

@@ -1,8 +1,8 @@
 import Estate
 import Planning
 
-/// Brings the images that the first host kept on its own disk before there was CephFS. Once; the old ones stay.
-/// An estate that goes back from Ceph to directories starts with these old images.
+/// Copies the registry's images from the first host's disk to CephFS, once, when an estate switches to Ceph. The
+/// originals are kept, and an estate that returns to plain directories starts with them.
 enum RegistryCopy {
     static let old = "/var/lib/docker-registry"
     private static let script = "\(RegistrySystem.directory)/copy"
@@ -16,13 +16,13 @@ enum RegistryCopy {
         return [
             .file(File(script, SealedText(copying(to: mark)), mode: "0755")),
             .file(File(unitPath, SealedText(unit))),
-            // Stacks are deployed when their images are there.
+            // Stacks are deployed only after their images have been copied.
             .unit(copy),
         ]
     }
 
-    /// What is there already was pushed later, and stays. Contents go before the names that lead to them, each under its
-    /// own name only when it is whole.
+    /// Returns the copy script. It keeps files that are already on CephFS, because they were pushed later. Blobs are
+    /// copied before the tags that refer to them, and each file gets its final name only when it is complete.
     private static func copying(to mark: String) -> String {
         """
         #!/bin/sh
@@ -54,7 +54,7 @@ enum RegistryCopy {
         """
     }
 
-    /// Not waited for at boot, however much there is; it counts as running once it is done.
+    /// The systemd unit for the copy. It does not delay booting, and stays active after the copy has finished.
     private static let unit = """
         [Unit]
         Description=Copies the images on this host's disk to the estate's files, once; the old ones stay

@@ -3,14 +3,15 @@ package import Estate
 import FoundationEssentials
 package import Planning
 
-/// Questions to the estate's registry by its HTTP API (distribution.github.io/distribution/spec/api), asked on a host by curl.
+/// Lists the images in the estate's registry by running curl on a host against the registry's HTTP API
+/// (distribution.github.io/distribution/spec/api).
 package enum RegistryListing {
-    /// What a tag leads to.
+    /// A tag and the image that it points to.
     package struct Image: Sendable, Equatable, Codable {
         package var name: String
         package var tag: String
         package var digest: String
-        /// Of its layers, as they are stored and fetched; nil where one tag stands for several machines' images.
+        /// The compressed size of the image, or nil for a multi-platform image.
         package var bytes: Int?
     }
 
@@ -25,14 +26,16 @@ package enum RegistryListing {
         var layers: [Blob]?
     }
 
-    /// Stands before and behind what curl says of an answer: no text of JSON has it.
+    /// The separator around curl's status line for each response. It cannot occur in JSON.
     private static let mark: Character = "\u{1e}"
     private static let kinds = [
         "application/vnd.docker.distribution.manifest.v2+json", "application/vnd.oci.image.manifest.v1+json",
         "application/vnd.docker.distribution.manifest.list.v2+json", "application/vnd.oci.image.index.v1+json",
     ]
 
-    /// - Parameter ask: runs a command on a host that reaches the registry.
+    /// Lists all tagged images.
+    ///
+    /// - Parameter ask: runs a command on a host that can reach the registry.
     package static func images(
         in registry: OwnRegistry,
         ask: (Command) async throws -> CommandResult
@@ -43,7 +46,7 @@ package enum RegistryListing {
             guard result.succeeded else {
                 throw Failure(
                     .refused,
-                    "the registry does not answer",
+                    "the registry does not respond",
                     words: Failure.tail(result.errors),
                     next: "trivet status"
                 )
@@ -77,7 +80,7 @@ package enum RegistryListing {
         }
     }
 
-    /// All over one connection.
+    /// Returns a curl command that fetches all paths over one connection.
     private static func command(_ paths: [String], of registry: OwnRegistry) -> Command {
         Command(
             "curl",

@@ -1,8 +1,8 @@
 package import Estate
 package import Planning
 
-/// The estate's own registry of images, trusted by all hosts. With CephFS every host runs it on the same files and asks its
-/// own, so no host is needed for an image; else it is the first host's.
+/// The estate's own image registry, which all hosts trust. With CephFS, every host runs and uses its own instance on
+/// shared storage, so images survive the loss of any host. Otherwise it runs on the first host.
 /// See docs/internals/files.md, "The registry".
 package enum RegistrySystem: System {
     package static let name = SystemName("registry")
@@ -24,7 +24,8 @@ package enum RegistrySystem: System {
         estate.registry != nil && (isShared(by: estate) || host.name == estate.hosts.first?.name)
     }
 
-    /// Where a host finds it: the service address is its own.
+    /// The address at which hosts reach the registry. With CephFS it is the service address, which is local to each
+    /// host.
     package static func address(in estate: Estate) -> String? {
         isShared(by: estate) ? estate.network.service : estate.hosts.first?.address
     }
@@ -53,7 +54,7 @@ package enum RegistrySystem: System {
         return resources + RegistryCopy.resources(for: host)
     }
 
-    /// Hosts ask it by its name. It logs in nowhere.
+    /// Requests a server certificate for the registry's host name. The registry needs no client certificate.
     package static func certificate(for host: Host, in estate: Estate) -> CertificateRequest? {
         guard let registry = estate.registry, runs(on: host, of: estate) else { return nil }
         return CertificateRequest(
@@ -65,9 +66,11 @@ package enum RegistrySystem: System {
         )
     }
 
-    /// Without a cache of what there is: with several on the same files each would believe what another has removed.
-    /// It has one listener. On all addresses a host that was off during an apply, and has an old `/etc/hosts`, still finds it at the first
-    /// host's address. Abandoned uploads go after a week, by docker-registry itself.
+    /// Returns the registry's `config.yml`. Caching is off, because an instance would still list what another has
+    /// deleted. The registry itself purges abandoned uploads after a week.
+    ///
+    /// It supports only one listener. A shared registry binds all addresses, so that a host that missed an apply and
+    /// has an old `/etc/hosts` still reaches it at the first host's address.
     static func configuration(_ registry: OwnRegistry, on host: Host, isShared: Bool) -> String {
         let hasBuilders = registry.takesFromContainers || !registry.builders.isEmpty
         return """
@@ -89,7 +92,7 @@ package enum RegistrySystem: System {
             """
     }
 
-    /// Through the edge of its own host.
+    /// Configures the webhook that reports pushes for automatic updates. It goes through the local host's edge.
     private static func notifications(_ design: Design) -> String {
         guard design.estate.hasUpdates else { return "" }
         return """

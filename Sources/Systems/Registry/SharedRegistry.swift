@@ -1,11 +1,11 @@
 import Estate
 import Planning
 
-/// What the registry needs besides to run on the files of CephFS, on every host at once.
+/// The additional setup that lets every host run the registry on the same CephFS directory.
 enum SharedRegistry {
     static let root = "\(VolumeConfig.root)/registry"
-    /// Owns the files, by number. Debian gives the registry's own user another one on each host; nothing gives out this one.
-    /// It is above Debian's 65535 and below the 100000 where subordinate IDs begin.
+    /// The fixed UID that owns the registry's files, because Debian gives the package's user a different UID on each
+    /// host. It is never allocated: it lies above Debian's 65535 and below 100000, where subordinate IDs begin.
     static let owner = 77255
     private static let user = "trivet-registry"
     private static let secret = "\(RegistrySystem.directory)/secret.env"
@@ -22,9 +22,9 @@ enum SharedRegistry {
         ]
     }
 
-    /// The last part of its unit. It stops with the mount, and soon: nobody waits for it who remounts. Its directory is
-    /// made here and not by a session, which must not hang when Ceph does. The package's group may read its key, and no more:
-    /// that group has another number on each host too.
+    /// Additional lines for the registry's systemd unit. The registry stops with the mount, quickly enough not to delay
+    /// a remount. The unit creates the directory, because an apply must not hang when Ceph does. The package's group
+    /// may only read the TLS key, because its GID differs between hosts.
     static let unit = """
         User=\(user)
         Group=docker-registry
@@ -40,7 +40,7 @@ enum SharedRegistry {
 
         """
 
-    /// Whoever mounts the files again starts again what stopped with them.
+    /// A drop-in for the mount unit that starts the registry again after a remount.
     private static let mount = """
         [Unit]
         Wants=\(RegistrySystem.service)

@@ -1,11 +1,11 @@
 # shellcheck shell=sh
-# Runs on a host while an image comes to the estate's registry.
+# Builds or loads an image on a host and pushes it to the estate's registry.
 
-# How it ends; the program knows them as ImageScript.Status.
+# Exit statuses. They must match ImageScript.Status.
 cut_off=90 no_room=91 not_built=92 not_pushed=93
 
-# build SIZE MARK IMAGE FILE OPTIONS…: takes an archive of so many bytes and the mark, and makes IMAGE by its Dockerfile FILE, with OPTIONS of
-# `docker build`. The rest of the input lasts for as long as somebody wants the image; with it goes all that was begun.
+# build SIZE MARK IMAGE FILE OPTIONS…: reads an archive of SIZE bytes followed by MARK, and builds IMAGE from the
+# Dockerfile FILE with the `docker build` OPTIONS. Closing standard input cancels the build and cleans up.
 build() {
     size=$1 mark=$2 image=$3 file=$4
     shift 4
@@ -18,11 +18,11 @@ build() {
     read -r end <&3 && [ "$end" = "$mark" ] || exit $cut_off
     (cat <&3; kill $$) > /dev/null 2>&1 &
     watch=$!
-    # Debian 12's Docker has the newer builder inside, and asks for it to be named.
+    # Docker on Debian 12 includes BuildKit, but it must be enabled explicitly.
     export DOCKER_BUILDKIT=1 DOCKER_CONFIG="$work/docker"
     run with_variables docker build --progress plain --tag "$image" "$@" --file "$work/recipe/$file" "$work/context" || exit $not_built
     push "$image"
-    # Older versions of Docker never throw any of it away.
+    # Older versions of Docker never prune the build cache themselves.
     docker builder prune --force --keep-storage 10GB > /dev/null 2>&1 || true
 }
 
@@ -36,7 +36,7 @@ push() {
     run docker push "$1" || exit $not_pushed
 }
 
-# load IMAGE: takes what `docker save` gives of one image.
+# load IMAGE: reads the `docker save` output of one image and pushes it as IMAGE.
 load() {
     loaded=$(docker load --quiet) || exit $no_room
     docker tag "${loaded##* }" "$1" || exit $no_room

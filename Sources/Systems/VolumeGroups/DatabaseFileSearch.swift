@@ -1,6 +1,6 @@
 package import Planning
 
-/// Looks for a database's files in a volume that is not exclusive. Such engines assume that all their writers share one kernel.
+/// Searches a non-exclusive volume for database files. Databases assume that all their writers share one kernel.
 package enum DatabaseFileSearch {
     /// Typical file names of SQLite, DuckDB, LMDB, LevelDB, Redis, PostgreSQL, MariaDB and MongoDB.
     private static let patterns = [
@@ -8,7 +8,7 @@ package enum DatabaseFileSearch {
         "PG_VERSION", "ibdata1", "WiredTiger",
     ]
 
-    /// Prints the path of the first match. The upper levels are searched first, because a large volume is not searched to its end.
+    /// Prints the path of the first match. Shallow levels are searched first, because a large volume hits the timeout.
     package static func command(in directory: String) -> Command {
         let script = """
             cd "$1" || exit

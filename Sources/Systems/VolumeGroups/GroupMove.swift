@@ -2,13 +2,14 @@ import EngineTypes
 import Estate
 package import Planning
 
-/// A move of a ``VolumeGroup`` that the operator has asked for. It labels the target, and ``GroupPlacement`` does the rest.
+/// A move of a ``VolumeGroup`` that the operator requested. It labels the target node, and ``GroupPlacement`` completes
+/// the move.
 package struct GroupMove: Sendable {
     package let group: VolumeGroup
     private let target: Docker.Node
     private let earlierTasks: Set<String>
 
-    /// A service's first new task may fail because it starts before another service that it needs.
+    /// The failed tasks allowed per service. A new task may fail because it starts before a service that it needs.
     private static let toleratedFailures = 2
 
     /// - Throws: a ``Failure`` if the group cannot move to that host now.
@@ -26,7 +27,7 @@ package struct GroupMove: Sendable {
             throw refusal("other services there have the ports or resources that they need", next: "trivet ps \(host)")
         }
         if let obstacle = group.obstacleToMoving {
-            throw refusal(obstacle, next: "write `restart: always` in its Compose file, or pause it for the move")
+            throw refusal(obstacle, next: "set `restart: always` in its Compose file, or pause it for the move")
         }
         let ready = Set(swarm.nodes.filter { $0.isReady && $0.id != target.id }.map(\.id))
         let users = swarm.tasks(mounting: group.volumes).filter { $0.hasContainer && ready.contains($0.node ?? "") }

@@ -1,21 +1,21 @@
 package import EngineTypes
 package import Estate
 
-/// Decides which node carries the labels of each ``VolumeGroup``. All state is in those labels, so any manager can continue.
-/// The fence keeps a second host away from the volumes even if a decision is wrong.
+/// Decides which node carries the labels of each ``VolumeGroup``. All state is in those labels, so any manager can
+/// continue. The fence keeps a second host away from the volumes even if a decision is wrong.
 package struct GroupPlacement: Sendable {
     /// One atomic update of a node.
     package struct Change: Sendable, Equatable {
         package var node: Docker.Node
         package var volumes: [String]
-        /// Nil removes the volumes' labels.
+        /// The label value to set for the volumes, or nil to remove their labels.
         package var label: VolumeLabel?
     }
 
     package struct Plan: Sendable {
         /// The changes for each group, in an order that never lets two nodes start its tasks.
         package var changes: [[Change]] = []
-        /// Says for each group that cannot start what it is waiting for.
+        /// A message for each group that cannot start, explaining what it is waiting for.
         package var obstacles: [String] = []
     }
 
@@ -26,7 +26,7 @@ package struct GroupPlacement: Sendable {
 
     /// - Parameters:
     ///   - hasSharedFiles: false with plain directories, where a group that moves leaves its files behind.
-    ///   - impaired: the IDs of the nodes that cannot mount a volume now, because their agent or their CephFS mount is down.
+    ///   - impaired: the IDs of the nodes that cannot mount a volume because their agent or CephFS mount is down.
     ///   - held: the volumes that each responding host still has mounted, by node ID.
     package init(_ swarm: SwarmSnapshot, hasSharedFiles: Bool, impaired: Set<String>, held: [String: Set<String>]) {
         self.swarm = swarm
@@ -88,7 +88,7 @@ package struct GroupPlacement: Sendable {
         return usable.first { $0.id == last.node }
     }
 
-    /// Swarm would try another host for a single service in these cases.
+    /// Whether the group cannot start on this node, in cases where Swarm would reschedule a single service.
     private func isStuck(_ group: VolumeGroup, on node: Docker.Node) -> Bool {
         guard hasSharedFiles else { return false }
         if cannotStart(group, on: node) || node.spec?.availability == .pause { return !isRunning(group, on: node) }
@@ -96,7 +96,8 @@ package struct GroupPlacement: Sendable {
         return isWaiting && !swarm.hasRoom(for: group, on: node)
     }
 
-    /// A host rejects a task when it lacks the image, a bound path or disk space. One rejection may be a passing fault.
+    /// Whether the node is impaired or rejected a member's last two tasks, for example for lack of an image, a bind
+    /// path or disk space. A single rejection may be transient.
     private func cannotStart(_ group: VolumeGroup, on node: Docker.Node) -> Bool {
         if impaired.contains(node.id) { return true }
         return group.members.contains { member in
@@ -111,7 +112,8 @@ package struct GroupPlacement: Sendable {
         swarm.tasks(mounting: group.volumes).contains { $0.node == node.id && $0.hasContainer }
     }
 
-    /// The fence would refuse the group's new tasks until the slowest old one has stopped, so a move waits for that.
+    /// Returns the node that still holds the group's volumes. A move waits for it, because the fence would refuse the
+    /// new tasks until the last old one has stopped.
     private func previousHolder(of group: VolumeGroup, movingTo target: Docker.Node) -> Docker.Node? {
         let isPlaced = swarm.nodes.contains { group.has(.current, on: $0) || group.has(.next, on: $0) }
         guard hasSharedFiles, isPlaced, !group.has(.current, on: target) else { return nil }
@@ -128,7 +130,7 @@ package struct GroupPlacement: Sendable {
         }
     }
 
-    /// Returns no change if the node's labels are right already.
+    /// Returns the change that sets the volumes' labels on the node, or nothing if they are already correct.
     private func set(_ label: VolumeLabel?, of volumes: [String], on node: Docker.Node) -> [Change] {
         let isRight = volumes.allSatisfy { node.spec?.labels?[VolumeLabel.key(of: $0)] == label?.rawValue }
         return isRight ? [] : [Change(node: node, volumes: volumes, label: label)]

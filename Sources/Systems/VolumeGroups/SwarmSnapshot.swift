@@ -1,6 +1,6 @@
 package import EngineTypes
 
-/// The Swarm's nodes, services and tasks at one moment, with the questions that volume groups ask of them.
+/// The Swarm's nodes, services and tasks at one moment, with the queries needed to place volume groups.
 package struct SwarmSnapshot: Sendable {
     package var nodes: [Docker.Node]
     package var services: [Docker.Service]
@@ -20,14 +20,14 @@ package struct SwarmSnapshot: Sendable {
         )
     }
 
-    /// The names of the hosts on which tasks have this volume mounted, if at least one of those tasks can write to it.
+    /// The names of the hosts on which tasks have this volume mounted, if at least one task can write to it.
     package func hosts(sharingWritable volume: String) -> [String] {
         guard tasks(mounting: [volume], writable: true).contains(where: \.hasContainer) else { return [] }
         let ids = Set(tasks(mounting: [volume]).filter(\.hasContainer).compactMap(\.node))
         return nodes.filter { ids.contains($0.id) && $0.isReady }.map(\.name).sorted()
     }
 
-    /// Includes tasks that have ended, and those of services outside the volumes' group, such as scheduled jobs.
+    /// Returns all tasks that mount any of the volumes, including finished tasks and those of scheduled jobs.
     func tasks(mounting volumes: [String], writable: Bool = false) -> [Docker.Task] {
         let users = services.filter { service in
             service.mounts.contains { volumes.contains($0.source ?? "") && !(writable && $0.isReadOnly == true) }
@@ -38,7 +38,7 @@ package struct SwarmSnapshot: Sendable {
 
     func tasks(assignedTo node: Docker.Node) -> [Docker.Task] { tasks.filter { $0.node == node.id && $0.isWanted } }
 
-    /// Whether other services leave the fixed ports, memory and processors that the group reserves.
+    /// Whether the node's other services leave the host ports, memory and CPU that the group needs.
     func hasRoom(for group: VolumeGroup, on node: Docker.Node) -> Bool {
         let others = tasks(assignedTo: node).filter { !group.contains($0) }.compactMap { task in
             services.first { $0.id == task.service }

@@ -3,7 +3,7 @@ import Estate
 
 /// Services that share exclusive volumes, and therefore run on one host.
 package struct VolumeGroup: Sendable {
-    /// Sorted by name.
+    /// The group's services, sorted by name.
     package private(set) var services: [Docker.Service]
     /// The volumes whose labels the services require, sorted by name.
     package let volumes: [String]
@@ -27,8 +27,8 @@ package struct VolumeGroup: Sendable {
     /// The members' names, for messages.
     package var title: String { members.map(\.spec.name).joined(separator: ", ") }
 
-    /// A stack with jobs is deployed in parts, so members can have old and new constraints that exclude each other.
-    /// Then the member that was deployed last decides.
+    /// Applies the most recently deployed member's constraints to all members if no node satisfies them all. Old and
+    /// new constraints can conflict because a stack with jobs is deployed in stages.
     func resolvingConflicts(among nodes: [Docker.Node]) -> VolumeGroup {
         let isSatisfiable = nodes.contains { node in members.allSatisfy { $0.isAllowed(on: node) } }
         guard !isSatisfiable, let newest = members.max(by: { $0.updated ?? "" < $1.updated ?? "" }) else { return self }
@@ -39,7 +39,7 @@ package struct VolumeGroup: Sendable {
         return resolved
     }
 
-    /// Swarm replaces the tasks that a move ends only as far as their restart policy allows.
+    /// The reason why the group cannot move, if a member's restart policy would keep Swarm from starting it again.
     var obstacleToMoving: String? {
         members.first { $0.spec.taskTemplate?.restart?.condition == "none" && ($0.tasks?.running ?? 0) > 0 }.map {
             "\($0.spec.name) has `restart: \"no\"` and would not start again"

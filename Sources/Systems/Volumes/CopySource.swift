@@ -2,28 +2,30 @@ import Escaping
 package import Estate
 import Planning
 
-/// Where the files of a copy come from.
+/// The source of the files that are copied into a volume.
 package enum CopySource: Sendable, Equatable {
-    /// A directory of the operator's machine.
+    /// A directory on the operator's machine.
     case local(String)
-    /// A directory of a host of the estate.
+    /// A directory on one of the estate's hosts.
     case host(Host, String)
-    /// A directory of any machine that the operator's SSH reaches: its login, and the path.
+    /// A directory on any machine that the operator can reach over SSH, as a login and a path.
     case elsewhere(String, String)
 
-    /// `DIR`, `HOST:PATH`, or `[USER@]MACHINE:PATH`. A colon behind a slash belongs to a path.
+    /// Parses `DIR`, `HOST:PATH` or `[USER@]MACHINE:PATH`. A colon after a slash is part of the path.
     package init(_ text: String, estate: Estate) throws {
         let login = text.bytes(before: ":")
         guard let path = text.bytes(after: ":"), !login.containsBytes("/") else {
-            guard !text.isEmpty else { throw Failure(.invalid, "--from is empty", next: "--from ./files") }
+            guard !text.isEmpty else {
+                throw Failure(.invalid, "--from is empty", next: "pass a directory, such as --from ./files")
+            }
             self = .local(text)
             return
         }
         guard !login.isEmpty, !login.hasBytePrefix("-"), Paths.isAbsolute(path) else {
             throw Failure(
                 .invalid,
-                "`\(text)` is neither a directory nor a path of another machine",
-                next: "write ./files, ada@old.example:/srv/files, or kestrel:/srv/files"
+                "`\(text)` is neither a directory nor an absolute path on another machine",
+                next: "use a form such as ./files, ada@old.example:/srv/files, or kestrel:/srv/files"
             )
         }
         self = estate.host(named: login).map { .host($0, path) } ?? .elsewhere(login, path)
@@ -34,15 +36,19 @@ package enum CopySource: Sendable, Equatable {
         package var name: String
     }
 
-    /// `HOST:NAME` of a Docker volume.
+    /// Parses a reference to a Docker volume in the form `HOST:NAME`.
     package static func volume(_ text: String, estate: Estate) throws -> HostVolume {
         let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
         guard parts.count == 2, VolumeName.isValid(parts[1]) else {
-            throw Failure(.invalid, "`\(text)` names no volume of a host", next: "--from-volume kestrel:old_data")
+            throw Failure(
+                .invalid,
+                "`\(text)` is not a valid HOST:VOLUME",
+                next: "use a form such as --from-volume kestrel:old_data"
+            )
         }
         guard let host = estate.host(named: parts[0]) else {
             let names = estate.hosts.map(\.name).joined(separator: ", ")
-            throw Failure(.invalid, "the estate has no host \(parts[0])", next: "one of: \(names)")
+            throw Failure(.invalid, "the estate has no host \(parts[0])", next: "use one of: \(names)")
         }
         return HostVolume(host: host, name: parts[1])
     }
@@ -56,16 +62,16 @@ package enum CopySource: Sendable, Equatable {
     }
 }
 
-/// How far a copy is, from a line of rsync's `--info=progress2`.
+/// The progress of a copy, parsed from a line of rsync's `--info=progress2` output.
 package struct CopyProgress: Sendable, Equatable {
     package var bytes: Int
-    /// In rsync's own words, such as `12.34MB/s`.
+    /// The transfer rate as rsync prints it, such as `12.34MB/s`.
     package var rate: String
     package var files: Int
-    /// Not yet looked at; nil while a single file is on its way.
+    /// The number of files that rsync has yet to check, or nil in the middle of a file.
     package var left: Int?
 
-    /// Nil for any other line.
+    /// Parses a progress line. Returns nil for any other line.
     package init?(_ line: String) {
         let words = line.split(separator: " ").map(String.init)
         guard words.count >= 4, let bytes = Int(words[0]), words[1].hasSuffix("%"), words[2].hasByteSuffix("/s") else {
@@ -83,7 +89,7 @@ package struct CopyProgress: Sendable, Equatable {
         package var rest: String?
     }
 
-    /// A line of progress has no end of its own: a complaint comes right behind it.
+    /// Splits a line into progress and other text. Progress has no newline, so an error can follow it directly.
     package static func parts(of line: String) -> LineParts {
         let complaint = line.firstRange(of: "rsync: ")?.lowerBound
         guard let progress = CopyProgress(String(line[..<(complaint ?? line.endIndex)])) else {
@@ -95,7 +101,8 @@ package struct CopyProgress: Sendable, Equatable {
 
 /// One line of rsync's `--out-format=%i %n`: `<f+++++++++ pages/index.html`.
 package enum CopyChange {
-    /// Whether something was not as it is at the source; nil for any other line. Directories get new times by the copy itself.
+    /// Whether the line reports a difference from the source, or nil if it is not an itemised line. Directory
+    /// attributes are ignored, because the copy itself changes their timestamps.
     package static func isChange(_ line: String) -> Bool? {
         if line.hasPrefix("*deleting ") { return true }
         let word = line.prefix { $0 != " " }

@@ -8,7 +8,7 @@ package enum FsyncGuard {
     package static let unitID = ResourceID(kind: Unit.kind, name: unit)
     /// The advice for a host on which the guard cannot run.
     package static let alternatives =
-        "write `client: fuse` under `storage:` in the estate file, which is slower and needs no guard, or `fsync_guard: off`, which risks lost writes"
+        "set `client: fuse` under `storage:` in the estate file, which is slower and needs no guard, or `fsync_guard: off`, which risks lost writes"
 
     private static let unitPath = "/etc/systemd/system/\(unit)"
     private static let programPath = "/etc/trivet/fsync-guard.bt"
@@ -23,7 +23,8 @@ package enum FsyncGuard {
         ]
     }
 
-    /// The guard starts before the mount and stops after it. A failed start does not hold up the mount, and is repeated without limit.
+    /// Returns the guard's systemd unit, which starts before the mount and stops after it. A failed start does not
+    /// delay the mount, and is retried without limit.
     private static func unitText(factor: Int) -> String {
         """
         [Unit]

@@ -1,10 +1,10 @@
 import Estate
 
-/// A volume that takes little or nothing more, because its quota is reached.
+/// A volume that has reached, or nearly reached, its quota.
 package struct FullVolume: Sendable, Equatable, Codable {
-    /// Nil for the registry's files.
+    /// The volume's name, or nil for the registry's directory.
     package var name: String?
-    /// Bytes.
+    /// The used space in bytes.
     package var size: Int
     package var quota: Int
 
@@ -14,7 +14,7 @@ package struct FullVolume: Sendable, Equatable, Codable {
         self.quota = quota
     }
 
-    /// Nil while there is room.
+    /// Returns nil unless the volume has used at least 95 % of its quota.
     package init?(_ name: String?, size: Int?, quota: Int?) {
         guard let size, let quota, quota > 0, Double(size) >= Self.share * Double(quota) else { return nil }
         self.init(name: name, size: size, quota: quota)
@@ -27,6 +27,6 @@ package struct FullVolume: Sendable, Equatable, Codable {
         guard let name else {
             return "the registry is full: \(room), so no image can be pushed; raise `registry.quota` in the estate file"
         }
-        return "the volume \(name) is full: \(room); its quota in the estate file gives it more"
+        return "the volume \(name) is full: \(room); raise its `quota` in the estate file"
     }
 }

@@ -1,28 +1,29 @@
-/// Which volumes the containers of this host hold, by the ID of each mount. Docker forgets to unmount when it is killed,
-/// and an agent may be killed between any two steps, so it is compared with what really runs.
+/// Records the volumes that this host's containers use, with one hold per mount ID. It is reconciled with the running
+/// containers, because a killed Docker sends no unmount and the agent may be killed between any two steps.
 ///
-/// A volume without holds is one of which the gate has still to let go: it stays here until the gate did.
+/// A volume without holds stays listed until its lock has been released.
 ///
-/// All times are since the host's boot (``BootClock``): a wall clock that is set would let go what is just being started.
+/// All times are measured since boot (``BootClock``). A jump of the wall clock could otherwise release the volume of a
+/// starting container.
 package struct HeldVolumes: Sendable, Equatable, Codable {
     package struct Hold: Sendable, Equatable, Codable {
         package var since: Duration
-        /// The container that was found to use the volume though nobody told of its mount.
+        /// The container that was found using the volume, if no mount request was recorded for it.
         package var container: String?
     }
 
-    /// What is seen of the host.
+    /// The observed use of volumes on the host at one moment.
     package struct Look: Sendable, Equatable {
-        /// Volume → the containers with it that run, or are about to.
+        /// The running or restarting containers, keyed by the volume that they use.
         package var uses: [String: Set<String>]
-        /// Volumes that some process on the host has in its mounts.
+        /// The volumes that any process on the host has mounted.
         package var mounted: Set<String>
-        /// When the Docker that answers was started: of mounts from before no container will come any more.
+        /// When the current Docker daemon started. Earlier mount requests can no longer lead to a new container.
         package var dockerStarted: Duration?
-        /// Volumes that a container has, in whatever state it is; nil where that is not known.
+        /// The volumes that containers in any state refer to, or nil if they are unknown.
         package var named: Set<String>?
-        /// Docker makes a container at the moment: it may have mounted any volume, to fill it from the image, and lists the
-        /// container only afterwards.
+        /// Whether Docker is creating a container. Docker may mount a volume to populate it from the image before it
+        /// lists the container.
         package var isMaking: Bool
 
         package init(
@@ -39,26 +40,26 @@ package struct HeldVolumes: Sendable, Equatable, Codable {
             self.isMaking = isMaking
         }
 
-        /// Whether a mount is of a container that is gone. One that was to come would be listed by now, or being made.
+        /// Whether a hold belongs to a container that no longer exists. A new one would be listed or being created.
         func isStale(_ volume: String, since: Duration, at now: Duration) -> Bool {
             if let dockerStarted, since < dockerStarted { return true }
             return !isMaking && named.map { !$0.contains(volume) && now - since >= HeldVolumes.settling } ?? false
         }
     }
 
-    /// So long a container may take from its mount until it runs, and a copy from its hold until it has the volume mounted.
+    /// How long an unused hold is kept, to give a container time to start or a copy time to mount the volume.
     package static let patience = Duration.seconds(120)
-    /// So long a list of containers may be on its way.
+    /// The maximum time by which Docker's container list may be out of date.
     package static let settling = Duration.seconds(10)
-    /// Where it is remembered.
+    /// The file in which the agent stores the holds.
     package static let path = "/var/lib/trivet/volumes-held.json"
-    /// The hold of a copy into a volume, which nobody else has meanwhile.
+    /// The hold ID that reserves a volume exclusively while files are copied into it.
     package static let copy = "copy"
 
-    /// Stands in what is remembered exactly while a copy holds the volume.
+    /// Returns the text that the stored JSON contains exactly while a copy holds the volume.
     package static func trace(ofCopyInto volume: String) -> String { "\"\(volume)\":{\"\(copy)\":{" }
 
-    /// Which start of the host it is about.
+    /// The ID of the boot during which these holds were recorded.
     package private(set) var boot: String
     private var volumes: [String: [String: Hold]]
 
@@ -69,24 +70,24 @@ package struct HeldVolumes: Sendable, Equatable, Codable {
 
     package func isHeld(_ volume: String) -> Bool { !(volumes[volume]?.isEmpty ?? true) }
     package var held: [String] { volumes.filter { !$0.value.isEmpty }.keys.sorted() }
-    /// Of these the gate must let go.
+    /// The volumes that have no holds left and whose locks must still be released.
     package var loose: [String] { volumes.filter { $0.value.isEmpty }.keys.sorted() }
     package func isLoose(_ volume: String) -> Bool { volumes[volume]?.isEmpty ?? false }
     package func holds(of volume: String) -> [String] { (volumes[volume] ?? [:]).keys.sorted() }
 
-    /// Noted before the gate is asked, so that what the gate gave is never unknown. The same ID again is one hold.
+    /// Records a hold, once per ID. Call this before acquiring the lock, so that no acquired lock goes unrecorded.
     package mutating func take(_ volume: String, id: String, at now: Duration) {
         volumes[volume, default: [:]][id] = Hold(since: now)
     }
 
     package mutating func drop(_ volume: String, id: String) { volumes[volume]?[id] = nil }
 
-    /// The gate let go; whoever took hold meanwhile is kept.
+    /// Forgets a volume after its lock was released, unless a new hold was added in the meantime.
     package mutating func forget(_ volume: String) {
         if isLoose(volume) { volumes[volume] = nil }
     }
 
-    /// Nothing that was mounted before the host was started is mounted now.
+    /// Drops all holds if the host has rebooted, because no mount survives a reboot.
     package mutating func begin(boot now: String) {
         guard now != boot else { return }
         boot = now
@@ -95,8 +96,8 @@ package struct HeldVolumes: Sendable, Equatable, Codable {
 
     /// Drops the surplus holds that a killed Docker has left, so that the volume is released with its last container.
     ///
-    /// Holds of the running Docker stay. They also outnumber the containers while one of several is starting, and dropping
-    /// the oldest would later release the fence under a running container.
+    /// Holds of the running Docker stay. They also outnumber the containers while one of several is starting, and
+    /// dropping the oldest would later release the fence under a running container.
     private mutating func thin(_ volume: String, to users: Int, dockerStarted: Duration?, at now: Duration) {
         guard users > 0, let dockerStarted, let holds = volumes[volume], holds.count > users else { return }
         let old = holds.filter { _, hold in
@@ -106,9 +107,10 @@ package struct HeldVolumes: Sendable, Equatable, Codable {
         for (id, _) in oldest.prefix(holds.count - users) { volumes[volume]?[id] = nil }
     }
 
-    /// Lets go what nothing uses, adds what is used and was not known.
+    /// Drops unused holds, and adds holds for containers that use a volume without one.
     ///
-    /// - Parameter before: the look before this one: who is in both was not just about to end.
+    /// - Parameter before: the previous observation. A container must appear in both to get a hold, which excludes one
+    ///   that was just exiting.
     package mutating func reconcile(with look: Look, after before: Look, at now: Duration) {
         for (volume, holds) in volumes {
             let users = look.uses[volume] ?? []

@@ -1,7 +1,7 @@
 package import Estate
 package import FoundationEssentials
 
-/// Which snapshot of a volume is due, and which have had their time. Only its own are ever taken away.
+/// Decides when a volume's next scheduled snapshot is due and which have expired. It never removes other snapshots.
 package enum SnapshotRota {
     package struct Work: Sendable, Equatable {
         package var make: String?
@@ -15,7 +15,7 @@ package enum SnapshotRota {
 
     private static let prefix = "scheduled-"
 
-    /// `scheduled-2026-11-23T08-40-00Z`
+    /// Returns a snapshot name such as `scheduled-2026-11-23T08-40-00Z`.
     package static func name(at time: Date) -> String { prefix + stamp(time) }
 
     package static func stamp(_ time: Date) -> String {
@@ -30,9 +30,9 @@ package enum SnapshotRota {
         return try? Date(String(text), strategy: .iso8601)
     }
 
-    /// - Parameter existing: every snapshot of the volume, those made by hand too.
+    /// Returns the snapshots to create and remove, given all existing ones, including manual snapshots.
     package static func work(existing: [String], schedule: SnapshotSchedule, now: Date) -> Work {
-        // A clock that was wrong for a while must not stop the rota: a snapshot of the future counts as the oldest.
+        // A snapshot dated in the future counts as the oldest, so that a clock error cannot stall the schedule.
         let own = existing.compactMap { name in
             time(of: name).map { (name: name, time: $0 > now ? .distantPast : $0) }
         }.sorted { ($0.time, $0.name) < ($1.time, $1.name) }

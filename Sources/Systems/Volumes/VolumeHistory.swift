@@ -1,6 +1,6 @@
 package import FoundationEssentials
 
-/// How large volumes were, hour by hour for some days: what says how fast they grow.
+/// Hourly samples of the volumes' sizes over eight days, from which their growth is computed.
 package struct VolumeHistory: Sendable, Equatable, Codable {
     package struct Sample: Sendable, Equatable, Codable {
         package var time: Date
@@ -14,11 +14,11 @@ package struct VolumeHistory: Sendable, Equatable, Codable {
 
     package init() {}
 
-    /// At most one an hour of each; volumes that are gone are forgotten.
+    /// Records at most one sample per volume and hour, and forgets volumes that no longer exist.
     package mutating func note(_ sizes: [String: Int], at now: Date) {
         samples = samples.filter { sizes[$0.key] != nil }
         for (name, size) in sizes {
-            // A clock that was ahead for a while leaves samples of the future: they would hold up all others.
+            // A clock that was ahead leaves samples dated in the future, which would block new samples.
             var kept = (samples[name] ?? []).filter { $0.time <= now && now.timeIntervalSince($0.time) < Self.days }
             let newest = kept.last.map { now.timeIntervalSince($0.time) } ?? .infinity
             if newest >= Self.hour - 60 { kept.append(Sample(time: now, size: size)) }
@@ -26,7 +26,7 @@ package struct VolumeHistory: Sendable, Equatable, Codable {
         }
     }
 
-    /// Bytes a day since about a day ago; nil before there is enough to tell.
+    /// Returns the growth in bytes per day over roughly the last day, or nil with less than six hours of history.
     package func growth(of name: String, size: Int, at now: Date) -> Int? {
         let old = (samples[name] ?? []).filter { now.timeIntervalSince($0.time) >= 6 * Self.hour }
         guard let then = old.min(by: { Self.distance($0, now) < Self.distance($1, now) }) else { return nil }

@@ -1,11 +1,11 @@
 import FoundationEssentials
 
-/// Who holds a volume, as it stands on its lock.
+/// The holder of an exclusive volume, as stored in the description of its Ceph lock.
 package struct VolumeHolder: Sendable, Equatable, Codable {
     package var host: String
-    /// The Ceph client through which the host has its files mounted: `10.0.0.2:0/2224108165`.
+    /// The Ceph client of the host's CephFS mount, such as `10.0.0.2:0/2224108165`.
     package var client: String
-    /// Seconds since 1970.
+    /// When the lock was acquired, as Unix time.
     package var since: Int
 
     package init(host: String, client: String, since: Int) {
@@ -14,7 +14,7 @@ package struct VolumeHolder: Sendable, Equatable, Codable {
         self.since = since
     }
 
-    /// Nil when it is not written by an agent.
+    /// Parses a lock's description. Returns nil if it was not written by an agent.
     package init?(_ text: String) {
         guard let holder = try? JSONDecoder().decode(VolumeHolder.self, from: Data(text.utf8)) else { return nil }
         self = holder

@@ -1,6 +1,6 @@
-/// Names as Docker takes them, and those of removed volumes.
+/// Validates volume names by Docker's rules.
 package enum VolumeName {
-    /// A letter or digit, then letters, digits, `_`, `.` and `-`: no name leads out of its directory.
+    /// Accepts a letter or digit followed by letters, digits, `_`, `.` and `-`, which rules out path traversal.
     package static func isValid(_ name: String) -> Bool {
         func isPlain(_ byte: UInt8) -> Bool {
             switch byte {
@@ -13,7 +13,7 @@ package enum VolumeName {
     }
 }
 
-/// A volume in the trash, as its directory there is called: `NAME@SECONDS`, the seconds since 1970 of its removal.
+/// The directory name of a volume in the trash: `NAME@SECONDS`, with the Unix time of its removal.
 package struct TrashName: Sendable, Equatable, Comparable {
     package var name: String
     package var seconds: Int

@@ -1,22 +1,23 @@
 package import Planning
 
-/// What `POST /v1/volumes/…` takes: which volume, and what of it.
+/// The request body of `POST /v1/volumes/…`.
 package struct VolumeOrder: Sendable, Equatable, Codable {
     package var volume: String
-    /// Who wants it, for the journal.
+    /// The user who made the request, for the event journal.
     package var who: String
-    /// In bytes, 0 for none; of `quota`.
+    /// The new quota in bytes for a `quota` request. Zero removes the quota.
     package var quota: Int?
-    /// Of `restore`: seconds since 1970 of the removal; the newest when nil.
+    /// The Unix time of the removal that a `restore` request undoes. It defaults to the most recent one.
     package var removal: Int?
-    /// Of `snapshot`.
+    /// The snapshot's name in a `snapshot` request.
     package var snapshot: String?
-    /// Of `snapshot`: take it away.
+    /// Whether a `snapshot` request removes the snapshot instead of creating it.
     package var isRemoval: Bool?
-    /// Of `replace`: the volume that gets the name, and what the one is called then that has it now.
+    /// The replacement volume in a `replace` request.
     package var other: String?
+    /// The name under which a `replace` request keeps the replaced volume.
     package var aside: String?
-    /// Of `filled`: what was copied; nil when the copy did not come to its end.
+    /// A summary of the copy in a `filled` request, or nil if the copy did not finish.
     package var detail: String?
 
     package init(
@@ -42,14 +43,14 @@ package struct VolumeOrder: Sendable, Equatable, Codable {
     }
 }
 
-/// How an agent answers an order: a failure in the one shape, or what became of it.
+/// The agent's response to a volume request: either a failure or the result.
 package struct VolumeReply: Sendable, Equatable, Codable {
     package var failure: Failure?
-    /// The volume as it is now in the trash, after `remove`.
+    /// The volume's entry in the trash, in response to `remove`.
     package var removed: RemovedVolume?
-    /// After `snapshot` and for `snapshots`: their names, oldest first.
+    /// The snapshot names, oldest first, in response to `snapshot` and `snapshots`.
     package var snapshots: [String]?
-    /// Where the volume lies on its hosts.
+    /// The path of the volume on its hosts.
     package var path: String?
 
     package init(

@@ -1,9 +1,9 @@
 package import Estate
 package import FoundationEssentials
 
-/// One volume: where it lies, how large it is, and who has it.
+/// The location, size and users of one volume.
 package struct VolumeStatus: Sendable, Equatable, Codable {
-    /// A container with the volume, running or not.
+    /// A running or stopped container that refers to the volume.
     package struct User: Sendable, Equatable, Codable {
         package var host: String
         package var container: String
@@ -17,21 +17,21 @@ package struct VolumeStatus: Sendable, Equatable, Codable {
     }
 
     package var name: String
-    /// The one host it lies on with the directory engine; nil on CephFS, where all hosts see it.
+    /// The host that stores the volume with the `directory` engine, or nil on CephFS, which all hosts share.
     package var host: String?
-    /// The hosts that hold it: at most one of an exclusive volume.
+    /// The hosts that have the volume mounted. An exclusive volume has at most one.
     package var holders: [String]
     package var users: [User]
-    /// In bytes; nil while it was not measured.
+    /// The size in bytes, or nil if it has not been measured yet.
     package var size: Int?
-    /// Bytes a day; nil before there is enough to tell.
+    /// The growth in bytes per day, or nil if there is not enough history.
     package var growth: Int?
     package var quota: Int?
-    /// False where the engine cannot: a plain directory grows as far as the disk goes.
+    /// Whether the quota is enforced. A plain directory can grow until the disk is full.
     package var enforced: Bool
     package var exclusive: Bool
     package var snapshots: SnapshotSchedule?
-    /// What of it does not work.
+    /// A description of the volume's problem, if it has one.
     package var problem: String?
 
     package init(
@@ -64,10 +64,10 @@ package struct VolumeStatus: Sendable, Equatable, Codable {
 /// A volume in the trash.
 package struct RemovedVolume: Sendable, Equatable, Codable {
     package var name: String
-    /// As of ``VolumeStatus``.
+    /// The host that stores the volume with the `directory` engine, or nil on CephFS.
     package var host: String?
     package var removed: Date
-    /// From then on it is gone for good.
+    /// When the volume will be deleted permanently.
     package var purged: Date
 
     package init(name: String, host: String? = nil, removed: Date, purged: Date) {
@@ -89,14 +89,14 @@ package struct RemovedVolume: Sendable, Equatable, Codable {
     package var seconds: Int { Int(removed.timeIntervalSince1970) }
 }
 
-/// What one host's agent says of volumes.
+/// The volumes as reported by one host's agent.
 package struct HostVolumes: Sendable, Equatable, Codable {
     package var host: String
-    /// Nil where nothing was applied yet.
+    /// The host's storage engine, or nil before the first `trivet apply`.
     package var engine: StorageEngine?
     package var volumes: [VolumeStatus]
     package var removed: [RemovedVolume]
-    /// Why its file system does not answer.
+    /// The error that prevented listing the host's volumes or containers.
     package var problem: String?
 
     package init(
@@ -114,12 +114,12 @@ package struct HostVolumes: Sendable, Equatable, Codable {
     }
 }
 
-/// The volumes of all hosts, and the hosts that did not say.
+/// The volumes of all hosts, and the hosts that could not report theirs.
 package struct EstateVolumes: Sendable, Equatable, Codable {
     package var engine: StorageEngine?
     package var volumes: [VolumeStatus]
     package var removed: [RemovedVolume]
-    /// Host name → why it did not answer, or why its file system does not.
+    /// The error for each host whose agent or file system did not respond, by host name.
     package var missing: [String: String]
 
     package init(
@@ -134,7 +134,8 @@ package struct EstateVolumes: Sendable, Equatable, Codable {
         self.missing = missing
     }
 
-    /// On CephFS every host tells of the same directories, each of its own containers; else each of its own directories.
+    /// Merges the hosts' reports. On CephFS all hosts list the same volumes, each with its own containers. With plain
+    /// directories each host lists its own volumes.
     package init(merging hosts: [HostVolumes], missing: [String: String] = [:]) {
         self.init(engine: hosts.first { $0.engine != nil }?.engine, volumes: [], removed: [], missing: missing)
         for host in hosts {
@@ -159,10 +160,10 @@ package struct EstateVolumes: Sendable, Equatable, Codable {
     }
 }
 
-/// Which volumes a host holds, as its agent answers another.
+/// The volumes that a host holds, as its agent reports them to other agents.
 package struct HostHolds: Sendable, Equatable, Codable {
     package var host: String
-    /// False until the agent has compared what it remembers with what Docker runs: then anything may be held.
+    /// Whether the agent has reconciled its holds with Docker's containers. Until then, it may hold any volume.
     package var isSure: Bool
     package var held: [String]
 
@@ -172,6 +173,6 @@ package struct HostHolds: Sendable, Equatable, Codable {
         self.held = held
     }
 
-    /// A host that is not sure holds everything.
+    /// Whether the host holds the volume, or cannot rule that out yet.
     package func mayHold(_ volume: String) -> Bool { !isSure || held.contains(volume) }
 }

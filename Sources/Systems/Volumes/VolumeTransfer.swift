@@ -1,26 +1,31 @@
 import Escaping
 package import Planning
 
-/// The scripts of a copy into a volume. rsync sends at the source and receives on a host that has the volume; where the two
-/// are different machines, the operator's stands between them, so that neither needs a key of the other.
+/// The scripts that copy files into a volume with rsync. If the source and the volume's host are different machines,
+/// the operator's machine relays the data, so that neither needs an SSH key for the other.
 package enum VolumeTransfer {
-    /// How the scripts end when they have not begun.
+    /// The exit status if rsync is not installed.
     package static let noRsync: Int32 = 87
+    /// The exit status if another copy into the volume is still running.
     package static let busy: Int32 = 88
+    /// The exit status if the source directory does not exist.
     package static let noSource: Int32 = 89
+    /// The exit status if the agent no longer reserves the volume for the copy.
     package static let tooLate: Int32 = 90
-    /// How rsync ends when files of the source went while it ran.
+    /// rsync's exit status if source files disappeared during the copy.
     package static let vanished: Int32 = 24
 
     private static let scratch = ".trivet-copy"
     private static let partial = ".trivet-partial"
-    /// Stands for the volume where the sender speaks of it.
+    /// The placeholder for the destination in the sender's arguments. The receiver substitutes the volume.
     private static let name = "trivet-target/"
 
+    /// Returns the options for rsync.
+    ///
     /// - Parameters:
     ///   - isCheck: compare contents, not sizes and times.
-    ///   - isExact: delete what only the volume has.
-    ///   - isNew: send the source's own directory too, not only what ``contents(of:)`` lists.
+    ///   - isExact: delete files in the volume that the source does not have.
+    ///   - isNew: also copy the attributes of the source directory itself, not only its contents.
     private static func options(isCheck: Bool, isNew: Bool, isExact: Bool) -> [String] {
         [
             isCheck ? "-aHAXc" : "-aHAX", "--numeric-ids", "--no-human-readable", "--outbuf=L", "--info=progress2",
@@ -29,30 +34,30 @@ package enum VolumeTransfer {
             + (isNew ? [] : ["--recursive", "--files-from=-", "--from0", "--no-relative", "--ignore-missing-args"])
     }
 
-    /// Names one file or directory of a volume, and nothing where it is still new. What a copy that was killed has left does
-    /// not count.
+    /// Prints one entry of a volume, or nothing if it is empty. Leftovers of an interrupted copy do not count.
     package static func firstFile(in volume: String) -> Command {
         Command("find", [volume] + inside + ["-print", "-quit"])
     }
 
     private static let inside = ["-mindepth", "1", "-maxdepth", "1", "!", "-name", scratch, "!", "-name", partial]
 
-    /// From a directory of the very host that has the volume; as root there.
+    /// Returns the script that copies from a directory on the volume's own host. It must run as root.
     package static func within(_ target: CopyTarget, from source: String, isCheck: Bool) -> String {
         let words = options(isCheck: isCheck, isNew: target.isNew, isExact: target.isExact) + [directory(source), "./"]
         return file.script("within", [directory(source)] + words, values: values(of: target))
     }
 
-    /// At the source: its input and output lead to ``receiver(_:)``, what it says goes to its error output.
+    /// Returns the script for the source machine. Its standard input and output connect to ``receiver(_:)``, and it
+    /// prints messages to standard error.
     ///
     /// - Parameters:
-    ///   - isNew: the volume's own directory becomes as the source is.
-    ///   - asRoot: by sudo where that asks nothing, else as the login.
+    ///   - isNew: give the volume's root directory the owner and mode of the source directory.
+    ///   - asRoot: use sudo if it needs no password, and otherwise run as the login user.
     package static func sender(_ source: String, isCheck: Bool, isNew: Bool, isExact: Bool = false, asRoot: Bool)
         -> String
     {
-        // The first line says how rsync wants to be called at the other end. When that ends, so does the channel: rsync
-        // waits for it, and closes its own end only afterwards.
+        // The channel replaces rsync's remote shell, and first sends the receiver's command line. It must exit when the
+        // receiver does, because rsync waits for that before it closes its own end.
         let channel =
             #"shift; echo "$*" >&4; exec 5<&0 2>/dev/null; cat <&5 >&4 & exec 4>&- 5<&-; cat <&3; kill $!"#
         let words =
@@ -72,20 +77,20 @@ package enum VolumeTransfer {
             """
     }
 
-    /// On the host, as root.
+    /// Returns the script that receives the files on the volume's host. It must run as root.
     package static func receiver(_ target: CopyTarget) -> String { file.script("take", values: values(of: target)) }
 
-    /// Leads each one's output to the other; on the operator's machine.
+    /// Returns a command for the operator's machine that pipes the sender and the receiver into each other.
     package static func between(_ sender: Command, _ receiver: Command) -> Command {
         file.call("between", ["\(sender)", "\(receiver)"], shell: ["sh"])
     }
 
-    /// When all is there: what copies leave behind goes, and the time of the directory stays.
+    /// Removes temporary files after a completed copy, and preserves the volume directory's modification time.
     package static func tidy(_ volume: String) -> Command {
         file.call("tidy", [volume], shell: ["sh"], timeout: 3600).whileProgressing
     }
 
-    /// What is in it; never an option, nor another machine's.
+    /// Formats a path so that rsync copies its contents and cannot mistake it for an option or a remote path.
     private static func directory(_ path: String) -> String {
         (Paths.isAbsolute(path) ? "" : "./") + path + (path.hasByteSuffix("/") ? "" : "/")
     }
@@ -101,22 +106,22 @@ package enum VolumeTransfer {
     }
 }
 
-/// Where one pass of a copy is received.
+/// The destination of one rsync pass into a volume.
 package struct CopyTarget: Sendable, Equatable {
-    /// Seconds without a word of its operator after which a copy ends; another one waits longer than that for its turn.
-    /// rsync's own `--timeout` would end the comparison of a large file, whose checksum takes longer.
+    /// The seconds without a lease renewal after which a copy is aborted. A second copy waits longer than this for the
+    /// lock. rsync's own `--timeout` is unsuitable, because it would abort the checksum of a large file.
     package static let patience = 80
 
     package var patience: Int
     /// The volume's directory.
     package var place: String
-    /// Whether the volume has no files yet: its own directory then becomes as the source is, else it stays as it is.
+    /// Whether the volume is still empty. Only then does its root directory get the source's owner and mode.
     package var isNew: Bool
-    /// Whether files that only the volume has are deleted.
+    /// Whether to delete files in the volume that the source does not have.
     package var isExact = false
-    /// Tells this pass from others.
+    /// A unique ID for this pass, used in the name of its lease file.
     package var token: String
-    /// Where the agent remembers what is held.
+    /// The path of the file in which the agent records the held volumes.
     package var held: String
 
     package init(
@@ -138,6 +143,6 @@ package struct CopyTarget: Sendable, Equatable {
     var lease: String { "/run/trivet/copy-\(name)-\(token)" }
     var trace: String { HeldVolumes.trace(ofCopyInto: name) }
 
-    /// The operator's word that the copy is still wanted.
+    /// The command with which the operator's machine renews the lease to keep the copy running.
     package var renewal: Command { Command("touch", ["-c", lease], timeout: 10) }
 }

@@ -1,9 +1,9 @@
 package import Planning
 
 extension VolumeStatus {
-    /// Why nobody may take or fill a volume with these users; nil when nobody has it.
+    /// Returns the error that prevents removing or copying into a volume with these users, or nil if it is unused.
     ///
-    /// - Parameter countsStopped: whether one that does not run matters: it could not be started again without its volume.
+    /// - Parameter countsStopped: whether stopped containers count. They could not restart without the volume.
     package static func refusal(of name: String, usedBy users: [User], countsStopped: Bool = true) -> Failure? {
         guard let user = users.first(where: \.isRunning) ?? (countsStopped ? users.first : nil) else { return nil }
         let what = user.isRunning ? "the container" : "the stopped container"
@@ -16,7 +16,7 @@ extension VolumeStatus {
 }
 
 extension VolumeStatus.User {
-    /// The service whose task it is: `site_web` of `site_web.1.x3fk…`; nil of a container that somebody started by hand.
+    /// The container's service, such as `site_web` for `site_web.1.x3fk…`, or nil if it was started manually.
     package var service: String? {
         let parts = container.split(separator: ".")
         guard parts.count > 2, parts.last?.count == 25 else { return nil }

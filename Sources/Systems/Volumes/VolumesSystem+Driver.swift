@@ -1,14 +1,14 @@
 package import Estate
 package import Planning
 
-/// What Docker and the agent need so that the agent is Docker's volume driver `trivet`.
+/// The host files that set up the agent as the Docker volume driver `trivet`.
 /// See docs/internals/files.md, "The volume driver".
 package enum VolumeDriver {
-    /// As Docker knows it.
+    /// The driver's name in Docker.
     package static let name = "trivet"
-    /// Where Docker looks for the driver of this name.
+    /// The socket at which Docker discovers the driver.
     package static let socket = "/run/docker/plugins/\(name).sock"
-    /// Docker's unit must watch it.
+    /// The path of the systemd drop-in for Docker. Docker's unit must watch this file for changes.
     package static let dropIn = "/etc/systemd/system/docker.service.d/trivet-volumes.conf"
     private static let standInUnit = "/etc/systemd/system/trivet-volume-stand-in.service"
 
@@ -21,10 +21,11 @@ package enum VolumeDriver {
         ]
     }
 
-    /// What `trivet deploy` brings to hosts with the stack itself.
+    /// The volume configuration file, which `trivet deploy` updates on the hosts along with the stack.
     package static let configFile = Resource.file(File(VolumeConfig.path, SealedText(""))).id
 
-    /// Nil for a single stack's deployment to a host that does not say what it knows: nothing of it may be lost.
+    /// Returns the host's volume configuration. It is nil when a single stack is deployed and the host's current
+    /// configuration is unknown, because overwriting it would drop the other stacks' volumes.
     private static func config(for host: Host, in design: Design) -> VolumeConfig? {
         guard let configs = design.configs else {
             return VolumeConfig(estate: design.estate, stacks: design.stacks)
@@ -34,14 +35,14 @@ package enum VolumeDriver {
 
     private static func engine(_ config: VolumeConfig) -> [Resource] {
         switch config.engine {
-        // getfattr and setfattr, by which quotas and sizes of CephFS are set and read.
+        // `attr` provides getfattr and setfattr, which read and set CephFS quotas and sizes.
         case .ceph: [.packages(Packages("volumes", ["attr"]))]
         case .directory: [.directory(Directory("\(config.root)/volumes", mode: "0700"))]
         }
     }
 
-    /// Swarm only trusts drivers that Docker has loaded, and Docker loads them when it is asked for its volumes: after each
-    /// start. Stopping, Docker goes first, so that the agent still hears of each unmount.
+    /// A drop-in that lists volumes after Docker starts. This makes Docker load the driver, which Swarm requires. It
+    /// also stops Docker before the agent, so that the agent receives every unmount.
     private static let docker = """
         [Unit]
         Wants=trivet-agent.service trivet-volume-stand-in.service
@@ -52,8 +53,8 @@ package enum VolumeDriver {
 
         """
 
-    /// Where no driver answers, Docker tries for 15 s for each container with a volume, one after the other, before it
-    /// has started. So when the agent is down something else must answer.
+    /// Returns the unit of the fallback driver that responds while the agent is down. Without a driver, Docker's
+    /// startup stalls for 15 s for each container with a volume.
     private static func standIn(factor: Int) -> String {
         """
         [Unit]

@@ -2,11 +2,11 @@ import Escaping
 package import Estate
 package import Planning
 
-/// The estate's files on every host at one place, and the driver by which Docker finds volumes in them.
+/// Provides the volumes' file system at the same path on every host, and the Docker volume driver for it.
 package enum VolumesSystem: System {
     package static let name = SystemName("volumes")
 
-    /// Where there is no cluster there is nothing to mount.
+    /// Makes the CephFS mount depend on the storage system, because it needs a running Ceph cluster.
     package static func need(of resource: Resource) -> SystemName? {
         resource.id.kind == Mount.kind ? StorageSystem.name : nil
     }
@@ -53,7 +53,7 @@ package enum VolumesSystem: System {
             let mounting = Mount(VolumeConfig.root, type: client.type, text: unit(client, factor: factor))
             let isGuarded = usesKernel && design.estate.storage.hasFsyncGuard
             let guarding = isGuarded ? FsyncGuard.resources(factor: factor) : []
-            // chattr, which makes an unmounted place refuse writes.
+            // e2fsprogs provides chattr, which makes the mount point refuse writes while nothing is mounted.
             return guarding + [.packages(Packages("mount", ["e2fsprogs"])), .mount(mounting)]
         }
     }
@@ -64,7 +64,8 @@ package enum VolumesSystem: System {
         var service: String
     }
 
-    /// Docker waits for it as long as it may take, and starts without it then: volumes are refused, the rest runs.
+    /// Returns the mount's systemd unit. Docker waits for it until the start timeout and then starts anyway. Only
+    /// containers with volumes are refused in that case.
     private static func unit(_ client: Client, factor: Int) -> String {
         """
         [Unit]
@@ -85,12 +86,14 @@ package enum VolumesSystem: System {
         """
     }
 
-    /// Its parent ends when the file system is mounted. Without it containers lose their files, so it goes last when
-    /// memory is short. By default it serves ten calls at a time: ten that wait for a file's lock keep the eleventh, which
-    /// would give it back, waiting for ever. Debian 12's has no such limit, and does not know the option.
+    /// Configures `ceph-fuse`, whose parent process exits once the file system is mounted. It is protected from the OOM
+    /// killer, because containers lose their volumes without it.
+    ///
+    /// Its default of ten threads can deadlock: ten calls that wait for a file lock block the call that would release
+    /// it. The version in Debian 12 has no such limit and does not support the option.
     private static func fuse(on release: String?) -> Client {
         let threads = release == "bookworm" ? "" : "-o max_threads=1024 "
-        // A blocklisted client drops what it has cached, and a later fsync still succeeds. It must therefore cache no writes.
+        // Disable write caching: a blocklisted client drops its cache, and a later fsync would still succeed.
         let options = "--client_fs \(CephNames.fileSystem) --client_oc_max_dirty=0 \(threads)"
         let service = """
             # What a client that died has left.
@@ -106,16 +109,18 @@ package enum VolumesSystem: System {
         return Client(type: "fuse.ceph-fuse", service: service)
     }
 
-    /// Unmounts the kernel's client and fails its pending requests. A lazy unmount alone only hides the mount: its client lives on, and
-    /// a process that waits for it cannot be killed. The other options keep `umount` from reading the mount, which may hang.
+    /// Unmounts the kernel's client and fails its pending requests. A lazy unmount alone only hides the mount: its
+    /// client lives on, and a process that waits for it cannot be killed. The other options keep `umount` from reading
+    /// the mount, which may hang.
     package static let abortKernelMount = [
         "/usr/bin/umount", "--force", "--lazy", "--no-canonicalize", "--internal-only", "--quiet", VolumeConfig.root,
     ]
 
-    /// When the unit stops, it flushes for up to a minute and then aborts the client. No writer can outlive the network in a shutdown.
+    /// Configures the kernel client. Stopping the unit flushes for up to a minute and then aborts the client, so that
+    /// no writer outlives the network during a shutdown.
     private static func kernel(_ monitors: [String]) -> Client {
         let source = monitors.map { "\($0):3300" }.joined(separator: ",")
-        // There is no `recover_session`: a blocklisted client must not come back while an old container may still write.
+        // Omit `recover_session`: a blocklisted client must not reconnect while an old container may still write.
         let options = [
             "name=trivet", "fs=\(CephNames.fileSystem)", "ms_mode=prefer-crc", "mount_timeout=30", "noatime",
             "nodev", "nosuid",

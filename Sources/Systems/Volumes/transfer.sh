@@ -1,23 +1,23 @@
 # shellcheck shell=sh
-# A copy into a volume: rsync sends at the source and receives on a host that has the volume. Names in capitals are given by the caller.
+# Copies files into a volume with rsync. The caller sets the upper-case variables.
 
-# How it ends when it has not begun; the program knows them as VolumeTransfer's statuses.
+# Exit statuses for a copy that could not start. They must match those in VolumeTransfer.
 no_rsync=87 busy=88 no_source=89 too_late=90
 
 need_rsync() { command -v rsync > /dev/null || exit $no_rsync; }
 
-# sparse_option DIRECTORY: prints the option that its files need. The receiver may use --sparse in any case.
+# sparse_option DIRECTORY: prints the rsync option that suits its files. The receiver may still add --sparse.
 sparse_option() { if sh -c "$NO_HOLES" "$1" < /dev/null; then echo --no-sparse; else echo --sparse; fi; }
 
-# list DIRECTORY: its contents become the input, as rsync reads a list. The owner and the mode of a volume's own directory let its service in:
-# sent with the source's, they would lock out the service of a volume that is in use.
+# list DIRECTORY: redirects standard input to a file list for rsync. The directory itself is left out, because copying
+# its owner and mode could lock a service out of its existing volume.
 list() {
     list=$(mktemp) &&
         (cd "$1" && find . -mindepth 1 -maxdepth 1 ! -name .trivet-copy ! -name .trivet-partial -print0) > "$list" &&
         exec < "$list" && rm "$list" || { rm -f "$list"; exit 1; }
 }
 
-# within DIRECTORY WORDS…: from a directory of the very host that has the volume.
+# within DIRECTORY OPTIONS…: copies from a directory on the volume's own host.
 within() {
     need_rsync
     [ -d "$1" ] || exit $no_source
@@ -27,7 +27,8 @@ within() {
     receive "$sparse" "$@"
 }
 
-# send DIRECTORY WORDS…: at the source. Input and output lead to `take`, what it says goes to its error output.
+# send DIRECTORY OPTIONS…: runs on the source machine. Standard input and output connect to `take`, and messages go to
+# standard error.
 send() {
     need_rsync
     [ -d "$1" ] || exit $no_source
@@ -38,7 +39,7 @@ send() {
     exec rsync "$sparse" "$@"
 }
 
-# On the host, as root. It takes no word from the source but those that such a copy needs, and no path at all.
+# Receives a copy on the volume's host, as root. It accepts only known rsync options from the sender, and no paths.
 take() {
     need_rsync
     IFS= read -r words || exit 1
@@ -58,19 +59,19 @@ take() {
             *) bad=$word ;;
         esac
     done
-    [ -z "$bad" ] || { printf '%s\n' "the source asks for $bad, which no copy needs" >&2; exit 1; }
+    [ -z "$bad" ] || { printf '%s\n' "the source sent the rsync argument $bad, which is not allowed" >&2; exit 1; }
     receive "$@"
 }
 
-# receive WORDS…: the volume PLACE is mounted for rsync alone: as long as that lives the agent sees the volume in use, whoever has died. That
-# the agent holds it for a copy (TRACE in HELD) is looked at once it is mounted, since from then on it stays held. What a copy that was
-# killed has left in its scratch directory is nobody's file.
+# receive OPTIONS…: runs rsync with a private bind mount of the volume PLACE, so the agent sees the volume in use as
+# long as rsync runs. The agent's reservation (TRACE in the file HELD) is checked after mounting, because it cannot
+# lapse from then on. Temporary files of an interrupted copy are deleted.
 receive() {
     mkdir -p /run/trivet
     exec 9> "$LOCK"
     flock -w 100 9 || exit $busy
     watch
-    # Except with ceph-fuse, the sparse mode costs little and saves the room of preallocated files.
+    # Except with ceph-fuse, sparse mode is cheap and saves the space of preallocated files.
     findmnt -no FSTYPE -T "$PLACE" | grep -q '^fuse' || set -- "$@" --sparse
     # shellcheck disable=SC2016 # the shell in there expands it
     exec unshare -m sh -c 'mount --bind "$0" "$0" && cd "$0" || exit 1
@@ -79,8 +80,8 @@ receive() {
         "$PLACE" "$TRACE" "$HELD" $too_late "$@"
 }
 
-# Ends the copy when its operator has not touched LEASE for PATIENCE seconds: a connection that broke stays open at this end for hours, and
-# with it the volume would stay taken.
+# Aborts the copy if the operator's machine has not touched LEASE for PATIENCE seconds. A broken connection can stay
+# open on this side for hours, and would keep the volume reserved.
 watch() {
     : > "$LEASE"
     pause=$((PATIENCE / 16))
@@ -93,7 +94,7 @@ watch() {
     ) 9>&- < /dev/null > /dev/null 2>&1 &
 }
 
-# between SENDER TAKER: leads each one's output to the other; on the operator's machine.
+# between SENDER RECEIVER: runs on the operator's machine and pipes the two commands into each other.
 between() {
     place=$(mktemp -d) || exit 1
     trap 'rm -rf "$place"' EXIT
@@ -107,7 +108,7 @@ between() {
     exit $received
 }
 
-# tidy VOLUME: when all is there, what copies leave behind goes, and the time of the directory stays.
+# tidy VOLUME: removes temporary files after a completed copy, and preserves the directory's modification time.
 tidy() {
     cd "$1" || exit 1
     time=$(stat -c %y .)
