@@ -6,13 +6,13 @@ import NIOPosix
 import RouterProtocol
 import ServiceLifecycle
 
-/// The way to the database: one process a host, between applications and the members.
+/// The entry point of the database router, a proxy on each host between applications and the MariaDB members.
 package enum RouterMain {
     package struct Misconfigured: Error, CustomStringConvertible {
         package var description: String
     }
 
-    /// Returns after SIGTERM or SIGINT, when the sessions are over.
+    /// Runs the router until it has received SIGTERM or SIGINT and drained its sessions.
     package static func run(settingsPath: String) async throws {
         let settings = try read(settingsPath)
         let logger = Logger(label: "trivet-router") { StreamLogHandler.standardError(label: $0) }
@@ -27,7 +27,7 @@ package enum RouterMain {
         do {
             return try RouterSettings.read(path)
         } catch {
-            throw Misconfigured(description: "the router's settings \(path): \(error); run `trivet apply`")
+            throw Misconfigured(description: "cannot load the router's settings \(path): \(error); run `trivet apply`")
         }
     }
 }

@@ -1,4 +1,4 @@
-/// One object of the settings: each key is read once, and what nobody reads is a fault.
+/// Decodes one JSON object of the router's settings. It rejects unknown keys, and its errors name the key's path.
 struct Keyed {
     struct Key: CodingKey {
         var stringValue: String
@@ -16,14 +16,14 @@ struct Keyed {
     private let container: KeyedDecodingContainer<Key>
     private let path: [any CodingKey]
 
-    /// - Parameter known: all keys there may be.
+    /// - Parameter known: the keys that the object may contain.
     init(_ decoder: any Decoder, _ known: [String]) throws {
         container = try decoder.container(keyedBy: Key.self)
         path = decoder.codingPath
         if let stranger = container.allKeys.map(\.stringValue).sorted().first(where: { !known.contains($0) }) {
             throw Fault(
                 path: Self.words(path + [Key(stringValue: stranger)]),
-                problem: "there is no such key; there are \(known.joined(separator: ", "))"
+                problem: "unknown key; the valid keys are \(known.joined(separator: ", "))"
             )
         }
     }
@@ -32,22 +32,22 @@ struct Keyed {
         do {
             return try container.decodeIfPresent(type, forKey: Key(stringValue: name))
         } catch is DecodingError {
-            throw fault(name, "it is not \(Self.form(type))")
+            throw fault(name, "the value must be \(Self.form(type))")
         }
     }
 
     func required<Value: Decodable>(_ name: String, as type: Value.Type = Value.self) throws -> Value {
-        guard let value = try optional(name, as: type) else { throw fault(name, "it is missing") }
+        guard let value = try optional(name, as: type) else { throw fault(name, "this required key is missing") }
         return value
     }
 
-    /// A number of seconds, a count, a port: within bounds.
+    /// Decodes a number that must be within `range`. Returns `usual` if the key is absent.
     func bounded<Value: Decodable & Comparable>(_ name: String, _ range: ClosedRange<Value>, _ usual: Value) throws
         -> Value
     {
         let value = try optional(name, as: Value.self) ?? usual
         guard range.contains(value) else {
-            throw fault(name, "it must be from \(range.lowerBound) to \(range.upperBound)")
+            throw fault(name, "the value must be from \(range.lowerBound) to \(range.upperBound)")
         }
         return value
     }
@@ -56,7 +56,7 @@ struct Keyed {
     where Value.RawValue == String {
         guard let text = try optional(name, as: String.self) else { return usual }
         guard let value = Value(rawValue: text) else {
-            throw fault(name, "it must be one of \(Value.allCases.map(\.rawValue).joined(separator: ", "))")
+            throw fault(name, "the value must be one of \(Value.allCases.map(\.rawValue).joined(separator: ", "))")
         }
         return value
     }
@@ -71,11 +71,11 @@ struct Keyed {
 
     private static func form(_ type: Any.Type) -> String {
         switch type {
-        case is String.Type: "a text"
+        case is String.Type: "a string"
         case is Int.Type: "a whole number"
         case is Double.Type: "a number"
         case is Bool.Type: "true or false"
-        default: "what belongs there"
+        default: "of the type given in docs/reference/router.md"
         }
     }
 }

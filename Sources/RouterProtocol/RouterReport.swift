@@ -1,4 +1,4 @@
-/// Which member takes the writes, with a number that only grows: a router ignores what is not above the last it was told.
+/// Names the database member that receives writes. A router ignores it unless its epoch is higher than the last one.
 package struct WriterAssignment: Sendable, Equatable, Codable {
     package var writer: String
     package var epoch: UInt64
@@ -9,15 +9,15 @@ package struct WriterAssignment: Sendable, Equatable, Codable {
     }
 }
 
-/// What a router says about the writer: the answer to `GET /v1/writer` on its control socket (docs/reference/router.md).
+/// A router's view of the writer and the members, returned by `GET /v1/writer` (see docs/reference/router.md).
 package struct RouterReport: Sendable, Equatable {
     package struct Member: Sendable, Equatable, Codable {
         package var name: String
-        /// In words.
+        /// A description of the member's health for display, such as "is usable".
         package var condition: String
-        /// Nil: the router has not asked it yet.
+        /// Whether the member accepts writes, or nil if the router has not checked it yet.
         package var takesWrites: Bool?
-        /// The others wait for it, and it writes nothing.
+        /// Whether the member blocks the cluster's writes through flow control while it commits nothing itself.
         package var holdsUp: Bool?
 
         package init(name: String, condition: String, takesWrites: Bool?, holdsUp: Bool? = nil) {
@@ -28,9 +28,9 @@ package struct RouterReport: Sendable, Equatable {
         }
     }
 
-    /// Whom it uses; nil while no member can take writes.
+    /// The member to which the router sends writes, or nil while no member accepts them.
     package var writer: String?
-    /// The last it was told.
+    /// The latest writer assignment that the router has received.
     package var assignment: WriterAssignment?
     package var members: [Member]
 
@@ -42,22 +42,22 @@ package struct RouterReport: Sendable, Equatable {
 
     package func canUse(_ member: String) -> Bool { members.contains { $0.name == member && $0.takesWrites == true } }
 
-    /// Whether it has asked all members since it started.
+    /// Whether the router has checked every member since it started.
     package var isInformed: Bool { members.allSatisfy { $0.takesWrites != nil } }
 
-    /// Whether it finds a member in trouble that it, or another router, found usable before.
+    /// Whether a member that accepted writes in the report `before` does not accept them in this one.
     package func isWorse(than before: RouterReport) -> Bool {
         before.members.contains { $0.takesWrites == true && !canUse($0.name) }
     }
 }
 
-/// What an agent tells the others of its host's way to the database.
+/// The state of a host's database routing, which its agent shares with the other agents.
 package struct RoutingNews: Sendable, Equatable {
-    /// Nil while its router does not answer.
+    /// The report of the host's router, or nil while the router does not respond.
     package var router: RouterReport?
-    /// The newest assignment of the writer that it knows.
+    /// The newest writer assignment that the agent knows.
     package var assignment: WriterAssignment?
-    /// Its host's member is about to stop, and must not be the writer.
+    /// Whether the host's database member is about to stop, and therefore must not be the writer.
     package var isLeaving: Bool
 
     package init(router: RouterReport? = nil, assignment: WriterAssignment? = nil, isLeaving: Bool = false) {
@@ -67,7 +67,7 @@ package struct RoutingNews: Sendable, Equatable {
     }
 }
 
-/// An assignment of the writer under its name, and under that by which agents of format 1 know it.
+/// The JSON keys for a writer assignment. Both are written, because agents that use format 1 only know `decree`.
 private enum AssignmentKey: String, CodingKey {
     case assignment
     case decree

@@ -20,7 +20,7 @@ extension RouterSettings: Decodable {
         deadlines = try keys.optional("deadlines") ?? Deadlines()
         slow = try keys.optional("slow")
         threads = try keys.optional("threads")
-        guard !members.isEmpty else { throw keys.fault("members", "there must be one at least") }
+        guard !members.isEmpty else { throw keys.fault("members", "at least one member is required") }
         try Self.once(members.map(\.name), keys, "members")
         try Self.once(users.map(\.name), keys, "users")
     }
@@ -28,19 +28,19 @@ extension RouterSettings: Decodable {
     private static func once(_ names: [String], _ keys: Keyed, _ key: String) throws {
         var seen: Set<String> = []
         if let twice = names.first(where: { !seen.insert($0).inserted }) {
-            throw keys.fault(key, "\(twice) is there twice")
+            throw keys.fault(key, "\(twice) is listed twice")
         }
     }
 
-    /// - Throws: words that name the key.
+    /// - Throws: an error that names the invalid key, or says why the file cannot be used.
     package static func read(_ path: String) throws -> RouterSettings {
         guard let data = FileManager.default.contents(atPath: path) else {
-            throw Keyed.Fault(path: "", problem: "it cannot be read")
+            throw Keyed.Fault(path: "", problem: "the file cannot be read")
         }
         do {
             return try JSONDecoder().decode(RouterSettings.self, from: data)
         } catch let error as DecodingError {
-            throw Keyed.Fault(path: "", problem: "it is not JSON: \(error)")
+            throw Keyed.Fault(path: "", problem: "the file is not valid JSON: \(error)")
         }
     }
 }

@@ -1,11 +1,11 @@
-/// What `apply` writes to `/etc/trivet/router.json` and the router reads. Times are in seconds.
+/// The router's configuration, which `trivet apply` writes to `/etc/trivet/router.json`. Times are in seconds.
 package struct RouterSettings: Sendable, Equatable, Encodable {
-    /// The host it runs on, and so the name of the local member.
+    /// The name of the router's host, which is also the name of the local database member.
     package var host: String
     package var listen: [Place]
-    /// The Unix socket where it is told things and asked.
+    /// The path of the Unix socket for the router's HTTP control API.
     package var control: String?
-    /// In the order in which they become writer when nobody says which.
+    /// The database members, in the order in which they become the writer if none is assigned.
     package var members: [Member]
     package var tls: TLS?
     package var watch: Watch
@@ -13,7 +13,7 @@ package struct RouterSettings: Sendable, Equatable, Encodable {
     package var limits = Limits()
     package var deadlines = Deadlines()
     package var slow: Slow?
-    /// Event loops; none: as many as there are cores, at most four.
+    /// The number of event loops. Defaults to the number of cores, up to four.
     package var threads: Int?
 
     package init(host: String, listen: [Place], members: [Member], watch: Watch, users: [User]) {
@@ -24,7 +24,7 @@ package struct RouterSettings: Sendable, Equatable, Encodable {
         self.users = users
     }
 
-    /// Where it listens when systemd hands it no sockets.
+    /// An address on which the router listens if systemd passes it no sockets.
     package enum Place: Sendable, Equatable, Encodable {
         case network(address: String, port: Int)
         case socket(path: String)
@@ -88,16 +88,16 @@ package struct RouterSettings: Sendable, Equatable, Encodable {
         }
         package var name: String
         package var password: String
-        /// Still accepted while the stacks change to `password`. Nil otherwise, because older routers reject the key.
+        /// Old passwords that stay valid during a password change. Nil otherwise, because older routers reject the key.
         package var previousPasswords: [String]?
         package var policy = Policy.split
         package var causal = Causal.session
         package var connections = 0
         package var pool = true
-        /// The database with the marks of writes, of one whose writes shall be certain.
+        /// The database for the `trivet_writes` marker table. Setting it enables exactly-once writes for this user.
         package var exactlyOnce: String?
 
-        /// The current password first.
+        /// All accepted passwords, starting with the current one.
         package var passwords: [String] { [password] + (previousPasswords ?? []) }
 
         package init(name: String, password: String) {
@@ -106,23 +106,23 @@ package struct RouterSettings: Sendable, Equatable, Encodable {
         }
     }
 
-    /// Which member answers what.
+    /// Determines which database member receives a user's reads and writes.
     package enum Policy: String, Sendable, Codable, CaseIterable {
-        /// Reads outside transactions at the local member, all else at the writer.
+        /// Sends reads outside transactions to this host's member, and everything else to the writer.
         case split
-        /// All at the writer.
+        /// Sends all statements to the writer.
         case writer
-        /// All at the local member, writes too.
+        /// Sends all statements, including writes, to this host's member.
         case local
-        /// Reads at any usable member but rather not at the writer, all else at the writer.
+        /// Spreads reads over the usable members other than the writer, and sends everything else to the writer.
         case any
     }
 
-    /// What reads see.
+    /// Determines which earlier writes a read is guaranteed to see.
     package enum Causal: String, Sendable, Codable, CaseIterable {
-        /// What their own session wrote.
+        /// Reads see the earlier writes of their own session.
         case session
-        /// What anybody wrote, through any router.
+        /// Reads see the earlier writes of all sessions, through any router.
         case estate
         case off
     }
@@ -132,7 +132,8 @@ package struct RouterSettings: Sendable, Equatable, Encodable {
         package var connections = 4000
         package var backends = 300
         package var queue = 10.0
-        /// Seconds after which a commit may have met a change of the cluster, so that its mark is looked for; no setting.
+        /// An `exactly_once` commit that takes this many seconds is verified, because the cluster's membership may have
+        /// changed meanwhile. The settings file cannot change this value.
         package var quickCommit = 0.3
     }
 

@@ -1,21 +1,22 @@
 import NIOCore
 import RouterProtocol
 
-/// The router's side of a client's login: verifies who it is. Pure: packets in, actions out.
+/// Authenticates a client of the router. This state machine takes packets and returns actions, and does no I/O.
 struct ClientLogin: Sendable {
     enum Action: Sendable, Equatable {
         case send(ByteBuffer)
         case startTLS
-        /// The client is who it says; the sequence is that of the answer still owed.
+        /// The client is authenticated. `sequence` is the sequence number for the final response, which is not sent
+        /// yet.
         case accept(LoginRequest, sequence: UInt8)
         case refuse(ByteBuffer)
     }
 
-    /// How the bytes come.
+    /// The client's address and the security of its connection.
     struct Transport: Sendable, Equatable {
         var offersTLS: Bool
         var demandsTLS: Bool
-        /// Nobody else reads along: TLS, or a socket of this host.
+        /// Whether the connection is safe from eavesdropping, because it uses TLS or a Unix socket.
         var isPrivate: Bool
         var client: String
     }
@@ -28,7 +29,7 @@ struct ClientLogin: Sendable {
     var passwords: @Sendable (String) -> [String]
     private var state = State.request
     private var fingerprint: [UInt8]?
-    /// The message of the answer that accepts the client.
+    /// The text for the login's OK packet, with which a MariaDB client verifies the router's TLS certificate.
     private(set) var certificateProof = ""
 
     init(greeting: Greeting, transport: Transport, passwords: @escaping @Sendable (String) -> [String]) {
@@ -37,9 +38,9 @@ struct ClientLogin: Sendable {
         self.passwords = passwords
     }
 
-    /// Bytes come through TLS from now on.
+    /// Records that the connection has switched to TLS.
     ///
-    /// - Parameter fingerprint: of the certificate that the client is shown.
+    /// - Parameter fingerprint: the SHA-256 hash of the certificate that the router presents.
     mutating func secured(fingerprint: [UInt8]) {
         self.fingerprint = fingerprint
         transport.offersTLS = false
@@ -60,7 +61,7 @@ struct ClientLogin: Sendable {
         }
     }
 
-    /// Who the client wants to be from now on; its payload is that of `COM_CHANGE_USER`, command left out.
+    /// Starts to authenticate the client as another user, for `COM_CHANGE_USER`.
     mutating func change(_ request: LoginRequest) -> Action {
         begin(request, 1)
     }
@@ -75,7 +76,7 @@ struct ClientLogin: Sendable {
         }
         let method = request.plugin.flatMap(Method.init) ?? (request.plugin == nil ? .native : nil)
         guard let method, method != .clear || transport.isPrivate else { return ask(request, next) }
-        // An answer to another method's question proves nothing; it is asked again.
+        // A response of this length was computed for another authentication method, so request a new one.
         if method == .sha2, ![0, 32].contains(request.answer.count) { return ask(request, next) }
         return verify(request, method, request.answer, next)
     }
@@ -87,7 +88,7 @@ struct ClientLogin: Sendable {
         buffer.writePacket(next) {
             $0.writeInteger(UInt8(0xFE))
             $0.writeTerminated(Method.native.rawValue)
-            // As MariaDB does: clients that change their user answer to the greeting's whatever they are sent.
+            // Reuse the greeting's scramble, as MariaDB does. Clients ignore a new one during `COM_CHANGE_USER`.
             $0.writeBytes(greeting.scramble)
             $0.writeInteger(UInt8(0))
         }
@@ -96,7 +97,7 @@ struct ClientLogin: Sendable {
 
     private mutating func verify(_ request: LoginRequest, _ method: Method, _ answer: [UInt8], _ next: UInt8) -> Action
     {
-        // Somebody unknown is treated like somebody with another password.
+        // An unknown user is treated like a known user with a wrong password.
         let known = request.user.map(passwords) ?? []
         let proof = method == .sha2 && answer == [0] ? [] : answer
         let proven = (known.isEmpty ? ["no password at all"] : known).filter {
@@ -112,7 +113,7 @@ struct ClientLogin: Sendable {
         return .accept(request, sequence: method == .sha2 && !password.isEmpty ? next &+ 1 : next)
     }
 
-    /// What a client of the SHA-2 method must hear before the verdict: that its proof was enough.
+    /// Returns the "fast authentication succeeded" packet that a `caching_sha2_password` client expects before the OK.
     static func proofWasEnough(_ request: LoginRequest, sequence: UInt8) -> ByteBuffer? {
         guard request.plugin == Method.sha2.rawValue, sequence > 2 else { return nil }
         var buffer = ByteBuffer()
@@ -135,7 +136,7 @@ struct ClientLogin: Sendable {
 }
 
 extension LoginRequest {
-    /// `COM_CHANGE_USER` without its first byte, from a client that agreed on capabilities before.
+    /// Parses a `COM_CHANGE_USER` payload without its command byte, using the capabilities negotiated at login.
     init?(change payload: ByteBuffer, capabilities: Capabilities, collation: UInt8) {
         var fields = Fields(payload)
         guard let user = fields.terminated(), let length: UInt8 = fields.integer(),

@@ -1,13 +1,13 @@
 import NIOCore
 
-/// The router's login to a member. Pure: packets in, actions out.
+/// Logs the router in to a database member. This state machine takes packets and returns actions, and does no I/O.
 struct MemberLogin: Sendable {
     enum Action: Sendable, Equatable {
         case send(ByteBuffer)
-        /// Ask for TLS with the first, go over to it, send the second.
+        /// Send the first packet to request TLS, switch to TLS, and then send the second packet.
         case startTLS(ByteBuffer, then: ByteBuffer)
         case wait
-        /// The member's first answer as it stands, without its header.
+        /// The login succeeded. The value is the payload of the server's OK packet.
         case done(ByteBuffer)
         case failed(ErrorAnswer)
     }
@@ -26,7 +26,7 @@ struct MemberLogin: Sendable {
 
     let request: Request
     private(set) var greeting: Greeting?
-    /// What both sides speak once the greeting is there.
+    /// The negotiated capabilities. Empty until the server's greeting has arrived.
     private(set) var capabilities: Capabilities = []
     private var state = State.greeting
     private var method = Method.native
@@ -46,7 +46,7 @@ struct MemberLogin: Sendable {
         }
     }
 
-    private static let unexpected = ErrorAnswer(1043, "08S01", "the member's answer to a login is not understood")
+    private static let unexpected = ErrorAnswer(1043, "08S01", "the database member sent an invalid login response")
 
     private mutating func greeted(_ payload: ByteBuffer) -> Action {
         guard let greeting = Greeting(payload: payload) else { return .failed(Self.unexpected) }
@@ -65,7 +65,7 @@ struct MemberLogin: Sendable {
 
     private mutating func secure(_ greeting: Greeting) -> Action {
         guard greeting.capabilities.contains(.tls) else {
-            return .failed(ErrorAnswer(2026, "HY000", "the member does not offer TLS"))
+            return .failed(ErrorAnswer(2026, "HY000", "the database member does not offer TLS"))
         }
         capabilities.insert(.tls)
         var first = ByteBuffer()
@@ -100,7 +100,7 @@ struct MemberLogin: Sendable {
         _ = fields.skip(1)
         let name = fields.terminated() ?? Method.native.rawValue
         guard let method = Method(rawValue: name), method != .clear || request.wantsTLS else {
-            return .failed(ErrorAnswer(2059, "HY000", "the member wants \(name), by which the router cannot log in"))
+            return .failed(ErrorAnswer(2059, "HY000", "the database member requires the unsupported plugin \(name)"))
         }
         self.method = method
         let asked = fields.remainder()
@@ -108,12 +108,12 @@ struct MemberLogin: Sendable {
         return .send(Self.packet(method.proof(password: request.password, scramble: scramble), next))
     }
 
-    /// The SHA-2 method: 3 says that the proof was enough, 4 asks for the password itself.
+    /// Handles a `caching_sha2_password` status: 3 means that the hash was accepted, and 4 requests the plain password.
     private func more(_ payload: ByteBuffer, _ next: UInt8) -> Action {
         switch payload.getInteger(at: payload.readerIndex + 1, as: UInt8.self) {
         case 3: .wait
         case 4 where request.wantsTLS: .send(Self.packet(Array(request.password.utf8) + [0], next))
-        default: .failed(ErrorAnswer(2061, "HY000", "the member wants the password itself, which needs TLS"))
+        default: .failed(ErrorAnswer(2061, "HY000", "the database member requires the plain password, which needs TLS"))
         }
     }
 

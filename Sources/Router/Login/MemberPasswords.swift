@@ -1,6 +1,7 @@
 import RouterProtocol
 
-/// Remembers which of a user's passwords to try on each member. Members get a new password later than the routers do.
+/// Remembers which of a user's passwords to try on each database member. During a password change, the members get the
+/// new password later than the routers do.
 struct MemberPasswords {
     private struct Account: Hashable {
         var user: String

@@ -1,7 +1,7 @@
 import NIOCore
 import Synchronization
 
-/// Ends a pause early; rung while nobody pauses, it ends the next one.
+/// Wakes a sleeping task early. If no task is waiting when it is signalled, the next wait returns immediately.
 final class Bell: Sendable {
     private struct State {
         var isRung = false

@@ -1,7 +1,7 @@
-/// Decides from the members' status whether one of them has every write that any member has acknowledged. Pure.
+/// Decides from Galera's status counters whether a database member has every write that any member has acknowledged.
 ///
-/// `wsrep_sync_wait` waits for more than that: for every change in the cluster's order, including an `ALTER` that is still running.
-/// No client has been told of such a change, so a read need not see it.
+/// `wsrep_sync_wait` is stricter: it waits for every replicated change, including an `ALTER` that is still running.
+/// Such a change has not been acknowledged to any client, so a read need not see it.
 struct CommitPositions: Sendable {
     /// A member may acknowledge a commit a moment before `wsrep_last_committed` includes it.
     static let settlingTime = Duration.milliseconds(200)
@@ -59,7 +59,7 @@ struct CommitPositions: Sendable {
         samples[member] = sample
     }
 
-    /// The member has every write that was acknowledged before the returned instant. Nil if that cannot be shown.
+    /// Returns a time such that the member has every write acknowledged before it, or nil if that cannot be proven.
     func completeUntil(_ member: Int) -> ContinuousClock.Instant? {
         guard let own = samples[member] else { return nil }
         let cluster = samples.filter { $0.value.view.number == own.view.number }

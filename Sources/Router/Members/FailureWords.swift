@@ -4,21 +4,22 @@ import NIOPosix
 import NIOSSL
 import SystemPackage
 
-/// Why a connection failed, in words that people know and a search finds; never a library's.
+/// Translates SwiftNIO's connection errors into familiar, searchable messages such as "Connection refused".
 enum FailureWords {
     static func of(_ error: any Error) -> String {
         switch error {
         case let error as ErrorAnswer: error.message
         case let error as IOError: Errno(rawValue: error.errnoCode).description
-        case let error as NIOConnectionError: error.connectionErrors.first.map { of($0.error) } ?? "it has no address"
-        case ChannelError.connectTimeout: "no answer to the connection"
+        case let error as NIOConnectionError:
+            error.connectionErrors.first.map { of($0.error) } ?? "no address was found"
+        case ChannelError.connectTimeout: "the connection timed out"
         case is ChannelError: "the connection was closed"
         case is NIOSSLError, is BoringSSLError: "TLS failed" + reason("\(error)")
         default: "the connection failed"
         }
     }
 
-    /// `…:OPENSSL_internal:CERTIFICATE_VERIFY_FAILED at …`
+    /// Extracts the reason from a BoringSSL error such as `…:OPENSSL_internal:CERTIFICATE_VERIFY_FAILED at …`.
     private static func reason(_ words: String) -> String {
         guard let mark = words.firstRange(of: "OPENSSL_internal:") else { return "" }
         let name = words[mark.upperBound...].prefix { $0.isLetter || $0 == "_" }

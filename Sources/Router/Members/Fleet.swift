@@ -2,7 +2,7 @@ import NIOCore
 import RouterProtocol
 import Synchronization
 
-/// The members as all event loops see them. The watchers write it; each loop gets its copy.
+/// The shared state of the database members. Health checks update it, and each event loop receives a snapshot.
 final class Fleet: Sendable {
     private struct State {
         struct TimedReport {
@@ -14,11 +14,11 @@ final class Fleet: Sendable {
         var choice = WriterChoice()
         var reports: [Int: TimedReport] = [:]
         var silent: [Int: Silence] = [:]
-        /// Those that answer, and say themselves that they are not in the majority's part.
+        /// The members that respond but report that they are outside Galera's primary component.
         var outside: [Int: Silence] = [:]
         var standstills: [Int: Standstill] = [:]
         var bells: [Int: Bell] = [:]
-        /// So long silent, a member is given up though no other says that it is out.
+        /// The time after which an unresponsive member counts as lost, even if the cluster has not evicted it.
         var hung: Duration
         var listeners: [Int: @Sendable (FleetView) -> Void] = [:]
         var nextListener = 0
@@ -27,7 +27,7 @@ final class Fleet: Sendable {
     private struct Silence {
         var since: ContinuousClock.Instant
         var why: String
-        /// The others were seen to have gone on without it.
+        /// Whether the router has seen the other members form a cluster without this one.
         var hasDeparted = false
     }
 
@@ -51,7 +51,7 @@ final class Fleet: Sendable {
         return workers.withLock { $0.indices.contains(index) ? $0[index] : nil }
     }
 
-    /// Members and deadlines as the settings have them now.
+    /// Applies the member list and timeouts of new settings.
     func adopt(_ settings: RouterSettings) {
         change { state in
             state.hung = .seconds(settings.deadlines.hung)
@@ -59,26 +59,27 @@ final class Fleet: Sendable {
             let order = state.view.order
             state.reports = state.reports.filter { order.contains($0.key) }
             state.silent = state.silent.filter { order.contains($0.key) }
-            // Whoever watches one that left wakes up and sees it.
+            // Wake the health checks of removed members, so that they exit.
             for (index, bell) in state.bells where !order.contains(index) { bell.ring() }
             let bells = order.map { ($0, state.bells[$0] ?? Bell()) }
             state.bells = Dictionary(bells) { first, _ in first }
         }
     }
 
-    // MARK: What is heard of members
+    // MARK: Health reports
 
-    /// Something was wrong with a member: it is asked at once.
+    /// Triggers an immediate health check of a member after an error on one of its connections.
     func suspect(_ name: String) {
         state.withLock { state in state.view.index(of: name).flatMap { state.bells[$0] } }?.ring()
     }
 
-    /// Another router sees one in trouble. All are asked: the others tell whether they have gone on without it.
+    /// Checks all members now, because another router has seen one fail. The healthy members reveal whether the cluster
+    /// has evicted it.
     func lookAround() {
         for bell in state.withLock({ Array($0.bells.values) }) { bell.ring() }
     }
 
-    /// Asks the members that answer for a new report.
+    /// Requests a new status report from every member that is responding.
     func refreshReports() {
         let bells = state.withLock { state in state.reports.keys.compactMap { state.bells[$0] } }
         for bell in bells { bell.ring() }
@@ -92,7 +93,7 @@ final class Fleet: Sendable {
 
     func note(_ index: Int, isLagging: Bool) { change { $0.view.set(isLagging: isLagging, of: index) } }
 
-    /// Rung when a member is to be asked now; nil once it is no member any more.
+    /// Returns the signal that triggers a member's health check, or nil if the member was removed from the settings.
     func bell(of index: Int) -> Bell? { state.withLock { $0.bells[index] } }
 
     func hear(_ assignment: WriterAssignment) {
@@ -117,7 +118,7 @@ final class Fleet: Sendable {
         waitingReads.note(report, of: index, asked: asked)
     }
 
-    /// The member did not answer, or cannot be reached.
+    /// Records that a member is unreachable or did not respond to its health check.
     func note(_ index: Int, silent why: String) {
         change { state in
             guard state.view.order.contains(index) else { return }
@@ -128,13 +129,14 @@ final class Fleet: Sendable {
         }
     }
 
-    /// Those that answer may have just gone on without one that is silent: nobody waits for its own next look.
+    /// Decides whether each unresponsive member is lost. This runs after every report from any member, so an eviction
+    /// is noticed without waiting for the failed member's next health check.
     private static func judge(_ state: inout State) {
         let isOut = MemberReport.areAll(state.reports.values.map(\.report))
         for (index, silence) in state.silent {
             let isLost = isOut || silence.since.duration(to: .now) > state.hung
             let words = silence.why
-            state.view.set(isLost ? .lost("is lost (\(words))") : .unusable("does not answer (\(words))"), of: index)
+            state.view.set(isLost ? .lost("is lost (\(words))") : .unusable("does not respond (\(words))"), of: index)
         }
         guard isOut else { return }
         for index in state.silent.keys where depart(index, state.silent[index], &state) {
@@ -145,7 +147,8 @@ final class Fleet: Sendable {
         }
     }
 
-    /// Notes that the others have gone on without one; what they told before that one fell silent may be of an earlier absence.
+    /// Records that the cluster has evicted a member. Only reports requested after the member failed count as evidence,
+    /// because older ones may describe an earlier outage.
     private static func depart(_ index: Int, _ silence: Silence?, _ state: inout State) -> Bool {
         guard let silence, !silence.hasDeparted,
             state.reports.allSatisfy({ $0.key == index || $0.value.asked > silence.since })
@@ -154,9 +157,9 @@ final class Fleet: Sendable {
         return true
     }
 
-    // MARK: Who wants to know
+    // MARK: Subscriptions
 
-    /// - Parameter hear: called with the view now and with each that follows, in their order; it must not take long.
+    /// - Parameter hear: called with the current state and then with each change, in order. It must return quickly.
     func listen(_ hear: @escaping @Sendable (FleetView) -> Void) -> Int {
         state.withLock { state in
             state.nextListener += 1
@@ -184,7 +187,7 @@ final class Fleet: Sendable {
             state.view.writer = choice.flatMap { state.view.index(of: $0) }
             let view = state.view
             guard view != before else { return }
-            // Within the lock, so that a newer view is never overtaken by an older one.
+            // Publish while holding the lock, so that snapshots are delivered in order.
             for worker in workers.withLock({ $0 }) { worker.eventLoop.execute { worker.value.see(view) } }
             for hear in state.listeners.values { hear(view) }
         }

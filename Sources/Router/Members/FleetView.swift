@@ -1,17 +1,17 @@
 import RouterProtocol
 
-/// What a router knows of all members at one moment; each event loop has its copy.
+/// A snapshot of the state of all database members. Each event loop has its own copy.
 struct FleetView: Sendable, Equatable {
     struct Member: Sendable, Equatable {
         var name: String
         var address: String
         var port: Int
         var condition = MemberCondition.unknown
-        /// How often the others were seen to have gone on without it.
+        /// The number of times that the router has seen the cluster evict this member.
         var departures = 0
-        /// The others wait for it, and it writes nothing.
+        /// Whether this member blocks the cluster's writes through flow control while it commits nothing itself.
         var holdsUp = false
-        /// `wsrep_sync_wait` takes long on it, because it is behind the others or busy with a schema change.
+        /// Whether `wsrep_sync_wait` is slow on this member, because it is behind or busy with a schema change.
         var isLagging = false
 
         func isAt(_ place: RouterSettings.Member) -> Bool {
@@ -19,23 +19,23 @@ struct FleetView: Sendable, Equatable {
         }
     }
 
-    /// All there have been since the router started: connections and counts know a member by its place here.
+    /// All members since the router started, including removed ones. Connections and counters refer to them by index.
     private(set) var members: [Member] = []
-    /// Those there are now, in the order in which they become writer when nobody says which.
+    /// The indices of the current members, in the order in which they become the writer if none is assigned.
     private(set) var order: [Int] = []
-    /// Where writes go.
+    /// The index of the member that receives writes.
     var writer: Int?
-    /// The last that was told of the writer.
+    /// The latest writer assignment that the router has received.
     var assignment: WriterAssignment?
-    /// The member of this host.
+    /// The index of the member that runs on this host.
     private(set) var local: Int?
 
-    /// What applications are told the server is.
+    /// The server version that the router reports to clients.
     var version = "5.5.5-10.11.0-MariaDB"
 
     init(_ members: [RouterSettings.Member] = [], host: String = "") { adopt(members, host: host) }
 
-    /// Takes over another list of members. One with another address is another member.
+    /// Replaces the list of current members. A member whose address has changed counts as a new member.
     mutating func adopt(_ wanted: [RouterSettings.Member], host: String) {
         let before = order
         order = wanted.map { member in
@@ -62,7 +62,7 @@ struct FleetView: Sendable, Equatable {
     func isWritable(_ index: Int) -> Bool { members.indices.contains(index) && members[index].condition.takesWrites }
     func isReadable(_ index: Int) -> Bool { members.indices.contains(index) && members[index].condition.takesReads }
 
-    /// Where a session's reads go; nil when that is the writer.
+    /// Returns the member that serves a session's reads, or nil if they go to the writer.
     func reader(_ policy: RouterSettings.Policy, seed: Int) -> Int? {
         if policy == .any {
             let others = order.filter { $0 != writer && isReadable($0) }
@@ -72,29 +72,29 @@ struct FleetView: Sendable, Equatable {
         return local
     }
 
-    /// Where a session has its main connection.
+    /// Returns the member for a session's main connection, which carries its writes and transactions.
     func main(_ policy: RouterSettings.Policy) -> Int? {
         guard policy == .local else { return writer }
         if let local, isWritable(local) { return local }
         return writer
     }
 
-    /// For an error that says why nothing can be done.
+    /// The condition of every member, for the error message when no member is available.
     var states: String {
         order.map { "\(members[$0].name) \(members[$0].condition.words)" }.joined(separator: ", ")
     }
 }
 
-/// What may be asked of a member.
+/// The health of a database member, which determines whether it receives reads and writes.
 enum MemberCondition: Sendable, Equatable {
     case unknown
     case usable
-    /// It is desynced or a donor: reads only, behind a wait.
+    /// The member is read-only, desynced or a state transfer donor. It serves only reads, once it has caught up.
     case readable(String)
     case unusable(String)
-    /// Silent, and the others have gone on without it: nothing it was asked will be answered.
+    /// The member is unresponsive and has been evicted or has timed out. Pending requests will get no response.
     case lost(String)
-    /// It left the settings.
+    /// The member was removed from the router's settings.
     case removed
 
     var takesWrites: Bool { self == .usable }
@@ -108,9 +108,9 @@ enum MemberCondition: Sendable, Equatable {
 
     var words: String {
         switch self {
-        case .unknown: "was not asked yet"
+        case .unknown: "has not been checked yet"
         case .usable: "is usable"
-        case .removed: "is no member any more"
+        case .removed: "is no longer a member"
         case .readable(let why), .unusable(let why), .lost(let why): why
         }
     }

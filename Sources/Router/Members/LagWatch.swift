@@ -7,10 +7,10 @@ import RouterProtocol
 struct LagWatch: Sendable {
     let watch: MemberWatch
 
-    /// Longer than the members' `repl.causal_read_timeout`.
+    /// The query timeout, which must be longer than Galera's `repl.causal_read_timeout`.
     private static let answerTimeout = Duration.seconds(5)
-    /// Each measurement is a message to all members, so an idle cluster is measured only in one of this many rounds.
-    /// That is still often enough to know of a lag before a read times out.
+    /// An idle cluster is measured only once in this many rounds, because each measurement sends a message to all
+    /// members. That is still often enough to detect lag before a read times out.
     private static let idleRounds = 7
 
     func run() async {
@@ -39,13 +39,14 @@ struct LagWatch: Sendable {
         } catch let error as ErrorAnswer where error.isWaitTimeout {
             note(isLagging: true)
         } catch {
-            // `MemberWatch` reports a member that does not answer. Reads are correct whether or not it counts as lagging.
+            // `MemberWatch` reports unresponsive members. Reads stay correct whether or not this one counts as lagging.
             connection?.close()
             connection = nil
         }
     }
 
-    /// The member lags as soon as the threshold has passed, and until it answers within it.
+    /// Runs the probe query. The member counts as lagging from the moment that a query exceeds `threshold` until a
+    /// later query finishes within it.
     private func ask(_ connection: QueryConnection, threshold: Duration) async throws {
         let start = ContinuousClock.now
         try await withThrowingTaskGroup(of: Void.self) { tasks in

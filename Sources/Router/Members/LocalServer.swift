@@ -1,9 +1,9 @@
 import NIOCore
 import NIOPosix
 
-/// The MariaDB of this host, asked by its root on its Unix socket.
+/// Queries this host's MariaDB server as root, over its Unix socket.
 package enum LocalServer {
-    /// The rows of all statements, each of a name and a value.
+    /// Runs statements that return name and value columns, and merges their rows into one dictionary.
     package static func values(of statements: [String], socket: String) async throws -> [String: String] {
         let connection = try await connect(to: socket, within: .seconds(3))
         defer { connection.quit() }
@@ -24,7 +24,7 @@ package enum LocalServer {
         return try await connection.ask(statement, within: deadline)
     }
 
-    /// A statement as it may be shown, with `?` in the place of each value.
+    /// Replaces each literal in a statement with `?`, so that it can be displayed without revealing data.
     package static func withoutValues(_ statement: String) -> String { Digest.of(ByteBuffer(string: statement)) }
 
     private static func connect(to socket: String, within deadline: Duration) async throws -> QueryConnection {

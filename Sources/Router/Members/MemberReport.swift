@@ -1,8 +1,8 @@
-/// What one member said of itself, and what follows for its use. Pure.
+/// The status and configuration variables of one database member, from which the router derives its health.
 struct MemberReport: Sendable, Equatable {
     var values: [String: String]
 
-    /// The part of ``question`` that changes with each write. It costs the member much less than the rest.
+    /// The query for the status variables, which change with each write. It is much cheaper than the full health check.
     static let statusQuestion = """
         SELECT LOWER(VARIABLE_NAME),VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME IN \
         ('WSREP_READY','WSREP_CLUSTER_STATUS','WSREP_LOCAL_STATE','WSREP_CLUSTER_STATE_UUID','WSREP_CLUSTER_CONF_ID',\
@@ -25,14 +25,14 @@ struct MemberReport: Sendable, Equatable {
         }
     }
 
-    /// A MariaDB that is in no cluster has no such status, or says that it is off.
+    /// Whether Galera is enabled. On a standalone MariaDB server, `wsrep_on` is missing or `OFF`.
     var isClustered: Bool { values["wsrep_on"] == "ON" }
 
     var condition: MemberCondition {
-        guard !values.isEmpty else { return .unusable("said nothing of itself") }
+        guard !values.isEmpty else { return .unusable("reported no status") }
         let readOnly = values["read_only"].map { $0 != "0" && $0 != "OFF" } ?? false
         guard isClustered else { return readOnly ? .readable("is read-only") : .usable }
-        guard values["wsrep_cluster_status"] == "Primary" else { return .unusable("is not in the majority's part") }
+        guard values["wsrep_cluster_status"] == "Primary" else { return .unusable("is not in the primary component") }
         guard values["wsrep_ready"] == "ON" else { return .unusable("is not ready (\(state))") }
         guard values["wsrep_reject_queries"] ?? "NONE" == "NONE" else { return .unusable("rejects queries") }
         switch values["wsrep_local_state"] {
@@ -47,7 +47,7 @@ struct MemberReport: Sendable, Equatable {
 
     private var state: String { values["wsrep_local_state_comment"] ?? "in an unknown state" }
 
-    /// Its queue of changes is full, so that nobody may write until it has dealt with some.
+    /// Whether the member's replication queue is full, so that flow control pauses writes in the whole cluster.
     var makesOthersWait: Bool { ["true", "ON", "1"].contains(values["wsrep_flow_control_requested"]) }
 
     struct ClusterView {
@@ -55,7 +55,7 @@ struct MemberReport: Sendable, Equatable {
         var size: Int
     }
 
-    /// The view of the cluster it is in; nil when it is in none, or in no majority's.
+    /// The Galera view that the member belongs to, or nil if it is standalone or outside the primary component.
     var view: ClusterView? {
         guard isClustered, values["wsrep_cluster_status"] == "Primary",
             let number = values["wsrep_cluster_conf_id"].flatMap({ Int($0) }),
@@ -64,8 +64,8 @@ struct MemberReport: Sendable, Equatable {
         return ClusterView(number: number, size: size)
     }
 
-    /// Whether those that answer are the whole cluster, so that a member that is silent is out of it: what it was asked will
-    /// not be committed. An arbitrator is a member that never answers here; with one this is never so.
+    /// Whether the reporting members make up the whole cluster. If so, any unresponsive member has been evicted and
+    /// cannot commit its pending writes. This is never true with a Galera arbitrator, which sends no report.
     static func areAll(_ reports: some Sequence<MemberReport>) -> Bool {
         let views = reports.compactMap(\.view)
         guard let newest = views.max(by: { $0.number < $1.number }) else { return false }

@@ -4,7 +4,7 @@ import NIOSSL
 import RouterProtocol
 import ServiceLifecycle
 
-/// Watches the members there are, and those that come while the router runs.
+/// Runs health checks and lag checks for every database member, including members added while the router runs.
 struct MembersWatch: Service {
     let fleet: Fleet
     let config: CurrentSettings
@@ -39,7 +39,7 @@ struct MembersWatch: Service {
     }
 }
 
-/// Asks one member several times a second, over a connection that is kept, how it is, for as long as it is a member.
+/// Checks one database member's health several times a second over a persistent connection, until it is removed.
 struct MemberWatch: Sendable {
     let index: Int
     let member: RouterSettings.Member
@@ -63,11 +63,14 @@ struct MemberWatch: Sendable {
         while !Task.isCancelled, let bell = fleet.bell(of: index) {
             let now = await look(&connection, &full)
             if now != last {
-                logger.info("member", metadata: ["name": "\(member.name)", "condition": "\(now.words)"])
+                logger.info(
+                    "member condition changed",
+                    metadata: ["name": "\(member.name)", "condition": "\(now.words)"]
+                )
             }
             last = now
             if !fleet.waitingReads.isEmpty { try? await Task.sleep(for: Self.shortestPause) }
-            // Until it is time again, or somebody had trouble with the member.
+            // Sleep until the next check is due, or until a connection error triggers one early.
             await bell.wait(upTo: .seconds(config.rules.settings.watch.every), on: group.next())
         }
         connection?.close()
@@ -90,7 +93,7 @@ struct MemberWatch: Sendable {
         return fleet.view.members[index].condition
     }
 
-    /// While reads wait for reports, the member's variables are read no more often than usual.
+    /// Queries the member's state. The extra checks that waiting reads trigger fetch only the cheap status variables.
     private func report(from connection: QueryConnection, within deadline: Duration, _ full: inout FullReport?)
         async throws -> MemberReport
     {

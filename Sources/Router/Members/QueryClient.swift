@@ -3,7 +3,7 @@ import NIOPosix
 import NIOSSL
 import RouterProtocol
 
-/// A connection of the router's own to one member, for a few small questions; not for the sessions' statements.
+/// A minimal MySQL client for the router's own queries, such as health checks. Client sessions do not use it.
 final class QueryClient: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
@@ -107,7 +107,7 @@ final class QueryClient: ChannelInboundHandler {
         promise?.completeWith(result)
     }
 
-    /// Asks; one question at a time.
+    /// Sends a query. The promise fails if another query is still running.
     func ask(_ text: String, on channel: any Channel, promise: EventLoopPromise<Rows>) {
         guard waiting == nil, channel.isActive else {
             return promise.fail(ErrorAnswer(2014, "HY000", "the connection is busy or closed"))
@@ -120,7 +120,7 @@ final class QueryClient: ChannelInboundHandler {
     }
 }
 
-/// The same for tasks.
+/// An async/await interface to a ``QueryClient`` connection.
 struct QueryConnection: Sendable {
     private let channel: any Channel
     private let client: NIOLoopBound<QueryClient>
@@ -159,7 +159,7 @@ struct QueryConnection: Sendable {
             let ready = loop.makePromise(of: QueryClient.Rows.self)
             let client = NIOLoopBound(QueryClient(request, tls: tls, ready: ready), eventLoop: loop)
             let late = loop.scheduleTask(in: patience) {
-                ready.fail(ErrorAnswer(2013, "08S01", "no login within the deadline"))
+                ready.fail(ErrorAnswer(2013, "08S01", "the login timed out"))
             }
             let bootstrap = ClientBootstrap(group: loop)
                 .connectTimeout(patience)
@@ -188,7 +188,7 @@ struct QueryConnection: Sendable {
         return try await loop.flatSubmit { [channel, client] in
             let promise = loop.makePromise(of: QueryClient.Rows.self)
             let late = loop.scheduleTask(in: .nanoseconds(deadline.nanoseconds)) {
-                promise.fail(ErrorAnswer(2013, "08S01", "no answer within the deadline"))
+                promise.fail(ErrorAnswer(2013, "08S01", "the query timed out"))
             }
             promise.futureResult.whenComplete { _ in late.cancel() }
             client.value.ask(text, on: channel, promise: promise)
@@ -196,12 +196,12 @@ struct QueryConnection: Sendable {
         }.get()
     }
 
-    /// What the member says it is.
+    /// Returns the server version from the handshake.
     func version() async throws -> String? {
         try await channel.eventLoop.submit { [client] in client.value.greeting?.version }.get()
     }
 
-    /// Says goodbye first: the server logs each connection that just ends.
+    /// Sends `COM_QUIT` before closing, because the server otherwise logs an aborted connection.
     func quit() { channel.writeAndFlush(Command.text(.quit, "")).whenComplete { _ in close() } }
 
     func close() { channel.close(promise: nil) }

@@ -1,15 +1,15 @@
 import RouterProtocol
 import Synchronization
 
-/// The sessions of all event loops: their numbers, and how many each user has.
+/// Assigns session IDs and enforces connection limits across all event loops.
 final class SessionRegistry: Sendable {
     private struct State {
-        /// The number of the worker of each.
+        /// The index of the worker that runs each session, by session ID.
         var sessions: [UInt32: Int] = [:]
         var users: [String: Int] = [:]
-        /// Those who have not logged in, by where they come from.
+        /// The number of connections that have not authenticated yet, by client address.
         var strangers: [String: Int] = [:]
-        /// Those who wait for a greeting, likewise.
+        /// The number of connections that are queued for the handshake, by client address.
         var waiting: [String: Int] = [:]
         var next: UInt32 = 0
     }
@@ -20,7 +20,7 @@ final class SessionRegistry: Sendable {
 
     func worker(of session: UInt32) -> Int? { state.withLock { $0.sessions[session] } }
 
-    /// Numbers are the router's own, far from those members give.
+    /// Registers a session and returns its ID. IDs start at 2^30, far above the connection IDs that MariaDB assigns.
     func arrived(worker: Int) -> UInt32 {
         state.withLock { state in
             repeat {
@@ -32,20 +32,21 @@ final class SessionRegistry: Sendable {
         }
     }
 
-    /// Whether one more from there may stand at the listener: nobody alone can keep all others out.
+    /// Reserves a login slot for a client address, or returns false if it has `most` already. The limit keeps one
+    /// address from locking out all others.
     func knocks(_ client: String, most: Int) -> Bool {
         state.withLock { Self.raise(&$0.strangers, client, most: most) }
     }
 
-    /// One of them has logged in, or gone.
+    /// Releases a login slot after the client has authenticated or disconnected.
     func knows(_ client: String) { state.withLock { Self.lower(&$0.strangers, client) } }
 
-    /// Whether one more from there may wait for a greeting.
+    /// Reserves a place in the handshake queue for a client address, or returns false if it has `most` already.
     func waits(_ client: String, most: Int) -> Bool {
         state.withLock { Self.raise(&$0.waiting, client, most: most) }
     }
 
-    /// One of them was greeted, or is gone.
+    /// Releases a place in the handshake queue after the handshake has begun or the client has disconnected.
     func waited(_ client: String) { state.withLock { Self.lower(&$0.waiting, client) } }
 
     private static func raise(_ counts: inout [String: Int], _ name: String, most: Int) -> Bool {
@@ -64,10 +65,10 @@ final class SessionRegistry: Sendable {
         if let user { leave(user) }
     }
 
-    /// A session goes on as another user.
+    /// Decrements a user's session count when a session ends or switches to another user.
     func leave(_ user: String) { state.withLock { Self.lower(&$0.users, user) } }
 
-    /// Whether one more session of the user may begin; it counts when it may.
+    /// Counts a new session for the user, or returns false if the user's connection limit is reached.
     func admit(_ user: RouterSettings.User) -> Bool {
         state.withLock { Self.raise(&$0.users, user.name, most: user.connections == 0 ? .max : user.connections) }
     }

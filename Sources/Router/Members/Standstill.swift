@@ -1,4 +1,4 @@
-/// Whether a member holds up the writes of all: it makes the others wait, and writes nothing itself. Pure.
+/// Detects a database member that blocks all writes through Galera's flow control while it commits nothing itself.
 ///
 /// A large transaction looks the same from here, so the member's agent checks for progress before it acts.
 struct Standstill: Sendable {

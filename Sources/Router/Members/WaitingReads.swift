@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Reads that wait until ``CommitPositions`` shows that a lagging member has all acknowledged writes. All event loops share it.
+/// The reads of all event loops that wait until a lagging database member has every acknowledged write.
 final class WaitingReads: Sendable {
     private struct Read {
         var since: ContinuousClock.Instant
@@ -12,7 +12,7 @@ final class WaitingReads: Sendable {
         var byMember: [Int: [Read]] = [:]
     }
 
-    /// Older entries are dropped. A read that still waits has been added again by then.
+    /// The age at which an entry is dropped. A read that is still waiting has registered again by then.
     private static let lifetime = Duration.seconds(10)
 
     private let state = Mutex(State())

@@ -1,14 +1,15 @@
 import RouterProtocol
 
-/// Which member takes the writes: who is told so, else who was it, else the first that can. Pure.
+/// Chooses the database member that receives writes. It keeps the assigned or current writer while that is usable, and
+/// otherwise takes the next usable member.
 ///
-/// All routers see the same members in the same order, so they choose alike without asking each other. The leader's
-/// assignment, with a number that only grows, settles what they might see differently.
+/// All routers list the members in the same order, so they agree without coordination. If their health checks differ,
+/// the leader agent's assignment decides. Each assignment has a higher epoch than the previous one.
 struct WriterChoice: Sendable, Equatable {
     private(set) var assignment: WriterAssignment?
     private(set) var current: String?
 
-    /// Whether it was news.
+    /// Applies a writer assignment. Returns false and ignores it if its epoch is not higher than the current one.
     mutating func hear(_ new: WriterAssignment) -> Bool {
         guard new.epoch > assignment?.epoch ?? 0 else { return false }
         assignment = new
@@ -21,14 +22,14 @@ struct WriterChoice: Sendable, Equatable {
         var isUsable: Bool?
     }
 
-    /// - Parameter members: in their order, with whether each can take writes; nil: it was not asked yet.
+    /// - Parameter members: the candidates in order of preference. `isUsable` is nil before the first health check.
     mutating func choose(_ members: [Candidate]) -> String? {
-        // At the start the first is waited for, so that all routers begin with the same.
+        // At startup, wait for the first candidate's health check, so that all routers start with the same writer.
         if current == nil, let first = members.first(where: { $0.isUsable != false }), first.isUsable == nil {
             return nil
         }
         if let current, let member = members.first(where: { $0.name == current }), member.isUsable != false {
-            // One that was not asked yet is waited for: it may well be the one.
+            // If the current writer has not been checked yet, wait for the result instead of failing over.
             return member.isUsable == true ? current : nil
         }
         let start = members.firstIndex { $0.name == current }.map { $0 + 1 } ?? 0

@@ -2,7 +2,7 @@ import FoundationEssentials
 import NIOCore
 import RouterProtocol
 
-/// What the router says of itself on its control socket.
+/// The HTTP endpoints of the router's control socket: metrics, members, sessions and the writer.
 struct ControlAnswers: Sendable {
     let workers: RouterWorkers
     let fleet: Fleet
@@ -27,9 +27,9 @@ struct ControlAnswers: Sendable {
         var user: String
         var client: String
         var schema: String?
-        /// Where its statement runs, or its main connection is.
+        /// The database member that runs the current statement, or else the member of the session's main connection.
         var member: String?
-        /// The statement under way, values left out.
+        /// The running statement, with its literals replaced by `?`.
         var statement: String?
         var milliseconds: Int?
         var isInTransaction: Bool
@@ -46,7 +46,7 @@ struct ControlAnswers: Sendable {
         case ("POST", "/v1/look"):
             fleet.lookAround()
             return Answer(status: 204, type: "text/plain", body: "")
-        default: return Answer(status: 404, type: "text/plain", body: "there is no \(method) \(path)\n")
+        default: return Answer(status: 404, type: "text/plain", body: "unknown endpoint: \(method) \(path)\n")
         }
     }
 
@@ -88,7 +88,7 @@ struct ControlAnswers: Sendable {
             return Answer(
                 status: 400,
                 type: "text/plain",
-                body: "a writer is told as {\"writer\":NAME,\"epoch\":NUMBER}\n"
+                body: "the request body must be {\"writer\":NAME,\"epoch\":NUMBER}\n"
             )
         }
         guard fleet.view.index(of: assignment.writer) != nil else {
@@ -107,7 +107,7 @@ struct ControlAnswers: Sendable {
 }
 
 extension Session {
-    /// What lists show of it.
+    /// The summary of this session for `GET /v1/sessions` and the slow query log.
     var line: ControlAnswers.SessionLine {
         let text = job?.request.getSlice(
             at: (job?.request.readerIndex ?? 0) + 5,

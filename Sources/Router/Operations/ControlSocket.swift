@@ -6,7 +6,7 @@ import NIOPosix
 import RouterProtocol
 import ServiceLifecycle
 
-/// HTTP on a Unix socket, for the agent, `trivet db` and whoever collects metrics.
+/// Serves the router's HTTP API on a Unix socket, for the agent, `trivet db` and metrics collection.
 struct ControlSocket: Service {
     let path: String
     let answers: ControlAnswers
@@ -25,21 +25,21 @@ struct ControlSocket: Service {
                 }
             }
             .bind(unixDomainSocketPath: path, cleanupExistingSocketFile: true).get()
-        // Root, and the group of the router.
+        // Restrict access to root and the router's own user and group.
         _ = unsafe chmod(path, 0o660)
         try? await gracefulShutdown()
         try? await channel.close()
     }
 }
 
-/// One request after the other.
+/// Handles the HTTP requests of one control socket connection, one at a time.
 private final class ControlHandler: ChannelInboundHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
 
     private let answers: ControlAnswers
     private let fleet: Fleet
-    /// What was said last to somebody who follows.
+    /// The last report that was streamed to this client, kept to suppress duplicates.
     private var told: RouterReport?
     private var head: HTTPRequestHead?
     private var body: [UInt8] = []
@@ -61,7 +61,7 @@ private final class ControlHandler: ChannelInboundHandler {
         }
     }
 
-    /// A line now, and one whenever what it says has changed, for as long as the client stays.
+    /// Streams the router's report as JSON lines, once now and again on every change, until the client disconnects.
     private func follow(_ context: ChannelHandlerContext) {
         let headers = HTTPHeaders([("Content-Type", "application/x-ndjson")])
         context.write(

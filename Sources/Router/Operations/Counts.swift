@@ -1,32 +1,32 @@
-/// What one event loop counted; the metrics add the loops up.
+/// The counters of one event loop. The metrics endpoint sums them over all loops.
 struct Counts: Sendable, Equatable {
-    /// Sessions begun.
+    /// The number of sessions started.
     var sessions = 0
-    /// Logins refused.
+    /// The number of logins refused.
     var refused = 0
-    /// Statements by member, and how long they took.
+    /// The durations of statements, by member index.
     var statements = Tally(Histogram())
-    /// Of these, reads that a reader answered.
+    /// The number of reads sent over a session's separate read connection, by member index.
     var reads = Tally(0)
-    /// Reads that the writer answered because the reader did not have the earlier writes yet.
+    /// The number of reads sent to the writer because the read replica did not have the earlier writes yet.
     var ahead = 0
-    /// Times that a member was asked whether it has all that was written.
+    /// The number of queries that checked whether a member has applied all writes.
     var probes = 0
-    /// Reads that might have gone anywhere but went to the writer, by their ``Route/Reason``.
+    /// The number of plain reads that had to go to the writer, by ``Route/Reason``.
     var kept = Tally(0)
-    /// Sessions that went on at another member.
+    /// The number of times that a session moved to another database member.
     var moves = 0
-    /// Connections that an idle session lent to another.
+    /// The number of backend connections that were taken from an idle session for another session.
     var lent = 0
-    /// Statements run again elsewhere.
+    /// The number of statements that the router retried.
     var retries = 0
-    /// Transactions told to be rolled back because their member was lost.
+    /// The number of transactions reported to clients as rolled back because their database member failed.
     var rolledBack = 0
-    /// Statements of which nobody knows whether they took effect.
+    /// The number of statements whose outcome is unknown because their database member failed.
     var inDoubt = 0
-    /// Of writes of a lost member that could be told: what became of them.
+    /// The number of in-doubt writes whose outcome the router determined afterwards, by outcome.
     var told: [String: Int] = [:]
-    /// Sessions that ended with what they held, by what that was.
+    /// The number of sessions closed because they lost state such as temporary tables, by kind of state.
     var ended: [String: Int] = [:]
     var slow = 0
 
@@ -49,7 +49,7 @@ struct Counts: Sendable, Equatable {
     }
 }
 
-/// Values by small numbers, for what each statement counts: a dictionary would hash the number each time.
+/// An array that grows on access, for per-statement counters with small integer keys. It avoids the cost of hashing.
 struct Tally<Value: Sendable & Equatable>: Sendable, Equatable {
     private let zero: Value
     private var values: [Value] = []

@@ -1,4 +1,4 @@
-/// How long statements took, in buckets as Prometheus counts them.
+/// A histogram of statement durations, for export to Prometheus.
 struct Histogram: Sendable, Equatable {
     /// Upper bounds in microseconds.
     static let bounds: [Int64] = [

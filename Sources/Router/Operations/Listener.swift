@@ -7,7 +7,7 @@ import RouterProtocol
 import ServiceLifecycle
 import Systemd
 
-/// Where clients come in.
+/// Accepts client connections on the router's TCP and Unix sockets, and drains the sessions at shutdown.
 struct Listener: Service {
     let settings: RouterSettings
     let workers: RouterWorkers
@@ -27,7 +27,7 @@ struct Listener: Service {
         logger.info("listening", metadata: ["places": "\(places.joined(separator: ", "))"])
         ServiceManager.tell("READY=1", environment: environment)
         try? await gracefulShutdown()
-        // The unit allows less than `drain` may take.
+        // Draining can take longer than the systemd unit's stop timeout, so extend the timeout.
         ServiceManager.tell("STOPPING=1\nEXTEND_TIMEOUT_USEC=30000000", environment: environment)
         for channel in channels { try? await channel.close() }
         await drain()
@@ -40,13 +40,13 @@ struct Listener: Service {
         case .socket(let path):
             let channel = try await bootstrap(isLocal: true)
                 .bind(unixDomainSocketPath: path, cleanupExistingSocketFile: true).get()
-            // Who may enter is decided by the password.
+            // Any local user may connect, because the database password controls access.
             _ = unsafe chmod(path, 0o777)
             return channel
         }
     }
 
-    /// A socket that systemd opened.
+    /// Accepts connections on a socket inherited through systemd's socket activation.
     private func listen(_ descriptor: Int32) async throws -> any Channel {
         try await bootstrap(isLocal: ServiceManager.isLocal(descriptor)).withBoundSocket(descriptor).get()
     }
@@ -97,7 +97,7 @@ struct Listener: Service {
         )
     }
 
-    /// Lets each session come to the end of what it does.
+    /// Waits up to 20 seconds for the sessions to finish their statements and transactions.
     private func drain() async {
         for worker in workers.all { worker.eventLoop.execute { worker.value.drain() } }
         let end = ContinuousClock.now + .seconds(20)

@@ -1,7 +1,7 @@
 import Escaping
 import RouterProtocol
 
-/// The router's numbers in Prometheus' text format. Pure.
+/// Renders the router's metrics in the Prometheus text format.
 struct MetricsPage {
     private(set) var text = ""
     private var name = ""
@@ -11,47 +11,55 @@ struct MetricsPage {
         statements(counts, view)
         family("trivet_router_sessions", "gauge", "Sessions that are open.")
         sample([], sessions)
-        counter("sessions_total", "Sessions begun.", counts.sessions)
+        counter("sessions_total", "Sessions started.", counts.sessions)
         counter("refused_total", "Logins refused.", counts.refused)
         counter(
             "reads_ahead_total",
-            "Reads the writer answered because the reader lagged behind.",
+            "Reads sent to the writer because the member that serves reads was lagging.",
             counts.ahead
         )
-        counter("sync_checks_total", "Times a member was asked whether it has all that was written.", counts.probes)
-        counter("moves_total", "Sessions that went on at another member.", counts.moves)
-        counter("lent_total", "Connections that an idle session lent to another.", counts.lent)
-        counter("retries_total", "Statements run again elsewhere.", counts.retries)
-        counter("rolled_back_total", "Transactions lost with their member.", counts.rolledBack)
-        counter("in_doubt_total", "Statements of which nobody knows whether they took effect.", counts.inDoubt)
-        counter("slow_total", "Statements in the slow log.", counts.slow)
+        counter("sync_checks_total", "Checks of whether a database member has applied all writes.", counts.probes)
+        counter("moves_total", "Sessions that moved to another database member.", counts.moves)
+        counter("lent_total", "Backend connections taken from an idle session for another session.", counts.lent)
+        counter("retries_total", "Statements that the router retried.", counts.retries)
+        counter(
+            "rolled_back_total",
+            "Transactions rolled back because their database member failed.",
+            counts.rolledBack
+        )
+        counter(
+            "in_doubt_total",
+            "Statements with an unknown outcome because their database member failed.",
+            counts.inDoubt
+        )
+        counter("slow_total", "Statements logged as slow.", counts.slow)
         family(
             "trivet_router_told_total",
             "counter",
-            "Writes that a lost member ran and others told of, by what they told."
+            "In-doubt writes whose outcome the router determined afterwards, by outcome."
         )
         for (outcome, count) in counts.told.sorted(by: { $0.key < $1.key }) { sample([("outcome", outcome)], count) }
-        family("trivet_router_kept_reads_total", "counter", "Reads that went to the writer, by why.")
+        family("trivet_router_kept_reads_total", "counter", "Reads that went to the writer, by reason.")
         for reason in Route.Reason.allCases where counts.kept[reason.rawValue] > 0 {
             sample([("reason", reason.words)], counts.kept[reason.rawValue])
         }
-        family("trivet_router_ended_total", "counter", "Sessions that ended because what they held was lost.")
+        family("trivet_router_ended_total", "counter", "Sessions closed because their state was lost with a member.")
         for (held, count) in counts.ended.sorted(by: { $0.key < $1.key }) { sample([("held", held)], count) }
     }
 
     private mutating func members(_ view: FleetView) {
-        family("trivet_router_member_usable", "gauge", "2 while the member takes writes, 1 while reads only.")
+        family("trivet_router_member_usable", "gauge", "2 if the member accepts writes, 1 if only reads, otherwise 0.")
         for (index, member) in present(view) {
             sample([("member", member.name)], view.isWritable(index) ? 2 : view.isReadable(index) ? 1 : 0)
         }
-        family("trivet_router_writer", "gauge", "1 for the member that writes go to.")
+        family("trivet_router_writer", "gauge", "1 for the database member that receives writes, otherwise 0.")
         for (index, member) in present(view) {
             sample([("member", member.name)], index == view.writer ? 1 : 0)
         }
         family(
             "trivet_router_writer_epoch",
             "gauge",
-            "The epoch of the last assignment of the writer; 0 before the first."
+            "The epoch of the latest writer assignment, or 0 if there has been none."
         )
         sample([], Int(clamping: view.assignment?.epoch ?? 0))
     }
@@ -59,9 +67,9 @@ struct MetricsPage {
     private func present(_ view: FleetView) -> [(Int, FleetView.Member)] { view.order.map { ($0, view.members[$0]) } }
 
     private mutating func statements(_ counts: Counts, _ view: FleetView) {
-        family("trivet_router_reads_total", "counter", "Reads that a reader answered.")
+        family("trivet_router_reads_total", "counter", "Reads sent over a session's separate read connection.")
         for (index, member) in present(view) { sample([("member", member.name)], counts.reads[index]) }
-        family("trivet_router_statement_seconds", "histogram", "How long statements took, the router's part included.")
+        family("trivet_router_statement_seconds", "histogram", "Duration of statements, including time in the router.")
         for (index, member) in present(view) { histogram(counts.statements[index], member.name) }
     }
 

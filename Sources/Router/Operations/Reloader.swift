@@ -4,7 +4,7 @@ import RouterProtocol
 import ServiceLifecycle
 import UnixSignals
 
-/// Reads the settings again on SIGHUP. What is not valid changes nothing.
+/// Reloads the router's settings on SIGHUP. If the file is invalid, the previous settings stay in effect.
 struct Reloader: Service {
     let path: String
     let workers: RouterWorkers
@@ -23,9 +23,12 @@ struct Reloader: Service {
             config.put(rules)
             for worker in workers.all { worker.eventLoop.execute { worker.value.obey(rules) } }
             fleet.adopt(rules.settings)
-            logger.info("settings read again")
+            logger.info("settings reloaded")
         } catch {
-            logger.error("the settings stay as they were", metadata: ["file": "\(path)", "problem": "\(error)"])
+            logger.error(
+                "reload failed, keeping the previous settings",
+                metadata: ["file": "\(path)", "problem": "\(error)"]
+            )
         }
     }
 }

@@ -5,7 +5,7 @@ import RouterProtocol
 import ServiceLifecycle
 import UnixSignals
 
-/// All parts of a router, put together in the order in which they depend on each other.
+/// Creates the router's services in dependency order and runs them.
 struct RouterAssembly {
     let logger: Logger
     let services: [any Service]
@@ -16,7 +16,9 @@ struct RouterAssembly {
         do {
             rules = try Rules(settings)
         } catch {
-            throw RouterMain.Misconfigured(description: "the router's certificates: \(error); run `trivet apply`")
+            throw RouterMain.Misconfigured(
+                description: "cannot load the router's certificates: \(error); run `trivet apply`"
+            )
         }
         let fleet = Fleet(settings)
         let workers = RouterWorkers(group: group, rules: rules, fleet: fleet, logger: logger)
@@ -45,7 +47,7 @@ struct RouterAssembly {
     }
 }
 
-/// The event loops' own things, for those who are on the loop already.
+/// Holds one ``RouterWorker`` per event loop. A worker may only be accessed from its own loop.
 struct RouterWorkers: Sendable {
     let all: [NIOLoopBound<RouterWorker>]
     private let byLoop: [ObjectIdentifier: NIOLoopBound<RouterWorker>]
@@ -54,7 +56,7 @@ struct RouterWorkers: Sendable {
         var all: [NIOLoopBound<RouterWorker>] = []
         let view = fleet.view
         for (index, loop) in group.makeIterator().enumerated() {
-            // Made on its loop, used nowhere else.
+            // Create the worker on its event loop, the only thread that may use it.
             let made = try? loop.submit {
                 NIOLoopBound(
                     RouterWorker(loop: loop, index: index, rules: rules, view: view, fleet: fleet, logger: logger),

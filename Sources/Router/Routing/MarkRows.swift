@@ -1,8 +1,9 @@
 import NIOCore
 
-/// The rows of one event loop's marks, and what their tables need now and then. Pure.
+/// Allocates rows of the `trivet_writes` table to one event loop's sessions, and schedules the table's maintenance.
 struct MarkRows {
-    /// No other event loop's, and none's of a router that ran before: who asks for a mark must not find a stranger's.
+    /// The last allocated row ID. It starts at random to avoid the rows of other event loops and earlier router
+    /// processes.
     private var next = UInt64.random(in: 1..<(1 << 44)) << 20
     private var free: [UInt64] = []
     private var number: UInt64 = 0
@@ -16,7 +17,8 @@ struct MarkRows {
         return next
     }
 
-    /// Not counted by each session: a row that was given back still holds its last number, which would pass for the next session's.
+    /// Returns a new write number. All sessions share the counter, because a reused row still holds the previous
+    /// session's last number, which must not match a new write.
     mutating func nextNumber() -> UInt64 {
         number += 1
         return number
@@ -26,7 +28,7 @@ struct MarkRows {
 
     mutating func isMissing(in database: String) { missing.insert(database) }
 
-    /// The statement that is due in a database, if one is.
+    /// Returns the statement that creates or prunes the database's `trivet_writes` table, if either is due.
     mutating func chore(in database: String, now: NIODeadline = .now()) -> String? {
         if missing.remove(database) != nil, made[database].map({ now - $0 > .minutes(1) }) ?? true {
             made[database] = now

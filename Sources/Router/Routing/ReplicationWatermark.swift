@@ -1,16 +1,16 @@
 import NIOCore
 
-/// Which writes a member is known to have. Pure.
+/// Tracks which writes each database member is known to have applied.
 ///
-/// Writes through one event loop are counted. A member that is asked, and answers only after all that was in the
-/// cluster's order before, has all writes that were counted when it was asked.
+/// The writes through one event loop are numbered. A member responds to a sync probe only after it has applied all
+/// earlier changes, so a response confirms every write up to the number at which the probe was sent.
 struct ReplicationWatermark {
     private(set) var written: UInt64 = 0
     private var reached: [Int: UInt64] = [:]
     private var asked: [Int: UInt64] = [:]
     private var last: [Int: NIODeadline] = [:]
 
-    /// Not more often than this is a member asked: each time all members exchange a message.
+    /// The minimum interval between sync probes of a member. Each probe makes all members exchange a message.
     static let pace = TimeAmount.milliseconds(2)
 
     mutating func wrote() -> UInt64 {
@@ -20,7 +20,7 @@ struct ReplicationWatermark {
 
     func hasReached(_ member: Int, _ mark: UInt64) -> Bool { mark <= reached[member] ?? 0 }
 
-    /// Whether the member is to be asked now.
+    /// Records the start of a sync probe. Returns false if one is already running or the last one was too recent.
     mutating func begin(_ member: Int, now: NIODeadline) -> Bool {
         guard asked[member] == nil else { return false }
         if let last = last[member], now < last + Self.pace { return false }

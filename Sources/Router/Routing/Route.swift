@@ -4,12 +4,12 @@ import RouterProtocol
 enum Route: Sendable, Equatable {
     case main
     case reader
-    /// Where the statement before it ran.
+    /// The connection that ran the previous statement.
     case previous
 }
 
 extension Route {
-    /// Why a statement that any member could answer went to the writer.
+    /// The reason why a read that any member could serve was sent to the writer.
     enum Reason: Int, Sendable, CaseIterable {
         case characteristics, locked, noAutocommit, policy, left, statement, transaction
 
@@ -31,9 +31,10 @@ extension Route {
         var reason: Reason
     }
 
-    /// Decides for a statement. Pure; whether the reader is there and up to date is seen later.
+    /// Chooses the connection for a statement.
     ///
-    /// A transaction stays where it is; the caller knows where that is.
+    /// The caller checks that the read connection is available and up to date, and keeps an open transaction on the
+    /// connection where it began.
     static func decide(
         _ statement: Statement,
         state: SessionState.Routing,

@@ -1,52 +1,53 @@
 import Escaping
 import RouterProtocol
 
-/// All that must be made again for a session to go on at another member, as far as it can be.
+/// The server-side state of a client session. The router replays it when the session moves to another database member.
 struct SessionState: Sendable, Equatable {
     struct Variable: Sendable, Equatable {
         var name: String
         var value: String
-        /// The change that set it last.
+        /// The session state's version when this variable was last set.
         var version: Int
     }
 
     var schema: String?
     private(set) var variables: [Variable] = []
-    /// Each read waits, wherever it runs, until the member has all that was written in the cluster before it.
+    /// Whether `wsrep_sync_wait` is on, so that each read waits until its member has applied all earlier writes.
     private(set) var waits = false
-    /// Variables by which a read shows what only the writer knows, and whether they are set so.
+    /// For variables such as `profiling`, whether the current value requires reads to run on the writer.
     private var keepsToWriter: [String: Bool] = [:] {
         didSet { readsWriterOnly = keepsToWriter.values.contains(true) }
     }
-    /// Whether a read elsewhere would show something else than at the writer.
+    /// Whether a session variable would make reads return different results on a member other than the writer.
     private(set) var readsWriterOnly = false
-    /// Counts changes, so that a connection knows what it has not seen.
+    /// Increases with each variable change, so that a connection can be sent only the changes that it has missed.
     private(set) var version = 0
     var status: StatusFlags = [.autocommit]
-    /// The transaction's letters as the member tells them.
+    /// The transaction state flags, as reported by MariaDB's `session_track_transaction_info`.
     private(set) var transaction = "" {
         didSet { holdsTables = transaction.utf8.last == UInt8(ascii: "L") }
     }
     private(set) var holdsTables = false
-    /// What was asked for the next transaction.
+    /// The characteristics that the client set for its next transaction, such as the isolation level.
     private(set) var characteristics = ""
     var leavings: Leavings = []
     var insertID: UInt64 = 0
-    /// The client's character set is one in which the second half of a letter may look like a quote or a backslash.
+    /// Whether the client's character set has multibyte characters whose second byte can look like a quote or
+    /// backslash.
     private(set) var hidesQuotes = false
 
-    /// The same as the client named it when it logged in.
+    /// The value of `hidesQuotes` for the character set chosen at login. A connection reset restores it.
     private var hidesFromLogin = false
 
     init() {}
 
-    /// - Parameter collation: the login's; those of big5, cp932, gbk and sjis.
+    /// - Parameter collation: the collation ID from the login. The IDs listed here belong to big5, cp932, gbk and sjis.
     init(collation: UInt8) {
         hidesFromLogin = [1, 13, 28, 84, 87, 88, 95, 96].contains(collation)
         hidesQuotes = hidesFromLogin
     }
 
-    /// As if the client had asked for it, so that every connection is told before it is used.
+    /// Enables `wsrep_sync_wait` as if the client had set it, so that it is replayed on every backend connection.
     mutating func waitForAll() { set("wsrep_sync_wait", "1") }
 
     /// The statement that sets the session's `wsrep_sync_wait` on a connection, with or without the bit for reads.
@@ -55,10 +56,10 @@ struct SessionState: Sendable, Equatable {
         return "SET wsrep_sync_wait=\(skippingReads ? bits & ~1 : bits)"
     }
 
-    /// The collation that a statement named.
+    /// Records the collation that the client chose with `SET NAMES … COLLATE`.
     mutating func collate(_ collation: String) { set("collation_connection", collation) }
 
-    /// Takes in what a statement changed.
+    /// Applies the status and session changes that the server reported in an OK packet.
     mutating func apply(_ answer: OKAnswer) {
         status = answer.status
         if answer.insertID != 0 { insertID = answer.insertID }
@@ -89,17 +90,17 @@ struct SessionState: Sendable, Equatable {
             keepsToWriter[name] = value.uppercased() == "READ-UNCOMMITTED"
         default: break
         }
-        // A set of bits; the first is for reads (MariaDB, wsrep_sync_wait).
+        // `wsrep_sync_wait` is a bit mask, and its lowest bit applies to reads.
         if name == "wsrep_sync_wait" { waits = Int(value).map { $0 & 1 == 1 } ?? false }
     }
 
-    /// What the router sets for itself.
+    /// The session tracking variables that the router sets itself. They are not recorded as client state.
     private static let own: Set<String> = [
         "session_track_system_variables", "session_track_transaction_info", "session_track_state_change",
         "session_track_schema",
     ]
 
-    /// Back to what a new session is.
+    /// Restores the state of a new session, for `COM_RESET_CONNECTION`.
     mutating func reset() {
         variables = []
         keepsToWriter = [:]
@@ -114,7 +115,7 @@ struct SessionState: Sendable, Equatable {
 
     var isInTransaction: Bool { status.contains(.inTransaction) }
 
-    /// What of a session's state decides where a statement goes; it is copied without any reference.
+    /// The part of the session state that affects routing. It contains no references, so it is cheap to copy.
     struct Routing {
         var status: StatusFlags
         var leavings: Leavings
@@ -133,16 +134,16 @@ struct SessionState: Sendable, Equatable {
         )
     }
 
-    /// Whether it can go on at another member once no transaction is open.
+    /// Whether the session can move to another database member between transactions.
     var isMovable: Bool { leavings.isEmpty && !holdsTables }
 
-    /// Whether the open transaction changed anything: `W` or, in a table without transactions, `w` among the letters
-    /// (MariaDB, session_track_transaction_info).
+    /// Whether the open transaction has written anything. MariaDB's `session_track_transaction_info` reports `W` for a
+    /// write, or `w` for a write to a non-transactional table.
     var hasWritten: Bool { transaction.contains { $0 == "W" || $0 == "w" } }
-    /// Whether the end of a transaction is nothing but that.
+    /// Whether `completion_type` is unchanged, so that `COMMIT` neither starts a new transaction nor disconnects.
     var endsPlainly: Bool { !variables.contains { $0.name == "completion_type" } }
 
-    /// Seconds without a statement after which the client wants the session to end; nil when it said nothing of it.
+    /// The `wait_timeout` that the client set, in seconds, or nil if it set none.
     var idleLimit: Int? { variables.last { $0.name == "wait_timeout" }.flatMap { Int($0.value) } }
 
     var lexerMode: Lexer.Mode {
@@ -152,7 +153,7 @@ struct SessionState: Sendable, Equatable {
         return mode
     }
 
-    /// One statement that brings a connection from a version to this one; nil when nothing is to do.
+    /// Returns a `SET` statement for the variables changed after version `seen`, or nil if there is nothing to set.
     func replay(since seen: Int, withInsertID: Bool = false) -> String? {
         var settings = variables.filter { $0.version > seen }.map(Self.assignment)
         if withInsertID, insertID != 0 { settings.append("last_insert_id=\(insertID)") }
@@ -160,12 +161,12 @@ struct SessionState: Sendable, Equatable {
     }
 
     private static func assignment(_ variable: Variable) -> String {
-        // Told as nothing, this one is NULL.
+        // The server reports a NULL `character_set_results` as an empty string.
         let isNull = variable.name == "character_set_results" && variable.value.isEmpty
         return "\(variable.name)=\(isNull ? "NULL" : literal(variable.value))"
     }
 
-    /// Numbers stand bare, because the server takes no text for a number.
+    /// Formats a value as an SQL literal. Numbers stay unquoted, because numeric variables reject strings.
     static func literal(_ value: String) -> String {
         let digits = value.drop { $0 == "-" }
         let isNumber =
@@ -174,7 +175,7 @@ struct SessionState: Sendable, Equatable {
         return isNumber ? value : Quote.sqlString(value)
     }
 
-    /// What each connection to a member is told first, so that it tells of everything.
+    /// The first statement on every backend connection. It makes the server report all changes of session state.
     static let greeting =
         "SET session_track_system_variables='*',session_track_transaction_info='CHARACTERISTICS',session_track_schema=1"
 }

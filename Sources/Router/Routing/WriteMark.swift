@@ -1,25 +1,26 @@
 import Escaping
 
-/// A row that a write takes along in its transaction, by which the other members tell whether it took effect when the member
-/// that ran it is lost. Pure: the statements around it.
-/// A comment in the statement, which the binary log repeats, would not do: executions of prepared statements carry none, and it tells
-/// neither the number of rows nor a new key. A transaction without a mark would not do either: three quarters of a write's time is its
-/// `COMMIT`, so most writes in flight would stay in doubt.
+/// A marker row that the router commits in the same transaction as a client's write. If the database member fails
+/// during the commit, the row's presence on the other members shows whether the write took effect.
+///
+/// An SQL comment recorded in the binary log would not work: prepared statement executions carry none, and it gives
+/// neither the row count nor the insert ID. A transaction without a marker is not enough either: `COMMIT` takes three
+/// quarters of a write's time, so most interrupted writes would stay in doubt.
 struct WriteMark: Sendable, Equatable {
-    /// Where the table is.
+    /// The database that contains the `trivet_writes` table.
     let database: String
-    /// The row, which no other session writes.
+    /// The primary key of the marker row, which only this session writes.
     let row: UInt64
-    /// The write.
+    /// The serial number that identifies this write.
     let number: UInt64
 
-    /// Puts the mark.
+    /// The statement that inserts or updates the marker row.
     var put: String {
         "INSERT INTO \(Self.table(database)) (session,number) VALUES (\(row),\(number))"
             + " ON DUPLICATE KEY UPDATE number=\(number),asked=0"
     }
 
-    /// Changes one row if the write took effect, and none if it did not; however often it is asked.
+    /// A statement that affects one row if the write was committed, and none otherwise. It is safe to repeat.
     var ask: String {
         "UPDATE \(Self.table(database)) SET asked=asked+1 WHERE session=\(row) AND number=\(number)"
     }
@@ -30,7 +31,7 @@ struct WriteMark: Sendable, Equatable {
             + "at TIMESTAMP NOT NULL DEFAULT CURRENT_TIMESTAMP ON UPDATE CURRENT_TIMESTAMP) ENGINE=InnoDB"
     }
 
-    /// Takes away what sessions left that ended long ago; those of one that lives come back with its next write.
+    /// Returns the statement that deletes marker rows older than a day. A live session's next write recreates its row.
     static func tidy(_ database: String) -> String {
         "DELETE FROM \(table(database)) WHERE at<NOW()-INTERVAL 1 DAY LIMIT 1000"
     }
@@ -39,7 +40,8 @@ struct WriteMark: Sendable, Equatable {
         "\(Quote.sqlName(database)).trivet_writes"
     }
 
-    /// Not `START TRANSACTION`: were the transaction rolled back before the write, that would run on its own.
+    /// Opens the transaction around a write. With `START TRANSACTION` instead, a rollback before the write would leave
+    /// the write to commit on its own, without its marker.
     static let open = "SET autocommit=0"
     static let close = "SET autocommit=1"
     static let commit = "COMMIT AND NO CHAIN NO RELEASE"

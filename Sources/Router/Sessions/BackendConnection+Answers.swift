@@ -1,9 +1,9 @@
 import Logging
 import NIOCore
 
-/// A member's answers: each packet that means something is shown to the owner, all else passes.
+/// Processes server responses. The connection's owner inspects control packets, and all other bytes are forwarded.
 extension BackendConnection {
-    /// Looks at the bytes that are there; false when more are needed.
+    /// Processes the buffered response bytes. Returns false when more input is needed.
     func processAnswers() -> Bool {
         guard !expected.isEmpty else { return unasked() }
         var cursor = pending.readerIndex
@@ -20,8 +20,8 @@ extension BackendConnection {
                 release(upTo: &cursor)
                 return false
             case .broken:
-                logger.error("a member's answer is not understood", metadata: ["member": "\(memberName)"])
-                abandon("\(memberName) sent what is not understood")
+                logger.error("invalid response from a database member", metadata: ["member": "\(memberName)"])
+                abandon("\(memberName) sent an invalid response")
                 return false
             }
             guard isReady else { return false }
@@ -31,7 +31,7 @@ extension BackendConnection {
         return pending.readableBytes > 0 && !expected.isEmpty
     }
 
-    /// Hands on what belongs to the client, up to a place, or drops what does not.
+    /// Consumes the buffer up to `cursor`. The bytes are forwarded if they are for the client, and discarded otherwise.
     private func release(upTo cursor: inout Int) {
         let count = cursor - pending.readerIndex
         guard count > 0, let bytes = pending.readSlice(length: count) else { return }
@@ -89,7 +89,7 @@ extension BackendConnection {
         }
     }
 
-    /// A member that ends a connection says why before it does.
+    /// Reads an unsolicited packet. The server sends an error with the reason before it closes a connection.
     private func unasked() -> Bool {
         guard let payload = Packet.take(from: &pending)?.payload else { return false }
         if let error = ErrorAnswer(payload: payload) { reason = error.message }

@@ -1,6 +1,6 @@
 import NIOCore
 
-/// What the channel tells.
+/// Handles the SwiftNIO channel events of a connection to a database member.
 extension BackendConnection {
     func handlerAdded(context: ChannelHandlerContext) { self.context = context }
     func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }

@@ -25,7 +25,7 @@ extension BackendConnection {
         guard let context, let tls else { return abandon("TLS is not set up") }
         context.writeAndFlush(wrapOutboundOut(first), promise: nil)
         do {
-            // An address is no name that could be sent; it is verified all the same.
+            // An IP address cannot be sent as the TLS server name (SNI). It is still verified against the certificate.
             let handler = try NIOSSLClientHandler(context: tls, serverHostname: nil)
             try context.pipeline.syncOperations.addHandler(handler, position: .before(self))
         } catch {

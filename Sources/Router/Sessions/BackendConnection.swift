@@ -2,7 +2,7 @@ import Logging
 import NIOCore
 import NIOSSL
 
-/// One connection to a member, on the event loop of the session that uses it.
+/// A connection to a database member. It runs on the event loop of the session that uses it.
 final class BackendConnection: ChannelDuplexHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundIn = ByteBuffer
@@ -11,7 +11,7 @@ final class BackendConnection: ChannelDuplexHandler {
     enum Verdict {
         case pass
         case replace(ByteBuffer)
-        /// The client does not see it, nor what follows of this answer.
+        /// Hide this packet and the rest of the response from the client.
         case divert
     }
 
@@ -20,52 +20,52 @@ final class BackendConnection: ChannelDuplexHandler {
     let member: Int
     let memberName: String
     let key: BackendKey
-    /// The password of its login.
+    /// The password with which this connection logged in.
     let password: String
     let logger: Logger
     var capabilities: Capabilities = []
     var greeting: Greeting?
-    /// What the member said when it let us in.
+    /// The OK packet with which the server accepted the login.
     var welcome = OKAnswer()
-    /// Strong, and let go when the connection or the session ends.
+    /// The receiver of this connection's events. The strong reference is cleared when the connection or session ends.
     var owner: (any BackendOwner)?
 
-    // What this connection has seen of its session.
+    // The session state that has been applied to this connection.
     var stateVersion = -1
     var schema: String?
-    /// Numbers of the client's statements, with the member's.
+    /// Maps the client's prepared statement IDs to the server's IDs on this connection.
     var statements: [UInt32: UInt32] = [:]
-    /// Statements whose parameters' types the member knows.
+    /// The prepared statements whose parameter types have been sent on this connection.
     var typed: Set<UInt32> = []
-    /// It has what the session wrote elsewhere, or the session wrote nothing elsewhere.
+    /// Whether this connection's member is known to have all writes that the session made on other members.
     var hasArrived = false
-    /// Statements with an open cursor here.
+    /// The prepared statements that have an open cursor on this connection.
     var cursors: Set<UInt32> = []
     var status: StatusFlags = [.autocommit]
-    /// It was put back to what a new one is, which makes the server ignore `wsrep_sync_wait` (``SyncProbe``).
+    /// Whether `COM_RESET_CONNECTION` was sent, after which MariaDB ignores `wsrep_sync_wait` (see ``SyncProbe``).
     var wasReset = false
     /// The router has turned `wsrep_sync_wait` off for reads, because the member lags.
     var skipsSyncWait = false
-    /// When it had answered last.
+    /// The time when this connection last completed a request or entered the pool.
     var lastUse = NIODeadline.now()
 
     var phase = Phase.connecting {
         didSet { if case .ready = phase { isReady = true } else { isReady = false } }
     }
-    /// Apart, since the phase holds a login's whole state and is copied when it is looked at.
+    /// Whether `phase` is `.ready`. This is cached because reading `phase` copies its large login state.
     private(set) var isReady = false
     var context: ChannelHandlerContext?
-    /// Whether the member takes bytes.
+    /// Whether the channel to the server is writable.
     var takesBytes = true
     var outlet = Outlet()
     let tls: NIOSSLContext?
-    /// Bytes of the member that were not dealt with.
+    /// The bytes received from the server that have not been processed yet.
     var pending = ByteBuffer()
-    /// Answers that it owes, in order; an array, since those of its elements are changed in place.
+    /// The outstanding responses, in request order. This is an array so that elements can be mutated in place.
     var expected: [Expectation] = []
-    /// The client has a part of the answer under way.
+    /// Whether part of the current response has been forwarded to the client.
     var isPassing = false
-    /// A read waits for the client to take bytes.
+    /// Whether reading from the server is paused until the client's channel is writable again.
     var isReading = false
     /// Why the connection ended.
     var reason = "the connection was closed"
@@ -83,12 +83,12 @@ final class BackendConnection: ChannelDuplexHandler {
 
     var isClosed: Bool { if case .closed = phase { true } else { false } }
     var isIdle: Bool { isReady && expected.isEmpty }
-    /// Nobody waits for what it still answers, once it is put back to what a new one is.
+    /// Whether the connection can be reset and reused, because none of its outstanding responses is needed.
     var isSpare: Bool { isReady && expected.allSatisfy { $0.purpose == .nothing || $0.purpose == .closed } }
     var owes: Int { expected.count }
     var connection: UInt32 { greeting?.connection ?? 0 }
 
-    // MARK: What its owner asks
+    // MARK: Requests from the owner
 
     func send(_ bytes: ByteBuffer, form: ReplyTracker.Form?, for purpose: Expectation.Purpose) {
         if let form { expect(form, for: purpose) }
@@ -100,23 +100,23 @@ final class BackendConnection: ChannelDuplexHandler {
         expected.append(Expectation(tracker: tracker, purpose: purpose))
     }
 
-    /// Sends what was written, if anything was.
+    /// Sends any buffered bytes to the server.
     func flush() {
         outlet.flush(context)
     }
 
-    /// The file the member asked for is there whole.
+    /// Records that the file for `LOAD DATA LOCAL` has been sent completely.
     func uploaded() {
         guard !expected.isEmpty else { return }
         expected[0].tracker.uploaded()
     }
 
-    /// The answer that the client waits for is one it shall not see.
+    /// Hides the outstanding response from the client, so that the request can be retried.
     func divertClient() {
         for index in expected.indices where expected[index].purpose == .client { expected[index].isDiverted = true }
     }
 
-    /// The state of the answer to the client that is under way.
+    /// The parser state of the response that the client is waiting for.
     var clientTracker: ReplyTracker? { expected.first { $0.purpose == .client }?.tracker }
 
     func close(_ reason: String = "the connection was closed") {
@@ -126,7 +126,7 @@ final class BackendConnection: ChannelDuplexHandler {
         context?.close(promise: nil)
     }
 
-    /// Has the member put it back to what a new one is; but for the schema, which cannot be left.
+    /// Resets the connection with `COM_RESET_CONNECTION`. The current schema remains, because it cannot be deselected.
     func renew() {
         statements = [:]
         typed = []
@@ -146,21 +146,21 @@ final class BackendConnection: ChannelDuplexHandler {
         return buffer
     }()
 
-    /// Ends politely, so that the member does not count it as aborted.
+    /// Sends `COM_QUIT` and closes the connection, so that the server does not count it as aborted.
     func quit() {
         if isReady { send(Command.text(.quit, ""), form: nil, for: .nothing) }
         flush()
         close()
     }
 
-    /// Gives up on the member; its owner is told.
+    /// Closes the connection and reports it to its owner as failed.
     func abandon(_ reason: String) {
         self.reason = reason
         lose()
         context?.close(promise: nil)
     }
 
-    /// The client takes bytes again.
+    /// Resumes reading from the server once the client's channel is writable again.
     func resume() {
         guard isReading else { return }
         isReading = false

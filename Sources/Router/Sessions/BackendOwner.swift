@@ -1,21 +1,21 @@
 import NIOCore
 
-/// The user of a connection to a member.
+/// The delegate of a ``BackendConnection``: a client session, the connection pool or a sync probe.
 protocol BackendOwner: AnyObject {
     func backendIsReady(_ backend: BackendConnection)
     func backendFailed(_ backend: BackendConnection, _ error: ErrorAnswer)
-    /// What to do with a packet that means something, of an answer to the client.
+    /// Decides whether a control packet, such as OK or ERR, is forwarded to the client, replaced or hidden.
     func backend(_ backend: BackendConnection, got meaning: ReplyTracker.Meaning, _ packet: ByteBuffer, isFirst: Bool)
         -> BackendConnection.Verdict
     func backend(_ backend: BackendConnection, passed bytes: ByteBuffer)
-    /// A list ended; false when the packet must be looked at.
+    /// Handles the status of an EOF packet. Returns false if the owner needs to inspect the whole packet.
     func backend(_ backend: BackendConnection, ended status: StatusFlags) -> Bool
     func backendFlushes(_ backend: BackendConnection)
     func backendAnswered(_ backend: BackendConnection, _ purpose: Expectation.Purpose, _ outcome: Expectation.Outcome?)
-    /// The connection is gone, with what was still owed.
+    /// Reports that an established connection has closed. Its outstanding responses will not arrive.
     func backendIsLost(_ backend: BackendConnection, _ reason: String)
     func backendCanTakeMore(_ backend: BackendConnection)
-    /// Whether the client takes bytes.
+    /// Whether the owner can accept more response bytes. While false, the connection stops reading from the server.
     var takesBytes: Bool { get }
 }
 

@@ -1,6 +1,6 @@
 import NIOCore
 
-/// Connections to members that no session uses, put back to what new ones are.
+/// A pool of idle connections to database members, which have been reset for reuse.
 final class BackendPool: BackendOwner {
     private var idle: [BackendKey: [BackendConnection]] = [:]
     private(set) var count = 0
@@ -8,7 +8,7 @@ final class BackendPool: BackendOwner {
     static let greatest = 64
     static let patience = TimeAmount.seconds(30)
 
-    /// Takes over a connection whose session is over.
+    /// Resets a connection and adds it to the pool. Closes it instead if it is busy or the pool is full.
     func put(_ backend: BackendConnection) {
         guard backend.isSpare, count < Self.greatest else { return backend.quit() }
         backend.owner = self
@@ -17,7 +17,8 @@ final class BackendPool: BackendOwner {
         backend.renew()
     }
 
-    /// One that is in the schema, or can go there; who is in one cannot leave for none.
+    /// Takes a matching connection from the pool. A session without a schema needs a connection without one, because a
+    /// schema cannot be deselected.
     func take(_ key: BackendKey, schema: String?) -> BackendConnection? {
         guard let at = idle[key]?.lastIndex(where: { $0.schema == schema || schema != nil }) else { return nil }
         count -= 1
@@ -30,7 +31,7 @@ final class BackendPool: BackendOwner {
         }
     }
 
-    /// Ends the one that was wanted last the longest ago, so that another may take its place; false when there is none.
+    /// Closes the least recently used connection to a member, to free a slot. Returns false if the pool has none.
     func giveUp(_ member: Int) -> Bool {
         let candidates = idle.values.joined().filter { $0.member == member }
         guard let oldest = candidates.min(by: { $0.lastUse < $1.lastUse }) else { return false }
@@ -38,7 +39,7 @@ final class BackendPool: BackendOwner {
         return true
     }
 
-    /// Ends those that nobody wanted for a while.
+    /// Closes the connections that have exceeded the idle timeout.
     func prune() {
         let oldest = NIODeadline.now() - Self.patience
         for backends in idle.values {
@@ -76,7 +77,7 @@ final class BackendPool: BackendOwner {
     var takesBytes: Bool { true }
 }
 
-/// What connections must have in common to stand for each other.
+/// The properties that must match for a session to reuse a pooled connection.
 struct BackendKey: Hashable, Sendable {
     var member: Int
     var user: String

@@ -1,8 +1,8 @@
 import NIOCore
 
-/// Stands between a client's socket and its session once they agreed to compress. Members are spoken to uncompressed.
+/// The channel handler for clients that negotiated protocol compression. Backend connections are never compressed.
 ///
-/// It unpacks no more than the session takes: what a client packed well does not grow memory.
+/// It decompresses only as fast as the session reads, so highly compressed input cannot exhaust memory.
 final class Compression: ChannelDuplexHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer
@@ -11,19 +11,19 @@ final class Compression: ChannelDuplexHandler {
 
     private var context: ChannelHandlerContext?
     private var unpacker = Unpacker()
-    /// The next frame that is written has this number; both sides count on within one command.
+    /// The sequence number of the next outgoing frame. Client and server share one counter within a command.
     private var sequence: UInt8 = 0
     private var written = ByteBuffer()
     private var promise: EventLoopPromise<Void>?
-    /// The session reads, and was not given anything yet.
+    /// Whether the session has requested input that has not been delivered yet.
     private var isWanted = false
     private var isGiving = false
 
     func handlerAdded(context: ChannelHandlerContext) { self.context = context }
     func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }
 
-    /// The session turns to the next command: what it writes from now on is numbered behind that. Another may be here
-    /// already.
+    /// Numbers the following output frames after those of the command that the session is starting. The session must
+    /// call this, because the client may already have sent a further command.
     func beginAnswer() {
         if let context { flush(context: context) }
         sequence = unpacker.sequence
@@ -45,13 +45,13 @@ final class Compression: ChannelDuplexHandler {
         isWanted = false
         let before = unpacker.sequence
         let step = unpacker.next()
-        // A frame that is no command's first goes on with the command under way, as a file does.
+        // A frame that does not start a command, such as part of a file upload, continues the current numbering.
         if unpacker.sequence != before, unpacker.sequence != 1 || sequence == 0 { sequence = unpacker.sequence }
         switch step {
         case .piece(let bytes):
             context.fireChannelRead(wrapInboundOut(bytes))
             context.fireChannelReadComplete()
-            // What the channel does by itself behind its own bytes.
+            // Request more input, as SwiftNIO's autoRead does after a read from the socket.
             context.pipeline.read()
         case .wait: context.read()
         case .broken:

@@ -1,35 +1,35 @@
 import NIOCore
 
-/// An answer that a member owes, in the order of what it was asked.
+/// An outstanding response from a database member, and the purpose of its request.
 struct Expectation {
     enum Purpose: Equatable {
-        /// The client waits for it.
+        /// The request came from the client, which is waiting for the response.
         case client
-        /// The session's variables were set up to a version.
+        /// The request replays the session's variables up to this version.
         case state(Int)
         case schema(String)
-        /// A statement of the client's was prepared again.
+        /// The request prepares the client's statement with this ID again on another connection.
         case statement(UInt32)
-        /// A connection was put back to what a new one is.
+        /// The request is `COM_RESET_CONNECTION`.
         case reset
-        /// The member was asked whether it has all that was written.
+        /// The request checks that the member has applied all earlier writes.
         case probe
-        /// A transaction of the router's was opened around a write.
+        /// The request opens the router's own transaction around an `exactly_once` write.
         case opened
-        /// The write's mark was put.
+        /// The request writes the marker row of an `exactly_once` write.
         case marked
         case committed
-        /// The connection was put back to autocommit.
+        /// The request restores autocommit after an `exactly_once` write.
         case closed
-        /// Whether there is a mark.
+        /// The request looks for the marker row of a write whose outcome is in doubt.
         case told
-        /// What it says does not matter.
+        /// The response is ignored.
         case nothing
     }
 
     var tracker: ReplyTracker
     let purpose: Purpose
-    /// The first packet that means something, of an answer the client does not see.
+    /// The first control packet, such as OK or ERR, of a response that is not forwarded to the client.
     var outcome: Outcome?
 
     enum Outcome: Equatable {
@@ -39,9 +39,9 @@ struct Expectation {
         case other
     }
 
-    /// An answer for the client that it shall not see after all.
+    /// Whether the response to a client's request is being hidden from the client, for example before a retry.
     var isDiverted = false
 
-    /// Its bytes are handed on.
+    /// Whether the response is forwarded to the client.
     var isForClient: Bool { purpose == .client && !isDiverted }
 }

@@ -1,30 +1,29 @@
 import NIOCore
 
-/// What a client asked and has not been answered yet; a session has one at a time.
+/// A client request in progress. A session handles one at a time.
 final class Job {
     enum Kind: Equatable {
-        /// The login's end: the answer owed has this sequence.
+        /// The last step of a login. `sequence` is the sequence number for its response.
         case enter(sequence: UInt8)
         case command(Command)
     }
 
-    /// How far it is.
     enum Phase {
-        /// Nothing of it has gone to a member: it looks for one, or for its connection to be brought up to date.
+        /// The request has not been sent. It is waiting for a backend connection with the session's current state.
         case looking
-        /// The member of a connection was asked to say when it has all that was written before.
+        /// The request is waiting until this connection's member has applied all earlier writes.
         case probing(ObjectIdentifier)
-        /// Its statement is being prepared again on a connection.
+        /// The request's statement is being prepared again on this connection.
         case preparing(ObjectIdentifier)
-        /// A member has it, or a part of it.
+        /// At least part of the request has been sent to a database member.
         case sent
-        /// The client has seen a part of the answer.
+        /// Part of the response has been forwarded to the client.
         case answering
     }
 
     let kind: Kind
     var phase = Phase.looking
-    /// The packets as the client sent them, of a long request its beginning.
+    /// The request's packets as the client sent them. For a large, streamed request, this is only the beginning.
     var request: ByteBuffer
     var statement: Statement
     var route: Route
@@ -32,27 +31,27 @@ final class Job {
     var attempts = 0
     var refusedLogins = 0
     var backend: BackendConnection?
-    /// A transaction was open when it began.
+    /// Whether a transaction was open when the request began.
     var wasOpen = false
-    /// What the client still sends: the rest of a long request, or a file.
+    /// The data that the client is still sending: the rest of a large request, or a file.
     var upload: Upload?
-    /// The client's number of the prepared statement it is about.
+    /// The client's ID of the prepared statement that the request refers to.
     var number: UInt32?
-    /// The member that is known to have all that was written before.
+    /// The index of the member that is confirmed to have applied all writes before this request.
     var currentMember: Int?
-    /// The member that did not catch up in time when it was last asked to.
+    /// The index of the member that failed to catch up with earlier writes during this request's last sync probe.
     var lateMember: Int?
-    /// The reader could not take it, so it stays on the main connection.
+    /// Whether the request failed on the read connection, and must therefore stay on the main connection.
     private(set) var hasFailedOnReader = false
-    /// It is among the ``WaitingReads``.
+    /// Whether the request is registered in ``WaitingReads`` to wait for a lagging member.
     var comparesPositions = false
     /// The member and the cause of the last connection that failed.
     var connectionFailure: String?
-    /// Nothing more of the request can be had again.
+    /// Whether the request is too large to buffer. Such a request is streamed and cannot be retried.
     var isLong = false
-    /// No member can take it yet, and its time to wait runs.
+    /// Whether the request is waiting for an available member, with the queue timeout running.
     var isWaiting = false
-    /// It takes a mark along.
+    /// The progress of an `exactly_once` write, or nil for any other request.
     var marked: MarkedWrite?
 
     init(
@@ -93,10 +92,10 @@ final class Job {
 
     var hasStatement: Bool { command == .query || command == .execute || command == .prepare }
 
-    /// A transaction that the client must not notice is around it.
+    /// Whether the router has wrapped the request in its own transaction, which it must hide from the client.
     var isInOurTransaction: Bool { marked.map { $0.kind == .alone && !$0.isBare } ?? false }
 
-    /// Whether there may be something new for all to read when it is over.
+    /// Whether the request may commit changes that later reads must see.
     var mayWrite: Bool {
         guard wasOpen || command == .query || command == .execute || command == .bulkExecute else { return false }
         switch statement.kind {
@@ -105,7 +104,7 @@ final class Job {
         }
     }
 
-    /// The collation that its text names, as `SET NAMES utf8mb4 COLLATE utf8mb4_bin` does.
+    /// The collation in a statement such as `SET NAMES utf8mb4 COLLATE utf8mb4_bin`.
     var collation: String? {
         guard command == .query, statement.kind == .setting else { return nil }
         let length = request.readableBytes - Packet.headerSize - 1
@@ -113,7 +112,7 @@ final class Job {
             .flatMap(Lexer.collation)
     }
 
-    /// Whether it can be asked again though a member may have done it.
+    /// Whether the request is safe to retry even if a member has already executed it.
     var isHarmless: Bool {
         switch kind {
         case .enter: true
@@ -126,12 +125,12 @@ final class Job {
     }
 }
 
-/// Finds the end of what a client sends piecemeal, without holding it. Pure.
+/// Finds the end of a request or file that the client streams, without buffering it.
 struct Upload: Sendable, Equatable {
     enum Kind: Sendable, Equatable {
-        /// Packets of one request; the first that is not full is the last.
+        /// A large request, which ends with the first packet below the maximum length.
         case request
-        /// Packets of a file; an empty one is the last.
+        /// A file for `LOAD DATA LOCAL`, which ends with an empty packet.
         case file
     }
 
@@ -142,7 +141,7 @@ struct Upload: Sendable, Equatable {
 
     init(_ kind: Kind) { self.kind = kind }
 
-    /// A request of whose first packet so many bytes were sent already.
+    /// Tracks a request whose first packet has `length` payload bytes, of which `sent` have been read already.
     init(length: Int, sent: Int) {
         kind = .request
         remaining = length - sent
@@ -150,7 +149,7 @@ struct Upload: Sendable, Equatable {
         isDone = remaining == 0 && isLast
     }
 
-    /// How many of the bytes belong to it.
+    /// Advances through the buffer and returns the number of bytes that belong to this upload.
     mutating func take(_ buffer: ByteBuffer) -> Int {
         var index = buffer.readerIndex
         let end = buffer.writerIndex

@@ -1,23 +1,23 @@
 import NIOCore
 
-/// A write of a user with `exactly_once`, on its way to be certain.
+/// The progress of a write by a user with `exactly_once`, until its outcome is known.
 /// See docs/internals/database.md, "Writes in flight when a member is lost".
 struct MarkedWrite {
     enum Kind {
-        /// One on its own: the transaction around it is the router's.
+        /// An autocommit statement, which the router wraps in its own transaction.
         case alone
         /// The client's own `COMMIT`.
         case commit
     }
 
     enum Stage {
-        /// Nothing can have taken effect yet.
+        /// `COMMIT` has not been sent, so the write cannot have taken effect.
         case running
-        /// The member was told to commit.
+        /// `COMMIT` has been sent to the database member.
         case committing
-        /// The member is lost; until it is out of the cluster nobody can tell.
+        /// The member failed during the commit. The outcome cannot be determined until the cluster has evicted it.
         case inDoubt
-        /// It is out, and who has all that came before can tell.
+        /// The cluster has evicted the failed member, so any up-to-date member can show whether the write committed.
         case tellable
         case asking
     }
@@ -25,23 +25,25 @@ struct MarkedWrite {
     let kind: Kind
     let mark: WriteMark
     var stage = Stage.running
-    /// The row is part of the transaction.
+    /// Whether the marker row was written successfully in the transaction.
     var isMarked = false
-    /// No transaction is around it after all.
+    /// Whether the router failed to open its transaction, so that the write runs with autocommit.
     var isBare = false
-    /// The member refused the write.
+    /// Whether the server responded to the write with an error.
     var isRefused = false
-    /// When the member was told to commit.
+    /// The time when `COMMIT` was sent.
     var committedAt = NIODeadline.now()
-    /// The member has said that it is committed, so anybody in the cluster can tell.
+    /// Whether the member has acknowledged the commit. If so, the marker can be checked without waiting for an
+    /// eviction.
     var isClaimed = false
-    /// What the client gets once the write is certain.
+    /// The buffered response, which the client receives once the commit is confirmed.
     var answer = ByteBuffer()
-    /// The member it ran on, and how often that had been out of the cluster by then.
+    /// The index of the database member that ran the write.
     var member = 0
     var memberName = ""
+    /// The number of times that the cluster had evicted the member when `COMMIT` was sent.
     var departures = 0
 
-    /// A longer answer is not held: its fate is then as unknown as any other's.
+    /// The largest response to buffer, in bytes. A write with a larger response loses the `exactly_once` guarantee.
     static let held = 1 << 20
 }

@@ -1,18 +1,18 @@
 import NIOCore
 
-/// A prepared statement of a client, known by the number the router gave it.
+/// A client's prepared statement. The client refers to it by an ID that the router assigned.
 struct Prepared {
-    /// The whole request that prepared it, to prepare it again elsewhere.
+    /// The original `COM_STMT_PREPARE` request, kept to prepare the statement on other connections.
     let request: ByteBuffer
     let statement: Statement
     let parameters: Int
-    /// What the client last said its parameters are; a member that has not heard it must be told.
+    /// The parameter types that the client last sent. The router repeats them on connections that lack them.
     var types: ByteBuffer?
-    /// Where its long parameters went; it can only be run there.
+    /// The connection that received `COM_STMT_SEND_LONG_DATA`. The statement must be executed there.
     var longAt: ObjectIdentifier?
     var hasCursor = false
 
-    /// Reads and rewrites `COM_STMT_EXECUTE` and its kin. Offsets are those of the packet, its header counted.
+    /// Reads and rewrites `COM_STMT_EXECUTE` and related packets. Offsets include the packet header.
     enum Execution {
         static let numberAt = 5
         static let flagsAt = 9
@@ -29,17 +29,19 @@ struct Prepared {
             packet.getInteger(at: packet.readerIndex + flagsAt, as: UInt8.self).map { $0 & 7 != 0 } ?? false
         }
 
-        /// Where the byte stands that says whether types follow, when the statement has parameters.
+        /// Returns the offset of the flag that says whether parameter types follow. Only statements with parameters
+        /// have it.
         private static func mark(_ parameters: Int) -> Int { 14 + (parameters + 7) / 8 }
 
-        /// The types in the packet, if it has any; nil also when the packet is too short.
+        /// Returns the parameter types in the packet, or nil if it has none or is truncated.
         static func types(_ packet: ByteBuffer, parameters: Int) -> ByteBuffer? {
             let at = packet.readerIndex + mark(parameters)
             guard parameters > 0, packet.getInteger(at: at, as: UInt8.self) == 1 else { return nil }
             return packet.getSlice(at: at + 1, length: 2 * parameters)
         }
 
-        /// The same request with types put in; nil when that cannot be done.
+        /// Returns the packet with parameter types inserted, or nil if it has some, is truncated or would become too
+        /// long.
         static func adding(_ types: ByteBuffer, to packet: ByteBuffer, parameters: Int) -> ByteBuffer? {
             let mark = mark(parameters)
             let length = packet.readableBytes - Packet.headerSize + types.readableBytes

@@ -1,35 +1,35 @@
-/// What becomes of a session's work when the member that had it is lost. Pure.
+/// The action to take when a database member fails while it is handling a session's request.
 enum Recovery: Equatable {
-    /// It runs elsewhere, as if the lost member had never had it.
+    /// Run the request on another member, without the client noticing.
     case retry
-    /// The transaction is gone as after a conflict: applications begin it again.
+    /// Report a deadlock error, which makes applications restart the transaction.
     case rolledBack
-    /// The members that are left are asked whether it took effect.
+    /// Query the remaining members to find out whether the write was committed.
     case askOthers
-    /// Nobody can tell whether it took effect.
+    /// Report to the client that the statement's outcome is unknown.
     case unknown
-    /// The client has a part of the answer, and gets no more.
+    /// Abort the response, because the client has already received part of it.
     case cutShort
-    /// The session held what cannot be made again elsewhere.
+    /// Close the session, because its state cannot be restored on another member.
     case end
 
     struct Loss {
         var statement: Statement.Kind
         var isSent = true
         var hasAnswered = false
-        /// A transaction was open.
+        /// Whether a transaction was open when the member failed.
         var wasOpen = false
         var hasAutocommit = true
-        /// Whether the session can go on at another member.
+        /// Whether the session's state can be restored on another member.
         var isMovable = true
-        /// Whether it can be asked again though a member may have done it.
+        /// Whether the request is safe to retry even if the member has already executed it.
         var isHarmless = false
-        /// Nothing more of the request can be had again.
+        /// Whether the request was too large to buffer, and therefore cannot be sent again.
         var isLong = false
         var marked: Marked?
     }
 
-    /// What is known of a write that takes a mark along.
+    /// The progress that an `exactly_once` write had made when its member failed.
     struct Marked {
         var kind: MarkedWrite.Kind
         var stage = MarkedWrite.Stage.running
@@ -46,7 +46,7 @@ enum Recovery: Equatable {
         return loss.wasOpen && !loss.statement.commits ? .rolledBack : .unknown
     }
 
-    /// Nil when its mark cannot tell.
+    /// Chooses the recovery for an `exactly_once` write. Returns nil if its transaction or marker row is missing.
     private static func after(_ marked: Marked) -> Recovery? {
         switch marked.stage {
         case .running where marked.kind == .commit: .rolledBack
@@ -59,10 +59,10 @@ enum Recovery: Equatable {
 
     private static func hadNoEffect(_ loss: Loss) -> Bool {
         switch loss.statement {
-        // What it would have undone is gone.
+        // The failure has already discarded the transaction that `ROLLBACK` would have undone.
         case .rollback: true
         case .commit: !loss.wasOpen
-        // The first of a transaction that nobody committed.
+        // The first statement of a transaction is safe to retry, because nothing was committed.
         case .change where !loss.hasAutocommit: !loss.wasOpen && !loss.isLong
         default: !loss.wasOpen && loss.isHarmless && !loss.isLong
         }

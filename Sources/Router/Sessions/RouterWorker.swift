@@ -4,9 +4,9 @@ import NIOPosix
 import NIOSSL
 import RouterProtocol
 
-/// All that runs on one event loop: its sessions, its connections to members, its view of them, its counts.
+/// Owns the sessions, backend connections, cluster snapshot and counters of one event loop.
 ///
-/// Nothing of it is shared with another loop, so nothing of it needs a lock.
+/// No other loop accesses this state, so it needs no locks.
 final class RouterWorker {
     let loop: any EventLoop
     let index: Int
@@ -14,7 +14,7 @@ final class RouterWorker {
     private(set) var view: FleetView {
         didSet { settleTargets() }
     }
-    /// What the view says of the usual questions, so that a statement does not copy it.
+    /// The writer's index. Routing targets are cached so that routing a statement does not copy `view`.
     private var writer: Int?
     private var localMain: Int?
     private var localReader: Int?
@@ -48,11 +48,11 @@ final class RouterWorker {
     private(set) var sessions: [UInt32: Session] = [:]
     private var watermark = ReplicationWatermark()
     private var probes: [Int: SyncProbe] = [:]
-    /// Connections to each member.
+    /// The number of open connections to each member, by member index.
     private(set) var backends: [Int: Int] = [:]
     var generator = SystemRandomNumberGenerator()
     private(set) var isDraining = false
-    /// Sessions past the queue.
+    /// The number of sessions that have left the connection queue and received the server greeting.
     var greeted = 0
 
     init(loop: any EventLoop, index: Int, rules: Rules, view: FleetView, fleet: Fleet, logger: Logger) {
@@ -87,7 +87,7 @@ final class RouterWorker {
 
     static let chores = TimeAmount.seconds(5)
 
-    /// Now and then: ends connections that nobody needs.
+    /// Closes expired pooled connections and connections to removed members. Called periodically.
     func tidy() {
         pool.prune()
         guard view.order.count < view.members.count else { return }
@@ -112,12 +112,12 @@ final class RouterWorker {
         for session in sessions.values { session.drain() }
     }
 
-    // MARK: What was written, and who has it
+    // MARK: Replication progress
 
-    /// A session wrote something; the count is what it must see from now on.
+    /// Records a write and returns its serial number, which a member must reach before it serves the session's reads.
     func wrote() -> UInt64 { watermark.wrote() }
 
-    /// Whether a member has what a session wrote; when not, it is asked to say when.
+    /// Whether a member is known to have applied all writes up to number `mark`. If not, this starts a sync probe.
     func hasReached(_ member: Int, _ mark: UInt64) -> Bool {
         if watermark.hasReached(member, mark) { return true }
         if watermark.begin(member, now: .now()) {
@@ -140,7 +140,7 @@ final class RouterWorker {
         return probe
     }
 
-    /// Connects to a member and logs in; the owner hears how it went.
+    /// Connects to a database member and logs in. The result is reported to `owner`.
     func connect(_ member: Int, _ login: MemberLogin.Request, owner: any BackendOwner) -> BackendConnection {
         let place = view.members[member]
         let key = BackendKey(
@@ -167,7 +167,7 @@ final class RouterWorker {
         let bound = NIOLoopBound(backend, eventLoop: loop)
         let patience = TimeAmount.milliseconds(Int64(rules.settings.deadlines.connect * 1000))
         let watch = loop.assumeIsolated().scheduleTask(in: patience) {
-            if !backend.isReady, !backend.isClosed { backend.abandon("\(place.name) did not let us in in time") }
+            if !backend.isReady, !backend.isClosed { backend.abandon("the login to \(place.name) timed out") }
         }
         ClientBootstrap(group: loop)
             .connectTimeout(patience)

@@ -18,7 +18,7 @@ extension Session: BackendOwner {
         write(bytes)
     }
 
-    // MARK: Packets that mean something
+    // MARK: Control packets
 
     func backend(_ backend: BackendConnection, got meaning: ReplyTracker.Meaning, _ packet: ByteBuffer, isFirst: Bool)
         -> BackendConnection.Verdict
@@ -88,7 +88,7 @@ extension Session: BackendOwner {
         return .replace(buffer)
     }
 
-    /// What a command changed that its answer does not tell.
+    /// Applies the effects of `COM_RESET_CONNECTION` and `COM_SET_OPTION`, which their responses do not report.
     private func settle() {
         switch job?.command {
         case .resetConnection:
@@ -150,7 +150,8 @@ extension Session: BackendOwner {
         return .pass
     }
 
-    /// The member left the cluster with the transaction: what frameworks expect is what a conflict gives.
+    /// Handles a member that left the cluster during a transaction. The client gets a deadlock error, because that is
+    /// the error that frameworks expect for a lost transaction.
     private func rolledBack(_ backend: BackendConnection) -> BackendConnection.Verdict {
         state.status.remove(.inTransaction)
         backend.status.remove(.inTransaction)
@@ -162,27 +163,27 @@ extension Session: BackendOwner {
         return .replace(buffer)
     }
 
-    /// Whether an error is one that another member, or another moment, need not give.
+    /// Whether the request should be retried, because the error may not recur later or on another member.
     ///
-    /// - Parameter isAlone: no transaction was open, so nothing went before that is lost with it.
+    /// - Parameter isAlone: true if no transaction was open, so that no earlier statements were lost.
     private func mayTryAgain(_ error: ErrorAnswer, _ backend: BackendConnection, isAlone: Bool) -> Bool {
         guard let job, job.attempts < 4, job.upload == nil else { return false }
         if backend === reader {
-            // What is wrong with the statement itself is wrong everywhere.
+            // Do not retry syntax errors, or statements that were killed or exceeded their time limit.
             return !backend.status.contains(.inTransaction) && ![1064, 1317, 1969, 1149].contains(error.code)
         }
         switch error.code {
-        // Not ready for queries: nothing was done.
+        // The member is not ready for queries and did not execute the statement.
         case 1047: return isAlone && error.isNotReady && state.isMovable
-        // The member ends; what it had begun it has rolled back.
+        // The member is shutting down and has rolled back the statement.
         case 1053: return isAlone && state.isMovable && (job.isHarmless || job.statement.kind == .change)
-        // Rolled back whole, because it was one statement.
+        // A deadlock rolls back a single autocommit statement completely, so a retry is safe.
         case 1213: return isAlone && job.statement.kind == .change
         default: return timedOutBehindLag(error, on: backend)
         }
     }
 
-    // MARK: Answers' ends
+    // MARK: Completed responses
 
     func backendAnswered(_ backend: BackendConnection, _ purpose: Expectation.Purpose, _ outcome: Expectation.Outcome?)
     {
@@ -215,7 +216,7 @@ extension Session: BackendOwner {
         finish()
     }
 
-    /// What the session reads from now on must show it.
+    /// Records a completed write, so that the session's later reads go only to members that have applied it.
     func noteWrite(_ backend: BackendConnection) {
         if backend === main, !state.isInTransaction, job?.mayWrite == true { written = worker.wrote() }
     }
@@ -246,7 +247,8 @@ extension Session: BackendOwner {
         run()
     }
 
-    /// The main connection was waited for; a reader that could not follow has its answer thrown away.
+    /// Handles the result of replaying session state. On success, the waiting request proceeds. If the replay failed on
+    /// the read connection, the response to the query sent after it is discarded.
     private func settled(_ backend: BackendConnection, _ outcome: Expectation.Outcome?, version: Int?) {
         if case .ok(let answer) = outcome {
             if let version { backend.stateVersion = max(backend.stateVersion, version) }
@@ -258,7 +260,7 @@ extension Session: BackendOwner {
         guard backend === main else { return bar(backend) }
         guard case .error(let error) = outcome, let job else { return drop() }
         if case .enter(let sequence) = job.kind { return fail(error, sequence: sequence) }
-        // The session cannot be made again here, so it ends rather than go on as another.
+        // The session's state cannot be restored on this member. Close the session instead of using the wrong state.
         fail(
             ErrorAnswer(
                 2013,
@@ -277,7 +279,7 @@ extension Session: BackendOwner {
         run()
     }
 
-    /// A connection that another session lent.
+    /// Handles the result of resetting a connection that was taken from an idle session.
     private func renewed(_ backend: BackendConnection, _ outcome: Expectation.Outcome?) {
         if case .ok(let answer) = outcome { return backend.status = answer.status }
         if backend === main { main = nil } else { reader = nil }
@@ -291,7 +293,7 @@ extension Session: BackendOwner {
             backend.statements[number] = there
             if job?.isPreparing(on: backend) == true { job?.phase = .looking }
             run()
-        // The job has gone on to another connection meanwhile.
+        // The request has moved to another connection in the meantime.
         case _ where job?.backend !== backend || job?.isSent == true: run()
         case .error(let error) where timedOutBehindLag(error, on: backend):
             if job?.isPreparing(on: backend) == true { job?.phase = .looking }

@@ -1,14 +1,14 @@
 import NIOCore
 import RouterProtocol
 
-/// Which connection a statement goes to, and connections coming and going.
+/// Selects, opens and releases a session's connections to database members.
 extension Session {
-    /// The connection for the job, if it stands; if not, it is on its way where it can be.
+    /// Returns the connection for a request. If none is ready, this starts to open one where possible and returns nil.
     func backend(for job: Job) -> BackendConnection? {
         if let bound = bound(job) { return bound }
         guard let policy else { return nil }
         if job.route == .reader || readsPastLaggingMember(job, policy), let reader = reader(policy) {
-            // Where earlier writes have not come yet, the writer answers instead of anybody waiting.
+            // If the read replica lacks earlier writes, use the writer instead of waiting.
             if canAnswerNow(reader) { return reader }
             worker.counts.ahead += 1
         }
@@ -16,7 +16,7 @@ extension Session {
         return main(policy)
     }
 
-    /// With `routing: local`, the writer answers plain reads while the host's own member lags.
+    /// Whether a plain read should go to the writer despite `routing: local`, because this host's member is lagging.
     private func readsPastLaggingMember(_ job: Job, _ policy: RouterSettings.Policy) -> Bool {
         guard policy == .local, state.waits, job.hasStatement, !job.hasFailedOnReader, let local = worker.main(.local),
             worker.isLagging(local)
@@ -29,14 +29,14 @@ extension Session {
         return user?.causal == .off || worker.hasReached(reader.member, written)
     }
 
-    /// Where something is open that the job belongs to.
+    /// Returns the connection that the request must use because of an open read-only transaction, cursor or long data.
     private func bound(_ job: Job) -> BackendConnection? {
         if let number = job.number, let backend = bound(job, number) { return backend }
         guard let reader, reader.isReady, reader.status.contains(.inTransaction) else { return nil }
         return reader
     }
 
-    /// Where a prepared statement's long parameters went, or its cursor is open.
+    /// Returns the connection that holds a prepared statement's long data or open cursor.
     private func bound(_ job: Job, _ number: UInt32) -> BackendConnection? {
         let goesOn = job.command == .fetch || job.command == .resetStatement
         let longAt = prepared[number]?.longAt
@@ -50,7 +50,7 @@ extension Session {
         if let main {
             guard main.isReady else { return nil }
             if main.member == wanted || wanted == nil && worker.view.isWritable(main.member) { return main }
-            // It moves between transactions, and only what can be made again elsewhere does.
+            // A session changes members only between transactions, and only if its state can be restored.
             if state.isInTransaction || !state.isMovable { return main }
             worker.counts.moves += 1
             release(main, isClean: false)
@@ -106,18 +106,19 @@ extension Session {
                 backend.renew()
                 return backend
             }
-            // It is no use to this session; a new one takes its place.
+            // The borrowed connection does not match this session, so replace it with a new one.
             backend.quit()
         }
         return worker.connect(member, request, owner: self)
     }
 
-    /// Members or their conditions changed.
+    /// Resumes a waiting request after the members or their health have changed.
     func viewChanged() {
         if job?.isWaiting == true || job?.isSent == false { run() }
     }
 
-    /// Goes away from what is no member any more, between transactions; what cannot be made again elsewhere stays.
+    /// Disconnects from members that were removed from the settings, unless the session is in a transaction or has
+    /// state that cannot be restored elsewhere.
     func leaveRemoved() {
         guard phase == .serving, job == nil else { return }
         if let reader, worker.view.members[reader.member].condition == .removed { leaveReader() }
@@ -129,16 +130,23 @@ extension Session {
         last = nil
     }
 
-    /// Another member gives out named locks now: no two sessions may hold the same one.
+    /// Closes a session that has used `GET_LOCK` when the writer changes. Otherwise, a second session could acquire the
+    /// same lock on the new writer.
     func loseNamedLocks() {
         guard state.leavings.contains(.namedLocks), let main, let user,
             let wanted = worker.view.main(user.policy), wanted != main.member
         else { return }
         let names = "\(main.memberName) to \(worker.view.members[wanted].name)"
-        fail(ErrorAnswer(2013, "08S01", "trivet: the writer moved from \(names), and the session's named locks ended"))
+        fail(
+            ErrorAnswer(
+                2013,
+                "08S01",
+                "trivet: the writer moved from \(names), and the session's named locks were lost"
+            )
+        )
     }
 
-    /// Nothing that was asked of the member will be answered.
+    /// Aborts the session's connections to a failed member, whose outstanding responses will never arrive.
     func memberIsLost(_ member: Int, _ why: String) {
         for backend in [main, reader].compactMap(\.self) where backend.member == member { backend.abandon(why) }
     }

@@ -1,10 +1,10 @@
 import NIOCore
 import RouterProtocol
 
-/// Makes a statement see earlier writes where the member's own `wsrep_sync_wait` cannot be used: on a connection that was reset, after
-/// a change of the writer, and on a member that lags.
+/// Ensures that statements see earlier writes when `wsrep_sync_wait` cannot be used: on a connection that was reset,
+/// after a change of the writer, and on a lagging member.
 extension Session {
-    /// Whether the job must wait until the member is known to have the earlier writes.
+    /// Whether the request must wait until its database member is known to have applied the earlier writes.
     func waits(_ job: Job, for backend: BackendConnection) -> Bool {
         let isCurrent = job.currentMember == backend.member
         if backend === main, !backend.hasArrived {
@@ -19,21 +19,23 @@ extension Session {
         switch job.statement.kind {
         case .begin, .beginReadOnly: return probe(job, backend)
         case .read: return !isInTransaction && probe(job, backend)
-        // A call of a procedure or function may be a read. It may also be a write, so it is sent if the member stays behind.
+        // A procedure or function call may read, so it waits once. It may also write, so it is then sent even if the
+        // member is still behind.
         case .other where bypassesWait && job.hasStatement && job.lateMember == nil:
             return !isInTransaction && probe(job, backend)
         default: return false
         }
     }
 
-    /// Asks the member to wait. If it lags, the members' positions are compared too, and the first proof counts.
+    /// Starts a sync probe for the request. If the member is lagging, commit positions are compared as well, and the
+    /// request proceeds as soon as either check succeeds.
     private func probe(_ job: Job, _ backend: BackendConnection) -> Bool {
         if !job.isProbing(backend) {
             job.phase = .probing(ObjectIdentifier(backend))
             job.comparesPositions = false
             worker.probe(backend.member).ask { [worker, id] in worker.sessions[id]?.probed(job, backend, $0) }
         }
-        // Positions cover acknowledged writes only, and a write in doubt is not one of them.
+        // Commit positions cover only acknowledged writes, so they cannot resolve an in-doubt write.
         guard worker.isLagging(backend.member), !job.comparesPositions, job.marked == nil else { return true }
         job.comparesPositions = true
         worker.awaitAcknowledgedWrites(on: backend.member) { [id, started = job.started, member = backend.member] in
@@ -56,12 +58,14 @@ extension Session {
         flush()
     }
 
-    /// Turns the member's own wait off for a job that needs none, and on again for the next job that does.
+    /// Turns `wsrep_sync_wait` off if a lagging member is already confirmed to have the writes that this request must
+    /// see, and turns it on again otherwise.
     ///
     /// - Returns: whether a statement was sent.
     func adjustSyncWait(of backend: BackendConnection, for job: Job) -> Bool {
         let skips = job.currentMember == backend.member && state.waits && worker.isLagging(backend.member)
-        // Inside a transaction MariaDB does not wait, and the `SET` could receive a deadlock error that is meant for the client.
+        // Inside a transaction MariaDB does not wait, and the `SET` could receive a deadlock error that is meant for
+        // the client.
         guard skips != backend.skipsSyncWait, !backend.status.contains(.inTransaction), !asksForRowCount(job) else {
             return false
         }
@@ -71,14 +75,14 @@ extension Session {
         return true
     }
 
-    /// A `SET` before such a statement would change its result.
+    /// Whether the statement mentions `ROW_COUNT`, whose result would change if the router sent a `SET` first.
     private func asksForRowCount(_ job: Job) -> Bool {
         guard job.statement.place != .anywhere else { return false }
         let request = job.number.flatMap { prepared[$0]?.request } ?? job.request
         return String(buffer: request).lowercased().utf8.firstRange(of: "row_count".utf8) != nil
     }
 
-    /// Whether the statement was already on the member when that began to lag, and can now be answered without the member's wait.
+    /// Whether the statement timed out because its member began to lag, and can be retried without `wsrep_sync_wait`.
     func timedOutBehindLag(_ error: ErrorAnswer, on backend: BackendConnection) -> Bool {
         guard let job, error.isWaitTimeout, state.waits, worker.isLagging(backend.member) else { return false }
         return job.isHarmless && !backend.skipsSyncWait && !state.isInTransaction && !asksForRowCount(job)

@@ -1,12 +1,12 @@
-/// What becomes of a marked write whose member is lost: the others are asked for the mark.
+/// Determines the outcome of an interrupted `exactly_once` write by looking for its marker row on another member.
 extension Session {
-    /// Whether somebody can be asked: those that are left have gone on without the member, so that what they do not have will
-    /// never come.
+    /// Whether the outcome of an in-doubt write can be determined yet. The cluster must first evict the failed member,
+    /// so that the write cannot arrive after the check.
     func isTellable(_ marked: MarkedWrite) -> Bool {
         if marked.stage == .tellable { return true }
         guard worker.view.members[marked.member].departures > marked.departures else { return false }
         job?.marked?.stage = .tellable
-        // The member that is asked waits first for all that was written before.
+        // Make the member apply all earlier writes before it is queried for the marker row.
         written = worker.wrote()
         home = nil
         main?.hasArrived = false
@@ -43,7 +43,7 @@ extension Session {
 
     private func hadNoEffect(_ marked: MarkedWrite) {
         worker.counts.told[marked.isClaimed ? "it was lost by the member" : "it had none", default: 0] += 1
-        // Somebody takes marks away, it seems: then they tell nothing.
+        // If markers of acknowledged commits keep vanishing, something is deleting them, and they prove nothing.
         if marked.isClaimed, job?.attempts ?? 0 >= 4 { return inDoubt(marked.memberName) }
         job?.marked = nil
         if marked.kind == .commit { return rolledBack() }

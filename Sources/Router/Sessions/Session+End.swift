@@ -2,7 +2,7 @@ import NIOCore
 import RouterProtocol
 
 extension Session {
-    /// Says why and ends.
+    /// Sends an error to the client and closes the session.
     func fail(_ error: ErrorAnswer, sequence: UInt8 = 1) {
         var buffer = ByteBuffer()
         error.write(to: &buffer, sequence: sequence)
@@ -29,14 +29,14 @@ extension Session {
         release(reader, isClean: wasServing && state.isMovable)
         main = nil
         reader = nil
-        // Where a write may still come, the row is no other session's.
+        // Do not reuse the marker row while a write to it may still commit.
         if let markRow, job?.marked == nil { worker.marks.giveBack(markRow) }
         job = nil
         context = nil
         worker.fleet.registry.left(id, user: isAdmitted ? user?.name : nil)
     }
 
-    /// Gives a connection to whoever wants it next, if it can be made like new.
+    /// Returns a connection to the pool if it can be reset safely, and closes it otherwise.
     func release(_ backend: BackendConnection?, isClean: Bool) {
         guard let backend else { return }
         let isOpen = backend.status.contains(.inTransaction)
@@ -51,7 +51,7 @@ extension Session {
         }
     }
 
-    /// The router is about to end: the session goes when it holds nothing open.
+    /// Closes the session for the router's shutdown, unless a request or transaction is in progress.
     func drain() {
         guard job == nil, !state.isInTransaction else { return }
         drop()

@@ -2,9 +2,10 @@ import Logging
 import NIOCore
 import RouterProtocol
 
-/// Writes of users with `exactly_once` on their way: each takes a mark along.
+/// Implements `exactly_once` by committing a marker row (``WriteMark``) together with each write.
 extension Session {
-    /// Sends ahead what goes before the job's request; false when the request waits for an answer to that.
+    /// Sends the statements that write the marker row, if the request needs one. Returns false if the request must wait
+    /// for their result.
     func prepareMark(_ job: Job, _ backend: BackendConnection) -> Bool {
         guard let kind = markedKind(job, backend), let mark = nextMark() else { return true }
         var marked = MarkedWrite(kind: kind, mark: mark)
@@ -29,7 +30,7 @@ extension Session {
         return job.command == .execute && Prepared.Execution.wantsCursor(job.request) ? nil : .alone
     }
 
-    /// Not one that begins another transaction or ends the session.
+    /// Whether the request is a `COMMIT` without options such as `AND CHAIN` or `RELEASE`.
     private func isPlainCommit(_ job: Job) -> Bool {
         let text = job.request.getString(
             at: job.request.readerIndex + Packet.headerSize + 1,
@@ -45,7 +46,7 @@ extension Session {
         return WriteMark(database: database, row: row, number: worker.marks.nextNumber())
     }
 
-    /// The transaction around it was to be opened.
+    /// Handles the result of opening the router's transaction around a write.
     func markOpened(_ outcome: Expectation.Outcome?) {
         if case .error = outcome { job?.marked?.isBare = true }
     }
@@ -55,7 +56,7 @@ extension Session {
         if case .ok = outcome { job.marked?.isMarked = true } else { markFailed(outcome) }
         guard marked.kind == .commit else { return }
         if case .error(let error) = outcome, error.code == 1213 {
-            // The mark was one statement too many for the transaction, as the commit itself would have been.
+            // Writing the marker hit a conflict that would also have failed the `COMMIT`, so report it to the client.
             state.status.remove(.inTransaction)
             job.marked = nil
             answer(error)
@@ -70,12 +71,12 @@ extension Session {
         guard case .error(let error) = outcome, let database = user?.exactlyOnce else { return }
         switch error.code {
         case 1146: worker.marks.isMissing(in: database)
-        // Those that pass.
+        // These errors are transient, so keep marking later writes.
         case 1047, 1053, 1205, 1213, 1317: break
         default:
             cannotMark = true
             worker.logger.error(
-                "writes cannot be marked, so that one may be in doubt",
+                "cannot write to the trivet_writes table, so exactly_once is disabled for this session",
                 metadata: ["user": "\(user?.name ?? "")", "error": "\(error.code) \(error.message)"]
             )
         }
@@ -87,7 +88,7 @@ extension Session {
         job?.marked?.departures = worker.view.members[backend.member].departures
     }
 
-    /// Keeps a part of the answer back until it is certain; false when it goes to the client now.
+    /// Buffers response bytes until the commit is confirmed. Returns false if the caller should forward them instead.
     func holds(_ bytes: ByteBuffer) -> Bool {
         guard let marked = job?.marked, marked.kind == .alone, job?.hasAnswered == false else { return false }
         job?.marked?.answer.writeImmutableBuffer(bytes)
@@ -103,7 +104,7 @@ extension Session {
         job?.marked?.answer = ByteBuffer()
     }
 
-    /// The write itself was answered; what is left is to make it stay.
+    /// Ends the router's transaction after the write has run: commits on success, and rolls back otherwise.
     func ranMarked(_ backend: BackendConnection, _ marked: MarkedWrite) {
         if marked.isRefused || marked.isBare {
             rollBack(backend)
@@ -114,19 +115,20 @@ extension Session {
         backend.flush()
     }
 
-    /// Nothing of it stays.
+    /// Rolls back the router's transaction around a write and restores autocommit.
     func rollBack(_ backend: BackendConnection) {
         backend.send(Command.text(.query, WriteMark.rollback), form: .results, for: .nothing)
         close(backend)
     }
 
-    /// Only behind the transaction's end, since it would commit what is open.
+    /// Restores autocommit. Call this only after the transaction has ended, because it would commit an open one.
     private func close(_ backend: BackendConnection) {
         backend.send(Command.text(.query, WriteMark.close), form: .results, for: .closed)
         backend.flush()
     }
 
-    /// What the client does not notice must not stay with the connection.
+    /// Handles the result of restoring autocommit. On failure the connection is closed, because the client does not
+    /// know that autocommit is off.
     func closed(_ backend: BackendConnection, _ outcome: Expectation.Outcome?) {
         if case .error = outcome, backend === main {
             main = nil
@@ -147,7 +149,7 @@ extension Session {
             job.marked = nil
             return tryAgain(backend, outcome)
         }
-        // What a member did last that ends, or that leaves the cluster amid a commit, is for the others to tell.
+        // The member shut down or left the cluster during the commit, so only the other members know the outcome.
         if [1053, 1180].contains(error.code), !job.hasAnswered { return backend.abandon(error.message) }
         job.marked = nil
         if job.hasAnswered { return drop() }
@@ -155,8 +157,8 @@ extension Session {
         finish()
     }
 
-    /// MariaDB was seen to say that a write is committed, and to have lost it, when the cluster's members changed meanwhile. Such a
-    /// commit takes long.
+    /// Whether a commit was slow enough to need verification. MariaDB has been observed to acknowledge a commit and
+    /// then lose it during a change of cluster membership, and such commits are slow.
     private func isDoubtful(_ marked: MarkedWrite) -> Bool {
         let limit = TimeAmount.milliseconds(Int64(worker.rules.settings.limits.quickCommit * 1000))
         return marked.isMarked && NIODeadline.now() - marked.committedAt >= limit
@@ -168,11 +170,11 @@ extension Session {
         ask(marked, backend)
     }
 
-    /// The client gets its answer.
+    /// Sends the buffered response to the client once the write's outcome is known.
     func certain(_ backend: BackendConnection) {
         handOver()
         noteWrite(backend)
-        // Now, while no transaction is open that it could end.
+        // Maintain the marker table now, while there is no open transaction that this could commit implicitly.
         if let chore = user?.exactlyOnce.flatMap({ worker.marks.chore(in: $0) }) {
             backend.send(Command.text(.query, chore), form: .results, for: .nothing)
             backend.flush()

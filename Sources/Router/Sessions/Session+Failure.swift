@@ -1,7 +1,7 @@
 import NIOCore
 import RouterProtocol
 
-/// What becomes of a session when a member is lost.
+/// Recovers a session after a database member or a connection to it has failed.
 extension Session {
     func backendFailed(_ backend: BackendConnection, _ error: ErrorAnswer) {
         if triesAnotherPassword(after: error, on: backend) {
@@ -17,7 +17,7 @@ extension Session {
         guard backend === main else { return }
         main = nil
         guard let job else { return }
-        // The member's own verdict is the client's; a connection that failed is the router's affair.
+        // Pass login rejections on to the client. The router itself retries connection and availability errors.
         if error.code != 2013, error.code != 1040, error.code != 1047, error.code != 1053 {
             if case .enter(let sequence) = job.kind { return fail(error, sequence: sequence) }
             return fail(error)
@@ -27,13 +27,14 @@ extension Session {
         retrySoon()
     }
 
-    /// A member that was usable a moment ago is asked again after a breath, unless the view changes before.
+    /// Retries the current request after 50 ms. A change in the members' health resumes it sooner.
     func retrySoon() {
         let started = job?.started
         if job?.isWaiting == false {
-            // The deadline of waiting runs from here.
+            // The queue timeout starts now.
             later(in: .milliseconds(Int64(worker.rules.settings.limits.queue * 1000))) { session in
-                // A job that has its connection by now may wait there as long as it takes, for example for a table's lock.
+                // The timeout does not apply once the request is sent. It may then wait as long as needed, such as for
+                // a lock.
                 guard let job = session.job, job.isWaiting, !job.isSent, job.started == started else { return }
                 session.giveUpWaiting()
             }
@@ -53,7 +54,7 @@ extension Session {
         main = nil
         last = nil
         worker.counts.moves += 1
-        // Without autocommit too the server says when something is open: behind a rollback nothing is.
+        // The server's transaction flag is reliable even with autocommit off. It is clear after a rollback.
         let wasOpen = state.isInTransaction
         state.status.remove(.inTransaction)
         guard let job, job.backend === backend else { return idleIsLost(backend, wasOpen: wasOpen) }
@@ -112,14 +113,14 @@ extension Session {
         if job == nil, isOverdue(backend) { return drop() }
         guard state.isMovable else { return cannotGoOn(backend, "") }
         if wasOpen { isTransactionBroken = true }
-        // Another job may wait for it to be brought up to date.
+        // Resume any request that was waiting for the lost connection.
         run()
     }
 
-    /// Whether it was the client's own wish that the member followed.
+    /// Whether the server closed the connection because the `wait_timeout` that the client set has expired.
     private func isOverdue(_ backend: BackendConnection) -> Bool {
         guard let limit = state.idleLimit else { return false }
-        // Clocks and ways of the member and the router differ a little.
+        // Allow for network latency and clock differences between the server and the router.
         return NIODeadline.now() - backend.lastUse >= .seconds(Int64(limit)) - .milliseconds(500)
     }
 
@@ -128,7 +129,7 @@ extension Session {
         goElsewhere()
     }
 
-    /// The job looks for a member again.
+    /// Detaches the current request from its connection and routes it again.
     func goElsewhere() {
         job?.phase = .looking
         job?.currentMember = nil
@@ -139,7 +140,7 @@ extension Session {
         flush()
     }
 
-    /// The transaction is gone as if it had met another: applications begin it again.
+    /// Reports a lost transaction to the client as a deadlock, which makes applications restart it.
     func rolledBack() {
         worker.counts.rolledBack += 1
         if job?.isLong == true { return fail(Self.broken) }
@@ -151,14 +152,14 @@ extension Session {
     static let broken = ErrorAnswer(
         1213,
         "40001",
-        "trivet: the member that ran the transaction was lost, it is rolled back; try restarting transaction"
+        "trivet: the transaction was rolled back because its database member was lost; try restarting transaction"
     )
 
-    /// Whether the job was answered with the news of a lost transaction.
+    /// Fails the first statement after a lost transaction with a deadlock error. Returns true if it sent the error.
     func tellOfBrokenTransaction(_ job: Job) -> Bool {
         guard job.command == .query || job.command == .execute else { return false }
         isTransactionBroken = false
-        // Who rolls back wants what happened already, and who begins again has noticed.
+        // `ROLLBACK` needs no error, because the transaction has already been rolled back.
         if job.statement.kind == .rollback { return false }
         rolledBack()
         return true
@@ -170,7 +171,7 @@ extension Session {
         let error = ErrorAnswer(
             2013,
             "08007",
-            "trivet: \(member) was lost while it ran the statement; whether it took effect is not known"
+            "trivet: lost the connection to \(member) during the statement; whether it took effect is not known"
         )
         if job?.isLong == true { return fail(error) }
         answer(error)
@@ -178,9 +179,14 @@ extension Session {
         flush()
     }
 
-    /// Rows were on their way; an error may follow where a packet ended.
+    /// Aborts a partly forwarded result. An error can only be sent at a packet boundary, so the session closes
+    /// otherwise.
     private func cutShort(_ backend: BackendConnection, _ reason: String) {
-        let error = ErrorAnswer(2013, "08S01", "trivet: \(backend.memberName) was lost amid its answer")
+        let error = ErrorAnswer(
+            2013,
+            "08S01",
+            "trivet: lost the connection to \(backend.memberName) while reading the result"
+        )
         guard let tracker = backend.clientTracker, tracker.isAtBoundary, state.isMovable, job?.isLong == false else {
             return drop()
         }
@@ -195,6 +201,12 @@ extension Session {
         let held = (state.leavings.names + (state.holdsTables ? ["locked tables"] : [])).joined(separator: ", ")
         worker.counts.ended[held, default: 0] += 1
         guard job != nil else { return drop() }
-        fail(ErrorAnswer(2013, "08S01", "trivet: \(backend.memberName) was lost, and with it the session's \(held)"))
+        fail(
+            ErrorAnswer(
+                2013,
+                "08S01",
+                "trivet: lost the connection to \(backend.memberName), and with it the session's \(held)"
+            )
+        )
     }
 }

@@ -2,11 +2,11 @@ import NIOCore
 import RouterProtocol
 
 extension Session {
-    /// `KILL` of a session of this router, by the number its client was given; whether it was one.
+    /// Handles `KILL` for a connection ID that this router assigned. Returns false if no session has that ID.
     func kill(_ number: UInt64, isQuery: Bool, _ request: ByteBuffer) -> Bool {
         guard let id = UInt32(exactly: number), let target = worker.fleet.worker(of: id), let user else { return false }
         let job = Job(kind: .command(.query), request: request)
-        // It waits for another session, not for a member.
+        // Mark the request as sent so that it is not routed. It waits for the target session's worker instead.
         job.phase = .sent
         self.job = job
         let name = user.name
@@ -28,7 +28,7 @@ extension Session {
 }
 
 extension RouterWorker {
-    /// Ends a session's statement, or the session, at the member where it runs.
+    /// Kills a session or its running statement, by sending `KILL` to the database member that runs it.
     func kill(_ id: UInt32, isQuery: Bool, by user: String) -> EventLoopFuture<ErrorAnswer?> {
         guard let session = sessions[id] else {
             return loop.makeSucceededFuture(ErrorAnswer(1094, "HY000", "Unknown thread id: \(id)"))
@@ -62,7 +62,7 @@ extension RouterWorker {
             do {
                 _ = try await connection.ask(order, within: .seconds(2))
             } catch let error as ErrorAnswer {
-                // What has ended meanwhile needs no killing.
+                // Error 1094 (unknown thread) means that the connection has already ended.
                 return error.code == 1094 ? nil : error
             }
             return nil

@@ -1,13 +1,13 @@
 import NIOCore
 import RouterProtocol
 
-/// Sessions that have nothing to do lend their connections to those that have, when there are as many as may be.
+/// Lets busy sessions borrow the backend connections of idle sessions when the connection limit is reached.
 extension RouterWorker {
     func hasRoom(_ member: Int) -> Bool {
         backends[member, default: 0] < max(1, rules.settings.limits.backends / fleet.workerCount)
     }
 
-    /// The session that has had no use for its connection the longest.
+    /// Returns the session whose connection to the member has been idle the longest and can be borrowed.
     func lender(_ member: Int) -> Session? {
         var best: (session: Session, since: NIODeadline)?
         for session in sessions.values {
@@ -19,7 +19,7 @@ extension RouterWorker {
 }
 
 extension Session {
-    /// Since when a connection of it is idle, if it could go on with another later.
+    /// Returns when the session last used its connection to the member, or nil if the session cannot give it up.
     func canLend(_ member: Int) -> NIODeadline? {
         guard phase == .serving, job == nil, user?.pool == true, inbound.readableBytes == 0, state.isMovable,
             !state.isInTransaction, state.characteristics.isEmpty,
@@ -34,7 +34,7 @@ extension Session {
         }
     }
 
-    /// Gives it away; the next statement finds another and makes the state again there.
+    /// Gives up an idle connection. The session's next statement gets another one and restores its state there.
     func lend(_ member: Int) -> BackendConnection? {
         guard let backend = lendable(member) else { return nil }
         if backend === main { main = nil } else { reader = nil }

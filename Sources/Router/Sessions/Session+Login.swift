@@ -21,7 +21,7 @@ extension Session {
         insert(NIOSSLServerHandler(context: tls.context))
     }
 
-    /// Has the client's bytes go through a handler from now on, those that came already among them.
+    /// Adds a TLS or compression handler to the client's pipeline, and passes already buffered input through it.
     private func insert(_ handler: some ChannelDuplexHandler) {
         guard let context else { return }
         flush()
@@ -40,7 +40,7 @@ extension Session {
         }
     }
 
-    /// The client is who it says. What it wants next is a connection to the member where it belongs.
+    /// Initialises the session for an authenticated client and starts to connect to its database member.
     private func enter(_ request: LoginRequest, _ sequence: UInt8) {
         guard let name = request.user, let user = worker.rules.users[name] else { return drop() }
         if isAdmitted, let before = self.user { worker.fleet.registry.leave(before.name) }
@@ -59,7 +59,7 @@ extension Session {
         start(Job(kind: .enter(sequence: sequence)))
     }
 
-    /// The client wants to be another from now on.
+    /// Handles `COM_CHANGE_USER` by releasing the backend connections and authenticating the client again.
     func changeUser(_ request: ByteBuffer) {
         var payload = request
         payload.moveReaderIndex(forwardBy: Packet.headerSize + 1)
@@ -77,7 +77,7 @@ extension Session {
         obey(login.change(change))
     }
 
-    /// Its main connection stands and is in the right schema: the client is told.
+    /// Completes the client's login once the main backend connection is ready and has selected the schema.
     func entered(_ sequence: UInt8) {
         state.status = main?.status ?? [.autocommit]
         var answer = OKAnswer(status: state.status)
@@ -107,11 +107,11 @@ extension Session {
         worker.memberPasswords.noteRefusal(of: backend.password, for: user, on: backend.member)
         guard let job, backend === main else { return false }
         job.refusedLogins += 1
-        // Twice round, because the member's password may change between two attempts.
+        // Try each password twice, because the member's password may change between two attempts.
         return job.refusedLogins < 2 * user.passwords.count
     }
 
-    /// How the session logs in to a member.
+    /// Returns the credentials and options with which the session logs in to a database member.
     func request(for member: Int) -> MemberLogin.Request? {
         guard let user = currentUser else { return nil }
         return MemberLogin.Request(

@@ -2,7 +2,8 @@ import NIOCore
 import RouterProtocol
 
 extension Session {
-    /// A request is there, whole or, when it is long, its beginning.
+    /// Starts to handle a client request. For a large request, `request` is its beginning and `rest` tracks the
+    /// remainder.
     func begin(_ request: ByteBuffer, rest: Upload? = nil) {
         compression?.beginAnswer()
         let byte: UInt8 = request.getInteger(at: request.readerIndex + Packet.headerSize) ?? 0
@@ -36,7 +37,7 @@ extension Session {
             let number = Prepared.Execution.number(request) ?? 0
             job.number = number == .max ? lastPrepared : number
             job.statement = job.number.flatMap { prepared[$0] }?.statement ?? Statement()
-            // Of a long one the types may be out of sight.
+            // Send a streamed request to the writer, because its parameter types may lie beyond the buffered part.
             if job.isLong { job.statement.place = .writer }
         default: break
         }
@@ -70,7 +71,7 @@ extension Session {
         }
     }
 
-    // MARK: What the router answers itself
+    // MARK: Requests that the router handles itself
 
     func answer(_ answer: OKAnswer) {
         var buffer = ByteBuffer()
@@ -84,7 +85,7 @@ extension Session {
         write(buffer)
     }
 
-    /// Nobody answers this one.
+    /// Closes a prepared statement on all backend connections. `COM_STMT_CLOSE` has no response.
     private func closeStatement(_ request: ByteBuffer) {
         guard let number = Prepared.Execution.number(request) else { return }
         if let statement = prepared.removeValue(forKey: number), statement.hasCursor { settleCursors() }

@@ -8,7 +8,8 @@ extension Session {
         run()
     }
 
-    /// Goes as far with the job as it can now; called again when something it waits for is there.
+    /// Advances the current request as far as possible. It is called again whenever a condition it waits for may be
+    /// met.
     func run() {
         guard phase == .serving, let job, !job.isSent else { return }
         if isTransactionBroken, tellOfBrokenTransaction(job) { return }
@@ -47,7 +48,7 @@ extension Session {
         }
     }
 
-    /// It waited long enough: for its turn, or for a member.
+    /// Fails the current request after the queue timeout, with an error that explains what it was waiting for.
     func giveUpWaiting() {
         if !isAdmitted, case .enter(let sequence) = job?.kind, let user {
             let words =
@@ -55,10 +56,10 @@ extension Session {
             return fail(ErrorAnswer(1226, "42000", words), sequence: sequence)
         }
         guard let user, let wanted = worker.view.main(user.policy) else {
-            return giveUp("no member can take it: \(worker.view.states)")
+            return giveUp("no database member is available: \(worker.view.states)")
         }
         let name = worker.view.members[wanted].name
-        let next = "`trivet db status` shows the cause."
+        let next = "Run `trivet db status` to see the cause."
         if let backend = job?.backend, job?.lateMember == backend.member || job?.isProbing(backend) == true {
             let cause =
                 worker.isLagging(backend.member)
@@ -76,10 +77,10 @@ extension Session {
             return giveUp(words, code: 1040, state: "08004")
         }
         if let failure = job?.connectionFailure { return giveUp("connecting to \(failure)") }
-        giveUp("no member can take it: \(worker.view.states)")
+        giveUp("no database member is available: \(worker.view.states)")
     }
 
-    /// Nothing will come of the job; the session stays.
+    /// Fails the current request. The session stays open, unless the request is a login or is being streamed.
     func giveUp(_ words: String, code: UInt16 = 1047, state: String = "08S01") {
         guard let job else { return }
         let error = ErrorAnswer(code, state, "trivet: \(words)")
@@ -94,7 +95,8 @@ extension Session {
 
     private enum Progress { case ready, pending }
 
-    /// The main connection is waited for, because what runs there changes things; a reader is sent all at once.
+    /// Replays the session's schema, variables and prepared statement on a connection. A request on the main connection
+    /// waits for the result, because it may write. On the read connection, it follows immediately.
     private func bring(_ backend: BackendConnection, for job: Job) -> Progress {
         let isMain = backend === main
         if backend.owes > 0, isMain { return .pending }
@@ -124,7 +126,7 @@ extension Session {
         return isPending && isMain ? .pending : .ready
     }
 
-    // MARK: Sending it
+    // MARK: Sending the request
 
     private func dispatch(_ backend: BackendConnection) {
         guard let job, let command = job.command else { return }
@@ -153,7 +155,7 @@ extension Session {
         if command == .sendLongData, let number = job.number { prepared[number]?.longAt = ObjectIdentifier(backend) }
     }
 
-    /// Puts the member's number of the statement in, and its parameters' types when the member has not heard them.
+    /// Rewrites the request with the server's prepared statement ID, and adds parameter types if the server lacks them.
     private func address(_ job: Job, to backend: BackendConnection, _ number: UInt32) -> Bool {
         guard let there = backend.statements[number], let statement = prepared[number] else { return false }
         if job.command == .execute { tellTypes(job, statement, backend, number) }
@@ -177,7 +179,7 @@ extension Session {
         settleCursors()
     }
 
-    /// The job is done; the next may begin.
+    /// Completes the current request and starts the next buffered one.
     func finish() {
         if let job { settleTime(job) }
         job = nil

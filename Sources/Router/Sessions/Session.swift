@@ -2,9 +2,9 @@ import NIOCore
 import NIOSSL
 import RouterProtocol
 
-/// One client and its connections to members, all on one event loop.
+/// A client connection and its connections to database members, all on one event loop.
 ///
-/// What it decides is decided by pure values (`ClientLogin`, `Classifier`, `Route`, `ReplyTracker`); here it is done.
+/// The session does the I/O. Its decisions are made by `ClientLogin`, `Classifier`, `Route` and `ReplyTracker`.
 final class Session: ChannelDuplexHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundIn = ByteBuffer
@@ -20,58 +20,59 @@ final class Session: ChannelDuplexHandler {
     var capabilities: Capabilities = []
     var collation: UInt8 = 45
     var attributes: [UInt8]?
-    /// From the login's end on, bytes travel compressed.
+    /// Whether to enable compression when the login completes.
     var compresses = false
     var compression: Compression?
     var user: RouterSettings.User? { didSet { policy = user?.policy } }
-    /// Its user's, apart: a look at the user copies all of it.
+    /// The user's routing policy. It is cached because reading `user` copies the whole struct.
     private(set) var policy: RouterSettings.Policy?
-    /// It counts among its user's sessions.
+    /// Whether the session has been counted towards its user's connection limit.
     var isAdmitted = false
     private let arrived = NIODeadline.now()
-    /// Ends it when nobody logs in.
+    /// The timer that closes the connection if the client does not log in.
     private var loginWatch: Scheduled<Void>?
-    /// It counts among those of its address that have not logged in.
+    /// Whether the session counts towards its client address's limit of unauthenticated connections.
     private var isStranger = false
-    /// It counts among those of its address that wait for a greeting.
+    /// Whether the session counts towards its client address's limit of queued connections.
     private var isWaiting = false
 
     var state = SessionState()
-    /// Where the session's state is at home: the writer, or by policy the local member.
+    /// The connection for writes and session state. It goes to the writer, or to this host's member with policy
+    /// `local`.
     var main: BackendConnection?
-    /// The member of the last main connection, which has all the session wrote.
+    /// The index of the member that the main connection last used, which therefore has all of the session's writes.
     var home: Int?
-    /// Where its reads go, when that is another.
+    /// The connection for reads, if they go to a different member than writes.
     var reader: BackendConnection?
-    /// Where the last statement ran.
+    /// The connection that ran the last statement.
     var last: ObjectIdentifier?
     var job: Job?
     var prepared: [UInt32: Prepared] = [:]
     var lastPrepared: UInt32 = 0
-    /// The session's last write, by its worker's count.
+    /// The serial number that the worker assigned to the session's last write.
     var written: UInt64 = 0
-    /// The version of the state that a reader could not be given.
+    /// The state version that failed to replay on the read connection. Reads use the main connection until it changes.
     var barred: Int?
-    /// The row of its writes' marks, once it needed one.
+    /// The session's row in the `trivet_writes` table, allocated at its first `exactly_once` write.
     var markRow: UInt64?
-    /// The members refuse marks of its user.
+    /// Whether writing a marker row failed permanently, which disables `exactly_once` for this session.
     var cannotMark = false
-    /// A transaction was lost; the client hears of it with its next statement.
+    /// Whether a transaction was lost between statements. The client's next statement receives the error.
     var isTransactionBroken = false
 
     var context: ChannelHandlerContext?
     var inbound = ByteBuffer()
-    /// Whether the client takes bytes.
+    /// Whether the channel to the client is writable.
     private(set) var takesBytes = true
     var outlet = Outlet()
-    /// No handler stands between it and the socket.
+    /// Whether the client connection uses neither TLS nor compression.
     var isPlain = true
     private var holdsRead = false
     private var isPumping = false
 
-    /// So many bytes of requests may lie here while another is under way.
+    /// The maximum number of input bytes to buffer while a request is in progress.
     static let patience = 1 << 16
-    /// A longer request is not held to be read whole.
+    /// The size in bytes above which a request is streamed instead of being buffered and parsed completely.
     static let scanned = 1 << 20
 
     init(
@@ -99,7 +100,7 @@ final class Session: ChannelDuplexHandler {
         if context.channel.isActive { greet() }
     }
 
-    /// A connection that was accepted as the listener closed is never active, so never inactive.
+    /// Ends the session. A connection accepted while the listener closes never receives `channelInactive`.
     func handlerRemoved(context: ChannelHandlerContext) { end() }
 
     func channelActive(context: ChannelHandlerContext) { greet() }
@@ -109,7 +110,7 @@ final class Session: ChannelDuplexHandler {
         if phase == .queued { admit() }
     }
 
-    /// A connection that says nothing takes another's place.
+    /// Starts the login timeout, so that a silent client cannot occupy a connection slot indefinitely.
     func expectLogin() {
         loginWatch?.cancel()
         loginWatch = later(in: Self.loginPatience) { session in
@@ -119,7 +120,8 @@ final class Session: ChannelDuplexHandler {
         }
     }
 
-    /// Runs unless the session is over by then. It is found by its number: an object that ever had a weak reference counts all others the slow way.
+    /// Runs `body` after a delay, unless the session has ended. The session is looked up by ID, because a weak
+    /// reference would permanently slow down Swift's reference counting for it.
     @discardableResult
     func later(in delay: TimeAmount, _ body: @escaping (Session) -> Void) -> Scheduled<Void> {
         worker.loop.assumeIsolated().scheduleTask(in: delay) { [worker, id] in
@@ -127,7 +129,7 @@ final class Session: ChannelDuplexHandler {
         }
     }
 
-    /// It has logged in, or is over.
+    /// Cancels the login timeout and releases the login slot, after the client has authenticated or disconnected.
     func settleLogin() {
         loginWatch?.cancel()
         loginWatch = nil
@@ -143,7 +145,7 @@ final class Session: ChannelDuplexHandler {
 
     static let loginPatience = TimeAmount.seconds(10)
 
-    /// Says hello, as soon as there is room.
+    /// Sends the server greeting, or queues the client if a connection limit is reached.
     private func admit() {
         guard phase == .queued else { return }
         let limits = worker.rules.settings.limits
@@ -151,7 +153,7 @@ final class Session: ChannelDuplexHandler {
             worker.fleet.registry.count <= limits.connections
                 || worker.greeted < limits.connections / worker.fleet.workerCount
         else { return queue(limits.queue) }
-        // Those of its address that say nothing are in its way, and they have time: it asks less often.
+        // Unauthenticated connections from this address can hold their slots until they time out, so retry slowly.
         guard worker.fleet.registry.knocks(client, most: max(1, limits.connections / 4)) else {
             return queue(limits.queue, pause: .milliseconds(250))
         }
@@ -191,7 +193,7 @@ final class Session: ChannelDuplexHandler {
         if canRead { context.read() } else { holdsRead = true }
     }
 
-    /// Not more is read than can be passed on.
+    /// Whether to read more from the client. This applies backpressure when the input cannot be forwarded yet.
     private var canRead: Bool {
         guard phase != .queued else { return false }
         guard let job else { return true }
@@ -224,9 +226,9 @@ final class Session: ChannelDuplexHandler {
 
     func flush() { outlet.flush(context) }
 
-    // MARK: Its requests
+    // MARK: Client requests
 
-    /// Takes from what the client sent as much as can be dealt with now.
+    /// Processes as much of the client's buffered input as is possible now.
     func pump() {
         guard !isPumping else { return }
         isPumping = true
@@ -253,7 +255,7 @@ final class Session: ChannelDuplexHandler {
 
     private func takeLogin() -> Bool {
         guard let length = Packet.header(inbound, at: inbound.readerIndex)?.length else { return false }
-        // Nobody's name is that long.
+        // No legitimate login packet exceeds 64 KiB.
         guard length <= 1 << 16 else {
             drop()
             return false
@@ -281,7 +283,7 @@ final class Session: ChannelDuplexHandler {
         return true
     }
 
-    /// Passes on what of an upload is there; whether it went on.
+    /// Forwards the buffered part of a streamed request or file. Returns true if it made progress.
     private func passUpload() -> Bool {
         guard var upload = job?.upload, job?.isSent == true, let backend = job?.backend, backend.takesBytes else {
             return false

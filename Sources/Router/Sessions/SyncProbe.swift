@@ -1,16 +1,16 @@
 import NIOCore
 import RouterProtocol
 
-/// Asks one member when it has everything that was written: a read that waits for the cluster's order, and shows nothing.
+/// Waits until a database member has applied all earlier writes, by running `SELECT 1` with `wsrep_sync_wait`.
 ///
-/// Over a connection of its own, which is never reset: MariaDB ignores `wsrep_sync_wait` on one that was
-/// (mariadb-corporation/galera#613). Not by the position that the writer tells: `WSREP_SYNC_WAIT_UPTO_GTID` compares with what
-/// is about to be committed, and a read right behind it misses the row once in some hundred times under load.
+/// The probe has its own connection, because MariaDB ignores `wsrep_sync_wait` on a connection that was reset
+/// (mariadb-corporation/galera#613). `WSREP_SYNC_WAIT_UPTO_GTID` is not an alternative: it returns just before the
+/// commit, and under load the next read misses the row once in a few hundred times.
 final class SyncProbe: BackendOwner {
     private unowned let worker: RouterWorker
     private let member: Int
     private var backend: BackendConnection?
-    /// Who hears the answer to the question under way, and who came after it was asked.
+    /// The callbacks for the running probe. Callers that arrive after it was sent are queued in `waiting` for the next.
     private var asked: [(Bool) -> Void] = []
     private var waiting: [(Bool) -> Void] = []
     private var isOver = false
@@ -23,8 +23,8 @@ final class SyncProbe: BackendOwner {
         self.member = member
     }
 
-    /// - Parameter told: called with true once the member has all that was in the cluster's order before this call, with false
-    ///   when it does not say.
+    /// - Parameter told: called with true once the member has applied every change replicated before this call, or with
+    ///   false if the probe fails.
     func ask(_ told: @escaping (Bool) -> Void) {
         guard !isOver else { return told(false) }
         waiting.append(told)
@@ -56,7 +56,7 @@ final class SyncProbe: BackendOwner {
         backend.flush()
     }
 
-    /// Its member is none any more.
+    /// Stops the probe permanently, after its member was removed from the settings.
     func end() {
         isOver = true
         backend?.quit()
@@ -83,7 +83,7 @@ final class SyncProbe: BackendOwner {
     func backendAnswered(_ backend: BackendConnection, _ purpose: Expectation.Purpose, _ outcome: Expectation.Outcome?)
     {
         guard purpose == .probe else { return }
-        // A server that knows nothing of waiting is in no cluster.
+        // Error 1193 means that the server has no `wsrep_sync_wait`. It is standalone, and so always up to date.
         if case .error(let error) = outcome, error.code != 1193 { tell(false) } else { tell(true) }
     }
 

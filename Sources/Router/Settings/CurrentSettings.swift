@@ -1,6 +1,6 @@
 import Synchronization
 
-/// The settings in force, for those that run on no event loop of a worker.
+/// Gives thread-safe access to the current settings, for tasks that run outside the workers' event loops.
 final class CurrentSettings: Sendable {
     private let current: Mutex<Rules>
 

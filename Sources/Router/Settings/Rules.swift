@@ -2,9 +2,9 @@ import Crypto
 import NIOSSL
 import RouterProtocol
 
-/// The settings as sessions use them.
+/// The router's settings, prepared for use: users are indexed by name and TLS certificates are loaded.
 struct Rules: Sendable {
-    /// What clients are shown when they ask for TLS.
+    /// The TLS configuration and certificate that the router presents to clients.
     struct ClientTLS: Sendable {
         let context: NIOSSLContext
         /// SHA-256 of the certificate.
@@ -27,7 +27,7 @@ struct Rules: Sendable {
 
     private static func server(_ tls: RouterSettings.TLS) throws -> ClientTLS {
         let certificates = try NIOSSLCertificate.fromPEMFile(tls.certificate)
-        // Connector/C 3.4.1 refuses a certificate whose authority it is not shown, whatever proves it.
+        // Connector/C 3.4.1 rejects a chain without the CA certificate, even if it can verify the server otherwise.
         let chain = certificates + (try NIOSSLCertificate.fromPEMFile(tls.authority))
         var configuration = TLSConfiguration.makeServerConfiguration(
             certificateChain: chain.map { .certificate($0) },

@@ -1,26 +1,27 @@
 import NIOCore
 
-/// Reads a statement once and says what it is. What it does not understand goes to the writer. Pure.
+/// Classifies an SQL statement for routing in a single pass. Unrecognised statements go to the writer.
 struct Classifier {
     private var lexer: Lexer
     private var statement = Statement()
-    /// The verb of the statement under way; several may follow each other.
+    /// The first keyword of the current statement. A request may contain several statements.
     private var verb = Words.Role.unknown
     private var verbs = 0
-    /// The roles of the two words before.
+    /// The role of the previous word.
     private var last = Words.Role.unknown
-    /// It may change something, though its verb reads.
+    /// Whether the statement may have side effects even though it starts like a read.
     private var mayChange = false
-    /// It asks for what only the writer's end of the session knows.
+    /// Whether the statement reads state that exists only on the session's connection to the writer.
     private var asksWriter = false
     private var asksPrevious = false
-    /// `ROLLBACK TO`, `BEGIN NOT ATOMIC`: it does not end or begin a transaction.
+    /// Whether the statement is a form like `ROLLBACK TO` or `BEGIN NOT ATOMIC`, which starts or ends no transaction.
     private var isPartial = false
-    /// `SET STATEMENT … FOR` runs another, `SET PASSWORD` and `SET DEFAULT ROLE` change an account.
+    /// Whether a `SET` does more than set variables, as `SET STATEMENT … FOR`, `SET PASSWORD` and `SET DEFAULT ROLE`
+    /// do.
     private var runsAnother = false
-    /// The verb stands in a comment that the server runs, as in dumps.
+    /// Whether the first keyword is inside an executable comment (`/*! … */`), as is common in dumps.
     private var isInComment = false
-    /// Behind `@@`, as far as the name goes.
+    /// Whether the current token is part of a system variable's name, after `@@`.
     private var isInVariable = false
     private var words = 0
 
@@ -75,13 +76,13 @@ struct Classifier {
             asksWriter = true
             if verb == .set || last == .into { statement.leaves.insert(.userVariables) }
         case .systemVariable: asksWriter = true
-        // `` `next_invoice`( `` and `2fa_code(`.
+        // A function name may be quoted or start with a digit, as in `` `next_invoice`( `` and `2fa_code(`.
         case .quotedName, .number: qualified(text)
         default: break
         }
     }
 
-    /// What means the same wherever it stands.
+    /// Handles the keywords that affect routing regardless of their position in the statement.
     private mutating func note(_ role: Words.Role) {
         switch role {
         case .ofWriter: asksWriter = true
@@ -91,7 +92,7 @@ struct Classifier {
         }
     }
 
-    /// `schema.name(` calls a function of the schema.
+    /// Treats a name followed by `(`, such as `schema.name(`, as a call of a stored function that may write.
     private mutating func qualified(_ text: Span<UInt8>) {
         if lexer.peek(in: text) == UInt8(ascii: "(") { mayChange = true }
     }
@@ -113,7 +114,7 @@ struct Classifier {
     }
 
     private mutating func word(_ role: Words.Role, _ text: Span<UInt8>) {
-        // A function may be named like a word that we know.
+        // A stored function may have the same name as a keyword.
         let isApart = (role == .adjacent || role == .count) && !lexer.touches(UInt8(ascii: "("), in: text)
         if isApart || !role.takesParenthesis { qualified(text) }
         switch role {
@@ -141,7 +142,7 @@ struct Classifier {
 
     private mutating func called(_ role: Words.Role, _ text: Span<UInt8>) {
         guard lexer.peek(in: text) == UInt8(ascii: "(") else {
-            // `NEXT VALUE FOR sequence`.
+            // `NEXT VALUE FOR sequence` advances the sequence.
             if role == .next { mayChange = true }
             return
         }
@@ -154,7 +155,7 @@ struct Classifier {
         }
     }
 
-    /// What may be shown by any member; the rest tells of one of them.
+    /// Classifies the subject of `SHOW`. Any member can list schema objects, but server-specific data needs the writer.
     private mutating func shown(_ role: Words.Role) {
         switch role {
         case .count, .warnings: asksPrevious = true
@@ -200,7 +201,7 @@ struct Classifier {
         switch verb {
         case .select, .with, .values, .describe, .explain, .checksum, .help, .show:
             guard !lexer.hasExecutableComment else { break }
-            // Calls run in `SHOW … WHERE` and, for what is behind `FROM`, in `EXPLAIN` too.
+            // Functions are also executed in `SHOW … WHERE` and in the `FROM` clause of an `EXPLAIN`.
             if !mayChange { result.kind = .read }
             result.place = asksPrevious ? .previous : mayChange || asksWriter ? .writer : .anywhere
         case .insert, .update, .delete, .replace: result.kind = .change

@@ -1,6 +1,6 @@
 import NIOCore
 
-/// A statement without its values: what the slow log and lists show, so that no user's data leaves through them.
+/// Replaces the literals in a statement with `?`, so that the slow query log and session lists reveal no user data.
 enum Digest {
     static let greatest = 1000
 
@@ -14,7 +14,7 @@ enum Digest {
             switch token {
             case .end: break loop
             case .string, .number:
-                // A list of values is as good as one.
+                // Collapse a list of literals into a single `?`.
                 if result.suffix(2).elementsEqual("?,".utf8) {
                     result.removeLast()
                 } else {

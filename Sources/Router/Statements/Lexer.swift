@@ -1,20 +1,20 @@
 import NIOCore
 
-/// Cuts a statement into tokens, as the server would, without an allocation. Total: any bytes give tokens.
+/// Splits an SQL statement into tokens as MariaDB does. It accepts any input and allocates no memory.
 struct Lexer {
     enum Token: Equatable {
-        /// A bare word, by the hash of its letters in upper case.
+        /// An unquoted keyword or identifier, represented by the hash of its upper-case form.
         case word(UInt64)
         case quotedName
         case string
         case number
-        /// `@name`, and `@@name`.
+        /// A user variable (`@name`) or the prefix of a system variable (`@@name`).
         case userVariable, systemVariable
         case symbol(UInt8)
         case end
     }
 
-    /// What of the session's `sql_mode` changes how a statement is cut.
+    /// The flags of `sql_mode` that affect tokenisation.
     struct Mode: OptionSet, Sendable, Hashable {
         let rawValue: UInt8
         static let noBackslashEscapes = Self(rawValue: 1)
@@ -23,11 +23,11 @@ struct Lexer {
 
     let mode: Mode
     private(set) var index = 0
-    /// Where the last token began.
+    /// The offset at which the last token began.
     private(set) var start = 0
-    /// There was a comment whose content the server runs.
+    /// Whether the input so far contained an executable comment (`/*! … */`).
     private(set) var hasExecutableComment = false
-    /// There was a byte beyond ASCII.
+    /// Whether the input so far contained a non-ASCII byte.
     private(set) var hasForeignBytes = false
 
     init(mode: Mode = []) { self.mode = mode }
@@ -56,7 +56,7 @@ struct Lexer {
         }
     }
 
-    /// The name behind the last `COLLATE`.
+    /// Returns the name that follows the last `COLLATE` in a statement.
     static func collation(_ text: ByteBuffer) -> String? {
         var lexer = Lexer()
         var name: String?
@@ -71,16 +71,16 @@ struct Lexer {
         }
     }
 
-    /// The next byte that is no blank, without taking it.
+    /// Skips whitespace and comments, and returns the next byte without consuming it.
     mutating func peek(in text: Span<UInt8>) -> UInt8? {
         skipBlank(in: text)
         return index < text.count ? text[index] : nil
     }
 
-    /// Whether the byte follows without a blank.
+    /// Whether `byte` directly follows the last token, with no whitespace in between.
     func touches(_ byte: UInt8, in text: Span<UInt8>) -> Bool { index < text.count && text[index] == byte }
 
-    /// A bit for each byte of a word: `$` and the digits below 0x40, letters and `_` above.
+    /// Bit sets of the ASCII characters allowed in a word. `low` holds `$`, and `high` holds the letters and `_`.
     private static let low: UInt64 = 1 << 0x24
     private static let digits: UInt64 = 0x03FF_0000_0000_0000
     private static let high: UInt64 = 0x07FF_FFFE_87FF_FFFE

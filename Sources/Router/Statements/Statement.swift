@@ -1,27 +1,27 @@
-/// What the router must know of a statement.
+/// The properties of an SQL statement that determine how the router routes and retries it.
 struct Statement: Sendable, Equatable {
     enum Place: Sendable, Equatable {
-        /// Any member that is up to date will do.
+        /// Any up-to-date database member can run the statement.
         case anywhere
         case writer
-        /// Where the statement before it ran, which it asks about.
+        /// The statement refers to the previous one, as `SHOW WARNINGS` does, and must use the same connection.
         case previous
     }
 
     enum Kind: Sendable, Equatable {
         case read
-        /// One statement that changes rows, all or nothing.
+        /// A single atomic `INSERT`, `UPDATE`, `DELETE` or `REPLACE`.
         case change
         case begin
         case beginReadOnly
         case commit
         case rollback
         case kill(connection: UInt64, query: Bool)
-        /// Of the session alone: `SET`, `USE`.
+        /// A `SET` or `USE` that changes only the session.
         case setting
         case other
 
-        /// It ends an open transaction by making it stay.
+        /// Whether the statement commits an open transaction, explicitly or implicitly.
         var commits: Bool { [.commit, .begin, .beginReadOnly].contains(self) }
     }
 
@@ -32,7 +32,7 @@ struct Statement: Sendable, Equatable {
     static let unscanned = Statement(kind: .other, place: .writer, leaves: .unscanned)
 }
 
-/// What a statement leaves in its session that no member tells of, so that it cannot be made again elsewhere.
+/// The kinds of session state that MariaDB does not report, and that the router thus cannot restore on another member.
 struct Leavings: OptionSet, Sendable, Hashable {
     let rawValue: UInt16
 
@@ -44,22 +44,22 @@ struct Leavings: OptionSet, Sendable, Hashable {
     static let role = Self(rawValue: 1 << 5)
     static let distributedTransaction = Self(rawValue: 1 << 6)
     static let procedure = Self(rawValue: 1 << 7)
-    /// It asks for tracking of its own.
+    /// The client changed the `session_track_*` variables, on which the router relies.
     static let tracking = Self(rawValue: 1 << 8)
-    /// It was too long to be read whole, or in a character set that hides quotes.
+    /// A statement could not be parsed, because it was too long or its character set makes quotes ambiguous.
     static let unscanned = Self(rawValue: 1 << 9)
     static let cursor = Self(rawValue: 1 << 10)
     static let binlog = Self(rawValue: 1 << 11)
     static let namedLocks = Self(rawValue: 1 << 12)
 
-    /// Those after which everything goes to the writer.
+    /// The kinds of state that force all later statements of the session onto the writer.
     static let binding: Self = [
         .temporaryTables, .locks, .namedLocks, .role, .distributedTransaction, .tracking, .handlers, .binlog,
         .procedure,
         .preparedByName,
     ]
 
-    /// Their names, for metrics and lists.
+    /// The names of the contained kinds, for metric labels and session lists.
     var names: [String] { Self.named.filter { contains($0.0) }.map(\.1) }
 
     static let named: [(Leavings, String)] = [

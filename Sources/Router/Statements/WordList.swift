@@ -1,4 +1,4 @@
-/// Which words mean what. A function that is not here is taken for one that writes.
+/// The SQL keywords and built-in functions that the classifier knows. Unlisted functions are assumed to write.
 enum WordList {
     static let all: [(Words.Role, String)] = [
         (.select, "SELECT"), (.with, "WITH"), (.show, "SHOW"), (.describe, "DESC DESCRIBE"), (.explain, "EXPLAIN"),
@@ -28,7 +28,7 @@ enum WordList {
         (.adjacent, adjacent), (.password, "PASSWORD"), (.against, "AGAINST"),
     ]
 
-    /// Tables that tell of the member that is asked.
+    /// The system tables whose contents differ between database members.
     private static let oneMember = """
         INNODB_TRX INNODB_LOCKS INNODB_LOCK_WAITS INNODB_METRICS INNODB_CMP INNODB_MUTEXES PROCESSLIST GLOBAL_STATUS \
         SESSION_STATUS GLOBAL_VARIABLES SESSION_VARIABLES SYSTEM_VARIABLES PERFORMANCE_SCHEMA PROFILING METADATA_LOCK_INFO \
@@ -81,7 +81,7 @@ enum WordList {
         ST_POINTN ST_POINTONSURFACE ST_POLYFROMTEXT ST_RELATE ST_SRID ST_STARTPOINT ST_SYMDIFFERENCE ST_TOUCHES ST_UNION \
         ST_WITHIN ST_X ST_Y
         """
-    /// Functions only when the parenthesis follows at once: behind a blank these are names, such as that of a stored function.
+    /// Names that are built-in functions only if `(` follows directly. With a space, they may call a stored function.
     private static let adjacent = """
         ADDDATE ADD_MONTHS BIT_AND BIT_OR BIT_XOR CAST CUME_DIST CURDATE CURTIME DATE_ADD DATE_SUB DATE_FORMAT DECODE \
         DENSE_RANK EXTRACT FIRST_VALUE GROUP_CONCAT JSON_ARRAYAGG JSON_OBJECTAGG LAG LAST_VALUE LEAD MAX \

@@ -1,23 +1,23 @@
-/// The words that decide where a statement goes, found by hash: no string is made while a statement is read.
+/// Looks up SQL keywords by hash, so that classifying a statement allocates no strings.
 enum Words {
-    /// What a word means to the router.
+    /// The meaning of an SQL word for routing.
     enum Role: UInt8, Sendable {
-        /// Nothing to us; in front of a parenthesis it calls something we do not know.
+        /// An unlisted word. If `(` follows, it calls an unknown function.
         case unknown
-        /// Part of the grammar; a parenthesis behind it calls nothing.
+        /// A syntax keyword such as `WHERE`. A following `(` is not a function call.
         case grammar
         /// A function that only reads.
         case pure
-        /// One that is a function only when a parenthesis follows at once.
+        /// A name that is a built-in function only if `(` follows without a space.
         case adjacent
-        /// A function, and the beginning of what is set for an account.
+        /// `PASSWORD`, which is both a function and part of `SET PASSWORD`.
         case password
-        /// Behind `MATCH (…)` it belongs to that.
+        /// `AGAINST`, which is a keyword only after `MATCH (…)`.
         case against
-        /// It tells of the statement before.
+        /// A function that reports on the previous statement, such as `FOUND_ROWS`.
         case previous
         case getLock
-        // Verbs.
+        // Keywords that start a statement.
         case select, with, show, describe, explain, checksum, help, values
         case insert, update, delete, replace
         case begin, start, commit, rollback
@@ -26,19 +26,19 @@ enum Words {
         case `for`, share, into, temporary, transaction, read, only, role, next, nextValue, analyse, using
         case warnings, count, listed, indexed, modifier, query, connection, tables, tracking
         case `in`, to, backup, statement
-        /// What only the writer's end of the session can tell.
+        /// A name that must be evaluated on the session's connection to the writer, such as `LASTVAL`.
         case ofWriter
-        /// How many warnings there were, as a variable.
+        /// The system variables `warning_count` and `error_count`.
         case counted
 
-        /// Whether a parenthesis may follow without a function of this name being called.
+        /// Whether `(` may follow this word without implying a call of a stored function.
         var takesParenthesis: Bool {
             switch self {
             case .grammar, .pure, .adjacent, .password, .against, .count, .indexed, .in, .select, .values, .using,
                 .insert,
                 .replace:
                 true
-            // Looked at in ``Classifier/called(_:_:)``.
+            // ``Classifier/called(_:_:)`` handles these roles.
             case .unknown, .previous, .getLock, .next: true
             default: false
             }
@@ -59,7 +59,7 @@ enum Words {
 
     private static let table = Table()
 
-    /// Open addressing; a quarter full at most.
+    /// A hash table from word hashes to roles. It uses open addressing and is at most a quarter full.
     struct Table: Sendable {
         private var keys: [UInt64]
         private var roles: [Role]
@@ -76,7 +76,7 @@ enum Words {
         private mutating func insert(_ hash: UInt64, _ role: Role) {
             var slot = Int(truncatingIfNeeded: hash) & (Self.size - 1)
             while keys[slot] != 0, keys[slot] != hash { slot = (slot + 1) & (Self.size - 1) }
-            // The first meaning given stays.
+            // If a word is listed twice, its first role wins.
             guard keys[slot] == 0 else { return }
             keys[slot] = hash
             roles[slot] = role

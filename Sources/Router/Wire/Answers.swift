@@ -1,6 +1,6 @@
 import NIOCore
 
-/// What a server answers when something went well.
+/// The OK packet of the MySQL protocol, which reports that a command succeeded.
 struct OKAnswer: Sendable, Equatable {
     var affected: UInt64 = 0
     var insertID: UInt64 = 0
@@ -9,7 +9,7 @@ struct OKAnswer: Sendable, Equatable {
     var message = ""
     var changes: [SessionChange] = []
 
-    /// - Parameter isTracked: whether the two sides agreed on session tracking.
+    /// - Parameter isTracked: whether the connection negotiated session state tracking.
     init?(payload: ByteBuffer, isTracked: Bool = true) {
         var fields = Fields(payload)
         guard let first: UInt8 = fields.integer(), first == 0x00 || first == 0xFE,
@@ -30,12 +30,12 @@ struct OKAnswer: Sendable, Equatable {
 
     init(status: StatusFlags = [.autocommit]) { self.status = status }
 
-    /// Whether it tells of `SET NAMES`, after which the server says nothing of the collation.
+    /// Whether the packet reports a `SET NAMES`. The server reports the new character set, but not the collation.
     var setsCharacters: Bool {
         changes.contains { if case .variable("character_set_connection", _) = $0 { true } else { false } }
     }
 
-    /// As if the statement had run on its own.
+    /// Removes all signs of the router's own transaction, so that the statement appears to have run with autocommit.
     mutating func hideTransaction() {
         status = status.alone
         changes.removeAll { change in
@@ -59,7 +59,7 @@ struct OKAnswer: Sendable, Equatable {
     }
 }
 
-/// What a server answers when something went wrong.
+/// The ERR packet of the MySQL protocol, which reports that a command failed.
 struct ErrorAnswer: Sendable, Equatable, Error {
     var code: UInt16
     var state: String
@@ -92,17 +92,17 @@ struct ErrorAnswer: Sendable, Equatable, Error {
         }
     }
 
-    /// The member is not in the cluster's majority: it did nothing.
+    /// Whether the member rejected the statement without running it, because it is outside Galera's primary component.
     var isNotReady: Bool { code == 1047 && message.hasPrefix("WSREP") }
 
-    /// The member left the cluster amid a commit, which may have reached the others.
+    /// Whether the member left the cluster during a commit, which may or may not have reached the other members.
     var leavesDoubt: Bool { code == 1180 && message.contains("Not connected to Primary") }
 
-    /// Progress of a long statement comes as an error that is none.
+    /// Whether this is a progress report for a long statement, which MariaDB sends in the form of an error.
     var isProgress: Bool { code == 0xFFFF }
 }
 
-/// The end of a list of definitions or rows, where the two sides did not agree to do without.
+/// The EOF packet, which ends a list of column definitions or rows unless `CLIENT_DEPRECATE_EOF` was negotiated.
 struct EndAnswer: Sendable, Equatable {
     var warnings: UInt16
     var status: StatusFlags
@@ -116,7 +116,7 @@ struct EndAnswer: Sendable, Equatable {
         self.status = StatusFlags(rawValue: status)
     }
 
-    /// Puts another status in a packet, its header counted.
+    /// Overwrites the status flags of an EOF packet. `packet` must include its header.
     static func setStatus(_ status: StatusFlags, _ packet: inout ByteBuffer) {
         packet.setInteger(status.rawValue, at: packet.readerIndex + Packet.headerSize + 3, endianness: .little)
     }

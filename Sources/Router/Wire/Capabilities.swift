@@ -1,4 +1,4 @@
-/// What the two sides of a connection agree to speak; MariaDB's own stand in the upper half.
+/// The protocol features that client and server negotiate. MariaDB's extensions use the upper 32 bits.
 struct Capabilities: OptionSet, Sendable, Hashable {
     let rawValue: UInt64
 
@@ -30,18 +30,18 @@ struct Capabilities: OptionSet, Sendable, Hashable {
     static let bulkOperations = Self(rawValue: 1 << 34)
     static let extendedMetadata = Self(rawValue: 1 << 35)
 
-    /// The lower half, as in the packets; set there, the first bit says "not MariaDB".
+    /// The lower 32 bits, which MySQL and MariaDB share. In a packet, bit 0 means that the sender is not MariaDB.
     var common: UInt32 { UInt32(truncatingIfNeeded: rawValue) }
     var mariaDB: UInt32 { UInt32(truncatingIfNeeded: rawValue >> 32) }
 
     init(rawValue: UInt64) { self.rawValue = rawValue }
     init(common: UInt32, mariaDB: UInt32 = 0) { rawValue = UInt64(common) | UInt64(mariaDB) << 32 }
 
-    /// What clients are offered. Compression is agreed hop by hop: members are spoken to without.
+    /// The capabilities offered to clients. Compression applies only between the client and the router.
     static let offered = routed.union(.compress)
 
-    /// What the router can pass on. Not metadata that is left out when a
-    /// member believes it was sent before: another member may have sent it.
+    /// The capabilities that the router passes on to database members. Metadata caching is excluded, because the
+    /// client's cached metadata may have come from a different member.
     static let routed: Self = [
         .longPassword, .foundRows, .longFlag, .connectWithDatabase, .noSchema, .odbc, .localFiles, .ignoreSpace,
         .protocol41, .interactive, .ignoreSigpipe, .transactions, .secureConnection, .multiStatements, .multiResults,
@@ -49,7 +49,7 @@ struct Capabilities: OptionSet, Sendable, Hashable {
         .expiredPasswords, .sessionTracking, .deprecateEOF, .progress, .bulkOperations, .extendedMetadata,
     ]
 
-    /// What decides about a session's form of answers, so a connection is used again only for a session with the same.
+    /// The capabilities that affect the server's responses. They must match for a session to reuse a connection.
     static let forming: Self = [
         .foundRows, .noSchema, .odbc, .localFiles, .ignoreSpace, .interactive, .multiStatements, .multiResults,
         .preparedMultiResults, .expiredPasswords, .deprecateEOF, .progress, .bulkOperations, .extendedMetadata,
@@ -57,7 +57,7 @@ struct Capabilities: OptionSet, Sendable, Hashable {
     ]
 }
 
-/// The server's state as its answers carry it.
+/// The server status flags in OK and EOF packets.
 struct StatusFlags: OptionSet, Sendable, Hashable {
     let rawValue: UInt16
 
@@ -70,6 +70,6 @@ struct StatusFlags: OptionSet, Sendable, Hashable {
     static let sessionStateChanged = Self(rawValue: 1 << 14)
     static let ansiQuotes = Self(rawValue: 1 << 15)
 
-    /// The same outside a transaction.
+    /// These flags as they would be with autocommit on and no open transaction.
     var alone: StatusFlags { subtracting([.inTransaction, .readOnlyTransaction]).union(.autocommit) }
 }

@@ -1,6 +1,6 @@
 import NIOCore
 
-/// The first byte of what a client asks.
+/// A command of the MySQL protocol (`COM_*`), identified by the first byte of a request.
 enum Command: UInt8, Sendable, CaseIterable {
     case sleep = 0x00
     case quit = 0x01
@@ -36,10 +36,10 @@ enum Command: UInt8, Sendable, CaseIterable {
     case resetConnection = 0x1F
     case bulkExecute = 0xFA
 
-    /// What of it stands in metrics and lists.
+    /// The command's name in session lists and error messages.
     var name: String { "\(self)" }
 
-    /// Those that a client cannot send, or that are a server's dealing with its replicas.
+    /// Whether the router rejects the command, because it is internal to the server or used for replication.
     var isRefused: Bool {
         switch self {
         case .sleep, .connect, .time, .delayedInsert, .binlogDump, .tableDump, .connectOut, .registerReplica, .daemon,
@@ -49,7 +49,7 @@ enum Command: UInt8, Sendable, CaseIterable {
         }
     }
 
-    /// The form of its answer; nil when there is none.
+    /// The format of the command's response, or nil if the server sends none.
     var reply: ReplyTracker.Form? {
         switch self {
         case .query, .execute, .bulkExecute, .processInfo: .results

@@ -1,22 +1,22 @@
 import CZlib
 import NIOCore
 
-/// How packets travel once both sides agreed to compress: any piece of their stream in a frame of its own, behind three
-/// bytes of length, one of sequence and three of the length unpacked, which is 0 when the piece was not packed.
+/// A frame of the compressed MySQL protocol, which carries an arbitrary slice of the packet stream.
 ///
-/// MariaDB: "0 - Packet", compressed packet.
+/// The header has three bytes of body length, one of sequence number, and three of uncompressed length, which is 0 for
+/// an uncompressed body. See "0 - Packet" in MariaDB's protocol documentation.
 enum CompressedFrame {
     static let headerSize = 7
-    /// Less is not worth it; servers draw the line at the same place.
+    /// The smallest payload that is worth compressing, in bytes. Servers use the same threshold.
     static let leastPacked = 50
-    /// So much is packed at once.
+    /// The maximum number of bytes to compress or decompress at once.
     static let greatestPiece = 1 << 16
 
     struct Header: Equatable {
-        /// Bytes that follow.
+        /// The number of bytes that follow the header.
         var length: Int
         var sequence: UInt8
-        /// Bytes that come of them; nil when they are as they were.
+        /// The length after decompression, or nil if the body is not compressed.
         var unpacked: Int?
     }
 
@@ -29,7 +29,7 @@ enum CompressedFrame {
         return Header(length: header.length, sequence: header.sequence, unpacked: unpacked == 0 ? nil : unpacked)
     }
 
-    /// Frames for bytes, numbered on from a sequence.
+    /// Compresses bytes into frames, and advances `sequence` for each frame.
     static func pack(_ bytes: ByteBuffer, sequence: inout UInt8) -> ByteBuffer {
         var bytes = bytes
         var frames = ByteBuffer()
@@ -53,7 +53,7 @@ enum CompressedFrame {
         frames.writeImmutableBuffer(body)
     }
 
-    /// As fast as it goes: other sessions wait for the same event loop.
+    /// Compresses at zlib's fastest level, because this blocks the other sessions on the event loop.
     private static func deflated(_ bytes: ByteBuffer) -> ByteBuffer? {
         let bound = compressBound(uLong(bytes.readableBytes))
         var result = ByteBuffer()

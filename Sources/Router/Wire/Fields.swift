@@ -1,6 +1,6 @@
 import NIOCore
 
-/// Reads the fields of one packet's payload. Whatever the bytes are, it gives a value or nil.
+/// Reads the fields of a packet's payload. Malformed input yields nil and never traps.
 struct Fields {
     private(set) var rest: ByteBuffer
 
@@ -22,7 +22,7 @@ struct Fields {
 
     mutating func slice(_ count: Int) -> ByteBuffer? { rest.readSlice(length: count) }
 
-    /// A length-encoded integer; NULL, which stands for it in rows, is none.
+    /// Reads a length-encoded integer. Returns nil for the byte that represents NULL in rows.
     mutating func length() -> UInt64? {
         guard let first: UInt8 = integer() else { return nil }
         switch first {
@@ -36,7 +36,7 @@ struct Fields {
         }
     }
 
-    /// Bytes behind their length.
+    /// Reads a byte string that is prefixed with its length.
     mutating func block() -> ByteBuffer? {
         guard let count = length(), let size = Int(exactly: count) else { return nil }
         return slice(size)

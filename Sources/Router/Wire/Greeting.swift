@@ -4,7 +4,7 @@ import NIOCore
 struct Greeting: Sendable, Equatable {
     var version: String
     var connection: UInt32
-    /// Twenty bytes that the password is hashed with.
+    /// The random 20-byte challenge with which the client hashes its password.
     var scramble: [UInt8]
     var capabilities: Capabilities
     var collation: UInt8
@@ -38,7 +38,7 @@ struct Greeting: Sendable, Equatable {
             let length: UInt8 = fields.integer(), fields.skip(6) != nil, let mariaDB: UInt32 = fields.integer()
         else { return nil }
         let common = UInt32(low) | UInt32(high) << 16
-        // The first bit tells MySQL, which keeps the upper half for itself.
+        // A MySQL server sets bit 0, and does not send MariaDB's extended capabilities.
         let isMariaDB = common & 1 == 0
         let tail = fields.bytes(min(fields.count, max(13, Int(length) - 8))) ?? []
         self.version = version

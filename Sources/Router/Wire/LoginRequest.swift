@@ -1,6 +1,6 @@
 import NIOCore
 
-/// A client's first packet: who it is, and what it speaks. Without a user it only asks for TLS.
+/// The client's handshake response, with its credentials and capabilities. Without a user, it is a request for TLS.
 struct LoginRequest: Sendable, Equatable {
     var capabilities: Capabilities
     var greatestPacket: UInt32 = 1 << 30
@@ -9,7 +9,7 @@ struct LoginRequest: Sendable, Equatable {
     var answer: [UInt8] = []
     var database: String?
     var plugin: String?
-    /// As they came: name, value, name, value, each behind its length.
+    /// The raw connection attributes: alternating names and values, each prefixed with its length.
     var attributes: [UInt8]?
 
     init(capabilities: Capabilities, collation: UInt8, user: String? = nil) {
@@ -24,7 +24,7 @@ struct LoginRequest: Sendable, Equatable {
             let greatest: UInt32 = fields.integer(), let collation: UInt8 = fields.integer(), fields.skip(19) != nil,
             let mariaDB: UInt32 = fields.integer()
         else { return nil }
-        // As in the greeting: a client of MySQL sets the first bit and has nothing in the upper half.
+        // A MySQL client sets bit 0, and does not send MariaDB's extended capabilities.
         capabilities = Capabilities(common: common | 1, mariaDB: common & 1 == 0 ? mariaDB : 0)
         greatestPacket = greatest
         self.collation = collation
@@ -36,7 +36,7 @@ struct LoginRequest: Sendable, Equatable {
         self.user = user
         self.answer = answer
         if capabilities.contains(.connectWithDatabase) {
-            // Some clients leave the last zero out.
+            // Some clients omit the terminating NUL.
             let text = fields.terminated() ?? fields.remainingText()
             database = text.isEmpty ? nil : text
         }
@@ -65,7 +65,7 @@ struct LoginRequest: Sendable, Equatable {
             $0.writeInteger(capabilities.mariaDB, endianness: .little)
             guard let user else { return }
             $0.writeTerminated(user)
-            // All members understand a length in front; a proof is never longer than its one-byte form.
+            // All servers accept a length prefix. The password hash is short enough for the prefix to be one byte.
             $0.writeBlock(answer)
             if let database, capabilities.contains(.connectWithDatabase) { $0.writeTerminated(database) }
             if let plugin, capabilities.contains(.pluginAuthentication) { $0.writeTerminated(plugin) }

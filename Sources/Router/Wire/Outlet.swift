@@ -1,20 +1,21 @@
 import Glibc
 import NIOCore
 
-/// Bytes on their way to a socket: straight to it while the channel has none waiting, and else through the channel.
+/// Writes directly to a socket while its SwiftNIO channel has no queued output, and through the channel otherwise.
 struct Outlet {
-    /// The socket, once nothing stands between it and the handler.
+    /// The socket's file descriptor, or -1 while direct writes are disabled.
     private var descriptor: Int32 = -1
-    /// Nil, not empty: all threads would count references to the one empty buffer.
+    /// The bytes that await a direct write. This is optional because all threads would contend for the reference count
+    /// of the shared empty `ByteBuffer`.
     private var unsent: ByteBuffer?
-    /// The channel may still have bytes that come first.
+    /// Whether the channel may still hold output that must be sent before any direct write.
     private var isQueued = false
     private var hasBytes = false
 
-    /// Bytes that are joined for one system call.
+    /// The maximum number of bytes to combine into one system call.
     private static let most = 1 << 14
 
-    /// No handler will change the bytes from now on.
+    /// Enables direct writes. The pipeline must not contain a handler that transforms output, such as TLS.
     mutating func open(_ context: ChannelHandlerContext?) {
         guard let context else { return }
         descriptor =
@@ -23,7 +24,7 @@ struct Outlet {
         isQueued = true
     }
 
-    /// A handler comes between.
+    /// Disables direct writes before a TLS or compression handler is added.
     mutating func shut() { descriptor = -1 }
 
     @inline(__always)
@@ -61,7 +62,7 @@ struct Outlet {
         guard hasBytes else { return }
         hasBytes = false
         if unsent != nil {
-            // A closed channel's number may be another's by now.
+            // Check that the channel is active, because a closed file descriptor may have been reused.
             if !isQueued, let context, context.channel.isActive, sent() { return }
             queue(context)
         }

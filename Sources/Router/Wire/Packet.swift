@@ -1,7 +1,7 @@
 import NIOCore
 
-/// How bytes are cut into packets: three bytes of length, one of sequence, the payload. A payload of the greatest length is
-/// continued by the next packet.
+/// The framing of the MySQL protocol: three bytes of length, one byte of sequence number, and the payload. A payload of
+/// the maximum length continues in the next packet.
 enum Packet {
     static let headerSize = 4
     static let greatest = 0xFF_FFFF
@@ -11,7 +11,7 @@ enum Packet {
         var sequence: UInt8
     }
 
-    /// The length and sequence of the packet that starts at an index, as far as its header is there.
+    /// Reads the packet header at `index`. Returns nil if the header is incomplete.
     @inline(__always)
     static func header(_ buffer: ByteBuffer, at index: Int) -> Header? {
         guard let word = buffer.getInteger(at: index, endianness: .little, as: UInt32.self) else { return nil }
@@ -23,7 +23,7 @@ enum Packet {
         var payload: ByteBuffer
     }
 
-    /// Takes one whole packet off the front; nil until it is there.
+    /// Removes the first packet from the buffer. Returns nil if it is incomplete.
     static func take(from buffer: inout ByteBuffer) -> Received? {
         guard let header = header(buffer, at: buffer.readerIndex),
             buffer.readableBytes >= headerSize + header.length
@@ -34,7 +34,7 @@ enum Packet {
 }
 
 extension ByteBuffer {
-    /// Writes a packet whose payload the closure writes; a payload never reaches the greatest length here.
+    /// Writes a packet whose payload the closure produces. The payload must be shorter than the maximum packet length.
     mutating func writePacket(_ sequence: UInt8, _ payload: (inout ByteBuffer) -> Void) {
         let start = writerIndex
         writeInteger(UInt32(0))

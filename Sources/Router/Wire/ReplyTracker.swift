@@ -1,39 +1,39 @@
 import NIOCore
 
-/// Follows the answer to one command through the bytes of a member and finds where it ends, without holding rows.
+/// Parses the server's response to one command just enough to find its control packets and its end.
 ///
-/// Pure: bytes in, steps out. Whatever the bytes are, it gives a step.
+/// It buffers no rows, does no I/O and accepts any input without trapping.
 struct ReplyTracker: Sendable {
     enum Form: Sendable, Equatable {
-        /// One answer or any number of results, as for a query.
+        /// An OK or ERR packet, or any number of result sets, as for a query.
         case results
-        /// The same, of a statement that was to open a cursor: no rows follow when it did. A procedure's own cursors set the
-        /// same flag, with rows behind it.
+        /// The response to a statement that requested a cursor. If one was opened, no rows follow. This needs its own
+        /// case because cursors inside a procedure set the same status flag, but rows do follow then.
         case opening
-        /// A statement's number, then definitions.
+        /// A prepared statement's ID, followed by its parameter and column definitions.
         case prepared
-        /// Definitions or rows until their end.
+        /// Column definitions or rows, up to an EOF packet.
         case rows
         /// One packet of text.
         case line
     }
 
     enum Step: Sendable, Equatable {
-        /// So many bytes belong to the answer and need no look.
+        /// This many bytes belong to the response and can be forwarded without inspection.
         case pass(Int)
-        /// So many bytes are one whole packet that means something.
+        /// This many bytes form one complete control packet, such as OK or ERR.
         case packet(Int, Meaning)
-        /// What is there is the beginning of a packet that is needed whole.
+        /// More input is needed to parse the next packet.
         case wait
-        /// It is not what a server says.
+        /// The input violates the protocol.
         case broken
     }
 
     enum Meaning: Sendable, Equatable {
         case ok, end, error, progress
-        /// The member wants a file.
+        /// The server requests a file for `LOAD DATA LOCAL`.
         case upload
-        /// A statement's number.
+        /// The response to `COM_STMT_PREPARE`, with the statement's ID.
         case prepared
         case columns
     }
@@ -51,14 +51,14 @@ struct ReplyTracker: Sendable {
     let form: Form
     let endsAreDeprecated: Bool
     private var phase: Phase
-    /// What is left of a packet that needs no look.
+    /// The number of bytes left in the packet that is being passed through.
     private var remaining = 0
-    /// The packet before was of the greatest length, so the next goes on with it.
+    /// Whether the previous packet had the maximum length, so that the next one continues its payload.
     private var isContinued = false
-    /// The last packet's sequence.
+    /// The sequence number of the last packet.
     private(set) var sequence: UInt8 = 0
 
-    /// A packet that means something is never longer than this.
+    /// The size limit for a control packet such as OK or ERR, in bytes.
     static let greatestMeaning = 1 << 20
 
     init(_ form: Form, endsAreDeprecated: Bool) {
@@ -70,20 +70,20 @@ struct ReplyTracker: Sendable {
     var isDone: Bool { phase == .done && isAtBoundary }
     private var hasResults: Bool { form == .results || form == .opening }
     var isUploading: Bool { phase == .upload }
-    /// Nothing of a packet is outstanding, so that an error may follow.
+    /// Whether the stream is between packets, where the router can insert an error packet.
     var isAtBoundary: Bool { remaining == 0 && !isContinued }
 
-    /// The next step for the bytes from an index on.
+    /// Parses the buffer from index `start` and returns what to do with the next bytes.
     mutating func next(_ buffer: ByteBuffer, at start: Int) -> Step {
         let (taken, step) = run(buffer.readableBytesUInt8Span, from: start - buffer.readerIndex)
         if let step { return step }
         return rest(buffer, start, start + taken)
     }
 
-    /// The status that the last end told.
+    /// The server status from the last OK or EOF packet.
     private(set) var status: StatusFlags = []
 
-    /// The usual packets, whole and short, read where they lie; what is not usual is left to ``rest(_:_:_:)``.
+    /// The fast path, which parses common packets in place. It leaves all others to ``rest(_:_:_:)``.
     private mutating func run(_ bytes: Span<UInt8>, from start: Int) -> (taken: Int, step: Step?) {
         var index = start
         let end = bytes.count
@@ -139,7 +139,7 @@ struct ReplyTracker: Sendable {
             guard isContinued || isPassing(buffer, index, header.length) else {
                 return meaning(buffer, index, header.length, start)
             }
-            // An empty continuation has no first byte to wait for.
+            // Do not wait for a first payload byte here, because a continuation packet may be empty.
             self.sequence = header.sequence
             if !isContinued { passed() }
             isContinued = header.length == Packet.greatest
@@ -149,7 +149,7 @@ struct ReplyTracker: Sendable {
         return index > start ? .pass(index - start) : .wait
     }
 
-    /// Whether the packet needs no look.
+    /// Whether the packet is a row or definition, which can be forwarded without inspection.
     private func isPassing(_ buffer: ByteBuffer, _ index: Int, _ length: Int) -> Bool {
         switch phase {
         case .columns, .definitions: return !isEndOfDefinitions
@@ -189,9 +189,9 @@ struct ReplyTracker: Sendable {
         phase = isOver ? .done : .definitions(parameters: parameters, columns: columns)
     }
 
-    /// A packet that means something, once it is there whole.
+    /// Parses a control packet, or returns `.wait` if it is incomplete.
     private mutating func meaning(_ buffer: ByteBuffer, _ index: Int, _ length: Int, _ start: Int) -> Step {
-        // What passes before it is told of first.
+        // First report the pass-through bytes that precede this packet.
         if index > start { return .pass(index - start) }
         guard length == 0 || buffer.writerIndex > index + Packet.headerSize else { return .wait }
         guard length > 0 || form == .line, length < Self.greatestMeaning else {
@@ -207,7 +207,7 @@ struct ReplyTracker: Sendable {
         return interpret(payload).map { .packet(size, $0) } ?? .broken
     }
 
-    /// A row that begins like an end but is too long for one.
+    /// Passes through a row that starts with the EOF marker byte but is too long to be an EOF packet.
     private mutating func long(_ buffer: ByteBuffer, _ index: Int, _ length: Int) -> Step {
         guard phase == .rows, let first: UInt8 = buffer.getInteger(at: index + Packet.headerSize), first != 0xFF else {
             return .broken
@@ -289,11 +289,11 @@ struct ReplyTracker: Sendable {
         return .error
     }
 
-    /// The file was sent whole; the member's verdict follows.
+    /// Records that the file for `LOAD DATA LOCAL` has been sent, so that an OK or ERR packet is expected next.
     mutating func uploaded() { phase = .first }
 }
 
-/// What a member says of a prepared statement.
+/// The first packet of a successful response to `COM_STMT_PREPARE`.
 struct PreparedAnswer: Sendable, Equatable {
     var statement: UInt32
     var columns: Int

@@ -1,16 +1,16 @@
 import NIOCore
 
-/// What a statement changed of its session, as the server tells in its answer.
+/// A change of session state, as the server reports it in an OK packet.
 enum SessionChange: Sendable, Equatable {
     case variable(name: String, value: String)
     case schema(String)
     case somethingElse(Bool)
-    /// The statements that would begin the transaction again.
+    /// The SQL that would restart the transaction with the same characteristics, such as its isolation level.
     case characteristics(String)
-    /// Eight letters; `T` and `I` for a transaction, `W` for a write in it, `L` for locked tables.
+    /// Eight transaction state flags: `T` or `I` means an open transaction, `W` a write, and `L` locked tables.
     case transaction(String)
 
-    /// Kinds that are not known are left out; what is cut short ends the list.
+    /// Parses a list of changes. It skips unknown kinds and stops at a truncated entry.
     static func read(_ block: ByteBuffer) -> [SessionChange] {
         var fields = Fields(block)
         var changes: [SessionChange] = []

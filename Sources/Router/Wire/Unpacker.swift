@@ -1,24 +1,24 @@
 import CZlib
 import NIOCore
 
-/// Unpacks the frames that a client sends, piece by piece, so that no frame is ever held whole. Whatever the bytes are, it
-/// gives a step.
+/// Decompresses a client's frames incrementally, without buffering a whole frame. Malformed input never traps.
 struct Unpacker: ~Copyable {
     enum Step: Equatable {
-        /// Bytes of packets.
+        /// The next decompressed bytes of the packet stream.
         case piece(ByteBuffer)
-        /// More is needed.
+        /// More input is needed.
         case wait
-        /// It is not what a client says.
+        /// The input violates the protocol.
         case broken
     }
 
-    /// The sequence behind that of the last frame.
+    /// The sequence number that follows the last received frame's.
     private(set) var sequence: UInt8 = 0
 
     private var input = ByteBuffer()
-    /// Of the frame under way: bytes still to come, and bytes that are still to come of them.
+    /// The number of input bytes left in the current frame.
     private var length = 0
+    /// The number of decompressed bytes still expected from the current frame, or nil if it is not compressed.
     private var unpacked: Int?
     private var isBroken = false
     private var inflater = Inflater()
@@ -53,11 +53,11 @@ struct Unpacker: ~Copyable {
         return true
     }
 
-    /// One piece of a packed frame; nil when the frame is over, or broken.
+    /// Decompresses the next part of a frame. Returns nil if there is no output, such as at its end or after an error.
     private mutating func inflate(_ left: Int) -> Step? {
         let there = min(length, input.readableBytes)
         guard let source = input.getSlice(at: input.readerIndex, length: there) else { return .wait }
-        // A byte more than was announced is room for what must not come.
+        // Allow one extra byte of output, to detect a frame that is longer than its header declares.
         let room = min(left + 1, CompressedFrame.greatestPiece)
         let output = inflater.next(source, room: room)
         input.moveReaderIndex(forwardBy: output.taken)
@@ -76,7 +76,7 @@ struct Unpacker: ~Copyable {
     }
 }
 
-/// zlib's state, which must stay at one place in memory.
+/// Owns a zlib stream, which needs a stable memory address.
 @safe
 private struct Inflater: ~Copyable {
     enum State { case open, ended, broken }
@@ -91,7 +91,7 @@ private struct Inflater: ~Copyable {
         unsafe stream.deallocate()
     }
 
-    /// Ready for another frame.
+    /// Initialises or resets zlib for a new frame. Returns false on failure.
     mutating func begin() -> Bool {
         if isMade { return unsafe inflateReset(stream) == Z_OK }
         isMade = unsafe inflateInit_(stream, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size)) == Z_OK
@@ -104,7 +104,7 @@ private struct Inflater: ~Copyable {
         var state: State
     }
 
-    /// At most so many bytes of what is there, and how many of these it took.
+    /// Decompresses up to `room` bytes, and returns them with the number of input bytes consumed.
     func next(_ source: ByteBuffer, room: Int) -> Output {
         var piece = ByteBuffer()
         var taken = 0
@@ -122,7 +122,7 @@ private struct Inflater: ~Copyable {
         }
         switch status {
         case Z_STREAM_END: return Output(piece: piece, taken: taken, state: .ended)
-        // Nothing could be done: it waits for bytes.
+        // `Z_BUF_ERROR` only means that zlib needs more input.
         case Z_OK, Z_BUF_ERROR: return Output(piece: piece, taken: taken, state: .open)
         default: return Output(piece: piece, taken: taken, state: .broken)
         }
