@@ -1,2 +1,2 @@
-// Every client takes and returns these values.
+// Re-export `EngineTypes`, because every client in this module takes and returns its types.
 @_exported public import EngineTypes

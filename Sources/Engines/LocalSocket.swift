@@ -1,12 +1,12 @@
 import Glibc
 import Timeouts
 
-/// A connection to a Unix socket. It blocks its thread, for no longer than one deadline for all that is said.
+/// A blocking connection to a Unix socket. One deadline covers all reads and writes on the connection.
 package struct LocalSocket: ~Copyable {
     private let descriptor: Int32
     private let end: ContinuousClock.Instant
 
-    /// Nil when nobody listens.
+    /// Connects to the socket. Returns nil if no process is listening.
     package init?(_ path: String, deadline: Duration) {
         guard let descriptor = Self.connect(to: path) else { return nil }
         self.descriptor = descriptor
@@ -15,12 +15,12 @@ package struct LocalSocket: ~Copyable {
 
     deinit { close(descriptor) }
 
-    /// Sends what fits into the socket's buffer, and says whether that was all.
+    /// Sends as many bytes as fit into the socket's buffer. Returns true if all were sent.
     package func write(_ bytes: [UInt8]) -> Bool {
         unsafe send(descriptor, bytes, bytes.count, Int32(MSG_NOSIGNAL)) == bytes.count
     }
 
-    /// Reads exactly so many bytes, a megabyte at most.
+    /// Reads exactly `length` bytes. Returns nil if they do not arrive, or if `length` exceeds 1 MiB.
     package func read(_ length: Int) -> [UInt8]? {
         guard length <= 1 << 20 else { return nil }
         var bytes: [UInt8] = []
@@ -31,7 +31,7 @@ package struct LocalSocket: ~Copyable {
         return bytes
     }
 
-    /// Reads one byte at least; nil at the end, and after the deadline.
+    /// Reads at least one byte. Returns nil at the end of the stream or after the deadline.
     package func read(upTo length: Int) -> [UInt8]? {
         var chunk = [UInt8](repeating: 0, count: length)
         while true {

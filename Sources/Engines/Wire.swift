@@ -5,7 +5,7 @@ import NIOHTTP1
 import Synchronization
 import Timeouts
 
-/// HTTP to one server, such as an engine on a Unix socket; what all clients are built on.
+/// Sends HTTP requests to one server over TCP or a Unix socket. All HTTP clients in this module are built on it.
 package struct Wire: Sendable {
     package enum Failure: Error, Sendable {
         case unreachable(String)
@@ -21,7 +21,7 @@ package struct Wire: Sendable {
         case head = "HEAD"
     }
 
-    /// What comes after an answer's head, as it comes.
+    /// A response body that is streamed as it arrives.
     package typealias Body = HTTPClientResponse.Body
 
     package struct Answer: Sendable {
@@ -29,7 +29,7 @@ package struct Wire: Sendable {
         package var body: [UInt8]
         var headers = HTTPHeaders()
 
-        /// Seconds after which to ask again, of one that has had enough.
+        /// The number of seconds that a rate-limiting server asks the client to wait.
         package var retryAfter: Int? { header("Retry-After").flatMap { Int($0) } }
 
         package func header(_ name: String) -> String? { headers.first(name: name) }
@@ -40,12 +40,12 @@ package struct Wire: Sendable {
     private let http: HTTPClient
     private let base: String
     private let deadline: Duration
-    /// Bytes. Estates are small; what is larger than this is not an answer of an engine.
+    /// The maximum size of a response body, in bytes. Estates are small, so no valid response is larger.
     var limit = 64 << 20
     /// Whether a response may take longer than the deadline while its body keeps arriving.
     var extendsOnProgress = false
 
-    /// - Parameter base: scheme, host and port.
+    /// - Parameter base: the base URL, with scheme, host and port.
     package init(http: HTTPClient, base: String, deadline: Duration) {
         self.http = http
         self.base = base
@@ -56,7 +56,7 @@ package struct Wire: Sendable {
         self.init(http: http, base: "http+unix://\(Escape.url(socket))", deadline: deadline)
     }
 
-    /// The whole answer within the deadline.
+    /// Sends a request and reads the complete response within the deadline.
     package func send(
         _ method: Method,
         _ path: String,
@@ -108,7 +108,7 @@ package struct Wire: Sendable {
         package var body: Body
     }
 
-    /// The answer's head within the deadline; its body for as long as it lasts.
+    /// Sends a GET request and streams the response. The deadline applies only to the headers.
     package func open(_ path: String, query: [(String, String)] = []) async throws -> StreamedAnswer {
         let response = try await execute(request(.get, path + Escape.query(query), [], nil))
         return StreamedAnswer(status: Int(response.status.code), body: response.body)
@@ -123,7 +123,7 @@ package struct Wire: Sendable {
         var request = HTTPClientRequest(url: base + target)
         request.method = HTTPMethod(rawValue: method.rawValue)
         request.headers.add(contentsOf: headers)
-        // Behind a socket there is no host to name; Caddy insists that it be empty, and HTTP that it be there.
+        // A Unix socket has no host name. HTTP requires a `Host` header, and Caddy requires it to be empty.
         if base.hasPrefix("http+unix:") { request.headers.add(name: "Host", value: "") }
         if let body {
             request.headers.add(name: "Content-Type", value: "application/json")

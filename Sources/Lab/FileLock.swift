@@ -1,11 +1,11 @@
 import Glibc
 import Planning
 
-/// A lock that ends with its process, whatever happens to it.
+/// An exclusive `flock` lock, which the kernel releases even if the process crashes.
 struct FileLock: ~Copyable {
     private let descriptor: Int32
 
-    /// Waits until the lock is free; `onWait` is called once when it is not.
+    /// Waits for the lock and takes it. `onWait` is called once if another process holds it.
     static func take(_ path: String, onWait: () -> Void = {}) async throws -> FileLock {
         let descriptor = unsafe open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw Failure(.failed, "\(path) could not be opened") }

@@ -1,11 +1,11 @@
-/// Where a lab tells what it is doing: lines for a person, each with the time it took.
+/// Prints the progress messages of lab commands.
 package struct LabOutput: Sendable {
     private let write: @Sendable (String) -> Void
     package init(_ write: @escaping @Sendable (String) -> Void) { self.write = write }
 
     package func say(_ line: String) { write(line) }
 
-    /// Does a step that may take a while, and tells its end.
+    /// Runs a slow step. It prints one line at the start, and another with the duration at the end.
     func step<Value>(_ what: String, _ body: () async throws -> Value) async throws -> Value {
         write("\(what) …")
         let start = ContinuousClock.now
@@ -14,7 +14,7 @@ package struct LabOutput: Sendable {
         return value
     }
 
-    /// With one decimal.
+    /// Formats a duration as seconds with one decimal place.
     static func seconds(_ duration: Duration) -> String {
         let tenths = duration.components.seconds * 10 + duration.components.attoseconds / 100_000_000_000_000_000
         return "\(tenths / 10).\(tenths % 10)"

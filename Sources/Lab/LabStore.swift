@@ -3,12 +3,12 @@ import FoundationEssentials
 import Hosts
 import Planning
 
-/// The labs of this machine, as they lie on disk.
+/// Reads and creates the state files of the labs on this machine.
 package struct LabStore: Sendable {
     package let paths: LabPaths
     package init(paths: LabPaths = LabPaths()) { self.paths = paths }
 
-    /// Sorted by name.
+    /// Returns all labs, sorted by name.
     package func all() -> [Lab] {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: paths.root)) ?? []
         return names.sorted().compactMap { name in
@@ -17,9 +17,9 @@ package struct LabStore: Sendable {
         }
     }
 
-    /// Nil when there is no lab of that name.
+    /// Reads a lab's state. Returns nil if no lab has that name.
     ///
-    /// - Throws: ``Failure`` when its file cannot be understood.
+    /// - Throws: ``Failure`` if its state file is corrupt.
     package func read(_ name: LabName) throws -> Lab? {
         guard let data = FileManager.default.contents(atPath: paths.state(name)) else { return nil }
         do {
@@ -29,12 +29,12 @@ package struct LabStore: Sendable {
                 .failed,
                 "\(paths.state(name)) is damaged",
                 words: "\(error)",
-                next: "move \(paths.lab(name)) away and make the lab again"
+                next: "move \(paths.lab(name)) away and create the lab again"
             )
         }
     }
 
-    /// Takes a free number and keeps the lab under it.
+    /// Allocates a lab number whose subnets are unused, and saves the new lab's state.
     func create(_ request: LabRequest, machines: VirtualMachines?) async throws -> Lab {
         let name = try request.labName()
         let lock = try await FileLock.take(paths.lock("numbers"))
@@ -46,7 +46,7 @@ package struct LabStore: Sendable {
             throw Failure(
                 .failed,
                 "no networks are free for another lab",
-                next: "see `trivet lab status`, and take one away with `trivet lab down --name NAME`"
+                next: "list the labs with `trivet lab status`, and remove one with `trivet lab down --name NAME`"
             )
         }
         var lab = Lab(
@@ -69,7 +69,8 @@ package struct LabStore: Sendable {
         return lab
     }
 
-    /// The lab that a command means: the named one, that of the estate at hand, or the only one.
+    /// Selects the lab for a command: by name, otherwise by the current directory or its estate, otherwise the only
+    /// lab.
     package func choose(_ name: String?, near directory: String) throws -> Lab {
         if let name {
             guard let lab = try read(LabName(name)) else { throw unknown("there is no lab `\(name)`") }
@@ -86,14 +87,16 @@ package struct LabStore: Sendable {
         return lab
     }
 
-    /// The lab whose files these are.
+    /// Returns the lab whose state directory contains `directory`.
     package func around(_ directory: String) -> Lab? {
         all().first { "\(directory)/".hasBytePrefix("\(paths.lab($0.name))/") }
     }
 
     private func unknown(_ what: String) -> Failure {
         let names = all().map(\.name.text)
-        let next = names.isEmpty ? "make one: trivet lab up" : "say which with --name: \(names.joined(separator: ", "))"
+        let next =
+            names.isEmpty
+            ? "create one with `trivet lab up`" : "select a lab with --name: \(names.joined(separator: ", "))"
         return Failure(.invalid, what, next: next)
     }
 }

@@ -2,7 +2,7 @@ import FoundationEssentials
 import Glibc
 import Planning
 
-/// What the lab needs of the machine.
+/// Checks that this machine has the programs and privileges that the lab needs.
 package enum Tools {
     private struct Program {
         var name: String
@@ -17,7 +17,7 @@ package enum Tools {
         Program(name: "losetup", package: "mount"), Program(name: "ps", package: "procps"),
     ]
 
-    /// - Throws: ``Failure`` without root, or when a program is missing; it names what to type.
+    /// - Throws: ``Failure`` if the user is not root or a program is missing. It includes the command that fixes this.
     package static func check(_ verb: String) throws {
         guard geteuid() == 0 else {
             throw Failure(
@@ -29,7 +29,7 @@ package enum Tools {
         try check(needed)
     }
 
-    /// What only a lab with certificates needs.
+    /// Checks for the programs that run the lab's certificate authority.
     static func checkAuthority() throws {
         try check([
             Program(name: "pebble", package: "pebble"), Program(name: "dnsmasq", package: "dnsmasq-base"),
@@ -37,7 +37,7 @@ package enum Tools {
         ])
     }
 
-    /// Checks what a lab with virtual machines needs in addition.
+    /// Checks for the processor type and programs that virtual machines need.
     static func checkVirtualMachines() throws {
         #if arch(x86_64)
         try check([
@@ -54,7 +54,7 @@ package enum Tools {
         guard missing.isEmpty else {
             throw Failure(
                 .failed,
-                "the lab needs programs that this machine lacks",
+                "the lab needs programs that are not installed on this machine",
                 next: "apt-get install --yes \(missing.joined(separator: " "))"
             )
         }

@@ -1,7 +1,7 @@
 package import AsyncHTTPClient
 package import FoundationEssentials
 
-/// One of the estate's Alertmanagers; what one is told all know within a second.
+/// The Alertmanager API. A change sent to one of the estate's instances reaches the others within a second.
 package enum Alertmanager {
     package enum Failure: Error, Sendable, CustomStringConvertible {
         case unreachable(String)
@@ -11,7 +11,7 @@ package enum Alertmanager {
         package var description: String {
             switch self {
             case .unreachable(let words): words
-            case .timedOut: "no answer"
+            case .timedOut: "no response"
             case .refused(let status, let message): "\(status) \(message)"
             }
         }
@@ -27,7 +27,7 @@ package enum Alertmanager {
         package var annotations: [String: String]
         package var startsAt: Date
         package var endsAt: Date?
-        /// Of one that was read.
+        /// The alert's state. It is set only on alerts read from Alertmanager.
         package var status: Status?
         package var fingerprint: String?
 
@@ -78,13 +78,13 @@ package enum Alertmanager {
             wire = Wire(http: http, base: "https://\(address):\(port)/api/v2", deadline: deadline)
         }
 
-        /// Those that fire, silenced ones too.
+        /// Returns the firing alerts, including silenced ones.
         package func alerts() async throws -> [Alert] { try await read("/alerts") }
         package func silences() async throws -> [Silence] { try await read("/silences") }
         package func post(_ alerts: [Alert]) async throws {
             _ = try await call(.post, "/alerts", try Self.encoder.encode(alerts))
         }
-        /// One with a number replaces it.
+        /// Creates a silence, or replaces the existing one if `silence` has an ID.
         package func put(_ silence: Silence) async throws {
             _ = try await call(.post, "/silences", try Self.encoder.encode(silence))
         }
@@ -112,7 +112,7 @@ package enum Alertmanager {
             return encoder
         }
 
-        /// Its times have fractions of a second, which the usual reading refuses.
+        /// A decoder for Alertmanager's timestamps, whose fractional seconds the standard ISO 8601 strategy rejects.
         private static var decoder: JSONDecoder {
             let decoder = JSONDecoder()
             decoder.dateDecodingStrategy = .custom { decoder in

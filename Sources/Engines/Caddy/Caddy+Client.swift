@@ -1,6 +1,6 @@
 package import AsyncHTTPClient
 
-/// The Caddy on this host, through its admin socket.
+/// The admin API of this host's Caddy, accessed over its Unix socket.
 package enum Caddy {
     package struct Client: Sendable {
         private let wire: Wire

@@ -1,9 +1,9 @@
 extension Caddy {
-    /// What a call to Caddy ended with instead of an answer.
+    /// An error from a request to Caddy's admin API.
     package enum Failure: Error, Sendable, Equatable {
         case unreachable(String)
         case timedOut
-        /// In Caddy's own words.
+        /// Caddy rejected the request. `message` is the body of its response.
         case refused(status: Int, message: String)
     }
 }
@@ -12,7 +12,7 @@ extension Caddy.Failure: CustomStringConvertible {
     package var description: String {
         switch self {
         case .unreachable(let words): "Caddy cannot be reached: \(words)"
-        case .timedOut: "Caddy did not answer in time"
+        case .timedOut: "Caddy did not respond in time"
         case .refused(_, let message): message
         }
     }

@@ -1,31 +1,32 @@
 import FoundationEssentials
 
 extension Ceph {
-    /// The socket through which a daemon or client on this host tells of itself: no monitor and no key is needed. A word
-    /// ended by a zero byte goes in; the answer's length in four bytes, big end first, and the answer come out.
+    /// The admin socket of a Ceph daemon or client on this host. It works without a monitor or a key.
+    ///
+    /// A request is a NUL-terminated command. The response is prefixed with its length as four big-endian bytes.
     package struct AdminSocket: Sendable {
         private let path: String
         private let deadline: Duration
 
-        /// - Parameter deadline: so long a thread may be kept waiting.
+        /// - Parameter deadline: the longest time that a request may block the calling thread.
         package init(_ path: String, deadline: Duration = .milliseconds(500)) {
             self.path = path
             self.deadline = deadline
         }
 
-        /// `status` of a `ceph-fuse`; nil when nobody answers.
+        /// Returns the status of a `ceph-fuse` client, or nil if it does not respond.
         package func mounted() -> Mounted? { read("status") }
 
-        /// Of a monitor.
+        /// Returns the status of a Ceph monitor, or nil if it does not respond.
         package func monitor() -> Monitor? { read("mon_status") }
 
-        /// Of a monitor.
+        /// Returns the operations that a Ceph monitor is processing, or nil if it does not respond.
         package func operations() -> Operations? { read("ops") }
 
-        /// Has a monitor call an election now.
+        /// Makes a Ceph monitor call an election now.
         package func callElection() { _ = ask(#"{"prefix":"quorum enter"}"#) }
 
-        /// A monitor's counts of the whole cluster, such as `num_osd_up`.
+        /// Returns a Ceph monitor's cluster-wide counters, such as `num_osd_up`.
         package func counts() -> [String: Int]? {
             ask(#"{"prefix":"perf dump","logger":"cluster","format":"json"}"#).flatMap {
                 try? JSONDecoder().decode([String: [String: Int]].self, from: Data($0))["cluster"]

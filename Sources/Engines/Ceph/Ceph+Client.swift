@@ -2,7 +2,7 @@ import FoundationEssentials
 import Timeouts
 
 extension Ceph {
-    /// How a program ended.
+    /// The exit status and output of a Ceph command.
     package struct Output: Sendable, Equatable {
         package var status: Int32
         package var output: String
@@ -15,7 +15,7 @@ extension Ceph {
         }
     }
 
-    /// Runs a program with its arguments; nil when it did not end in time and was killed.
+    /// Runs a program. Returns nil if it timed out and was killed.
     package typealias Run =
         @Sendable (_ program: String, _ arguments: [String], _ deadline: Duration) async throws -> Output?
 
@@ -24,35 +24,35 @@ extension Ceph {
         let user: String
         let deadline: Duration
 
-        /// - Parameter user: without `client.`; its keyring lies in `/etc/ceph`.
+        /// - Parameter user: the Ceph user without the `client.` prefix. Its keyring must be in `/etc/ceph`.
         package init(user: String, deadline: Duration = .seconds(4), run: @escaping Run) {
             self.run = run
             self.user = user
             self.deadline = deadline
         }
 
-        /// The same, with less patience or more.
+        /// Returns a copy of this client with a different timeout.
         package func within(_ deadline: Duration) -> Client { Client(user: user, deadline: deadline, run: run) }
     }
 }
 
 extension Ceph.Client {
-    /// `ceph … --format json`, decoded.
+    /// Runs `ceph` with the given arguments and decodes its JSON output.
     func ask<Value: Decodable & Sendable>(_ words: [String]) async throws -> Value {
         let output = try await ceph(words)
         return try decode(output, operation: operation("ceph", words))
     }
 
-    /// What it prints.
+    /// Runs `ceph` with the given arguments and returns its standard output.
     @discardableResult
     func ceph(_ words: [String]) async throws -> String {
-        // It waits that long for the monitors only; a daemon that is gone is waited for without end.
+        // `--connect-timeout` covers only the monitors. `ceph` waits forever for any other daemon that is down.
         let patience = max(1, Int(deadline.components.seconds) - 1) * TimeoutFactor.current
         let options = ["--name", "client.\(user)", "--connect-timeout", "\(patience)", "--format", "json"]
         return try await perform("ceph", options + words, operation("ceph", words))
     }
 
-    /// `rados`, which has no deadline of its own.
+    /// Runs `rados` on a pool. The tool has no timeout of its own, so only this client's deadline applies.
     @discardableResult
     func rados(_ pool: String, _ words: [String]) async throws -> String {
         try await perform("rados", ["--name", "client.\(user)", "--pool", pool] + words, operation("rados", words))
@@ -60,7 +60,7 @@ extension Ceph.Client {
 
     func perform(_ program: String, _ arguments: [String], _ operation: String) async throws -> String {
         guard let result = try await run(program, arguments, deadline) else {
-            throw Ceph.Failure(code: .timedOut, operation: operation, message: "no answer")
+            throw Ceph.Failure(code: .timedOut, operation: operation, message: "no response")
         }
         guard result.status == 0 else { throw Ceph.Failure.refused(result, operation: operation) }
         return result.output
@@ -80,7 +80,7 @@ extension Ceph.Client {
 }
 
 extension Ceph {
-    /// Some commands print a second, empty value behind the one that is meant (seen: `osd blocklist ls`).
+    /// Extracts the first JSON value. Some commands, such as `osd blocklist ls`, print a second, empty one after it.
     static func firstValue(of output: String) -> [UInt8] {
         var depth = 0
         var isText = false

@@ -1,22 +1,22 @@
 extension Ceph {
-    /// What a call to Ceph ended with instead of an answer.
+    /// An error from a `ceph` or `rados` command.
     package struct Failure: Error, Sendable, Equatable {
         package enum Code: Sendable, Equatable {
-            /// Too few monitors, or a daemon that is gone. The thing asked for may happen all the same, or have happened.
+            /// The monitors have no quorum, or a daemon is down. The command may have taken effect, or may still do so.
             case timedOut
             case notFound
-            /// Somebody else has it.
+            /// Another client holds the resource, such as a lock.
             case busy
-            /// The user may not.
+            /// The Ceph user lacks permission for the command.
             case denied
             case refused
             case undecodable
         }
 
         package var code: Code
-        /// `ceph osd blocklist ls`
+        /// The command that failed, such as `ceph osd blocklist ls`.
         package var operation: String
-        /// Ceph's own words.
+        /// The error message that Ceph printed.
         package var message: String
 
         package init(code: Code, operation: String, message: String) {
@@ -25,7 +25,7 @@ extension Ceph {
             self.message = message
         }
 
-        /// `ceph` ends with the number of the error; `rados` ends with 1 and tells the number in its text.
+        /// Classifies a failed command. `ceph` exits with the errno value, while `rados` exits with 1 and prints it.
         static func refused(_ result: Output, operation: String) -> Failure {
             let words = Self.words(result.errors)
             let code: Code =
@@ -47,7 +47,7 @@ extension Ceph {
             return marks.first { $0.1.contains { words.contains($0) } }?.0 ?? .refused
         }
 
-        /// Lines of the tools' logs begin with the time; what is left is what is meant for people.
+        /// Extracts the error message from standard error by dropping log lines, which start with a timestamp.
         private static func words(_ errors: String) -> String {
             errors.split(separator: "\n").filter { !($0.first?.isNumber ?? false) }.joined(separator: "\n")
         }
@@ -57,7 +57,7 @@ extension Ceph {
 extension Ceph.Failure: CustomStringConvertible {
     package var description: String {
         switch code {
-        case .timedOut: "Ceph did not answer `\(operation)` in time"
+        case .timedOut: "Ceph did not respond to `\(operation)` in time"
         default: message.isEmpty ? "`\(operation)` failed" : message
         }
     }

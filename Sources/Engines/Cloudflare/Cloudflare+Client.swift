@@ -5,15 +5,15 @@ extension Cloudflare {
     package static let address = "https://api.cloudflare.com"
 
     package struct Client: AccountAPI {
-        /// Numbers of accounts and zones are parts of paths.
+        /// The Cloudflare account ID, which is part of request paths.
         package let account: String
         private let wire: Wire
         private let token: String
         private let pageSize: Int
-        /// Waits out a rate limit of so many seconds; false gives up.
+        /// Waits the given number of seconds for a rate limit to expire. It returns false to fail the request instead.
         private let wait: @Sendable (Int) async -> Bool
 
-        /// - Parameter token: of the API, never of the tunnel.
+        /// - Parameter token: a Cloudflare API token, not a tunnel token.
         package init(
             account: String,
             token: String,
@@ -49,7 +49,7 @@ extension Cloudflare {
             var page: Page?
         }
 
-        /// Whatever it is, nobody reads it.
+        /// Accepts any JSON value, for responses whose result is ignored.
         private struct Anything: Decodable, Sendable {
             init(from decoder: any Decoder) {}
         }
@@ -59,8 +59,8 @@ extension Cloudflare {
             return value
         }
 
-        /// All pages. How many there are is not always told, and a page may hold less than was asked for: the last is the one that
-        /// is not full.
+        /// Fetches all pages of a list, up to the first one that is not full. Cloudflare does not always report the
+        /// page count, and may use a smaller page size than requested.
         func list<Value: Decodable & Sendable>(_ path: String, _ query: [(String, String)] = []) async throws -> [Value]
         {
             var all: [Value] = []
@@ -85,7 +85,7 @@ extension Cloudflare {
             return value
         }
 
-        /// Changes something whose answer nobody needs.
+        /// Sends a request and checks that it succeeded, but ignores its result.
         func order(_ method: Wire.Method, _ path: String, _ body: (some Encodable & Sendable)? = String?.none)
             async throws
         {

@@ -19,7 +19,7 @@ extension Docker {
             self.socket = socket
         }
 
-        /// The same client for pulls and pushes, which go on for as long as Docker reports progress within each deadline.
+        /// A copy of this client for pulls and pushes. Its requests time out only when Docker stops reporting progress.
         package var whileProgressing: Client {
             var client = self
             client.wire.extendsOnProgress = true
@@ -77,13 +77,13 @@ extension Docker.Client {
         do {
             return try await body()
         } catch Wire.Failure.timedOut {
-            throw Docker.Failure(code: .timedOut, operation: operation, message: "no answer")
+            throw Docker.Failure(code: .timedOut, operation: operation, message: "no response")
         } catch Wire.Failure.unreachable(let words) {
             throw Docker.Failure(code: .unreachable, operation: operation, message: "\(socket): \(words)")
         }
     }
 
-    /// Docker says `{"message":"…"}`.
+    /// Converts Docker's error response, which has the form `{"message":"…"}`, into an error.
     func refusal(_ status: Int, _ operation: String, _ body: [UInt8]) -> Docker.Failure {
         struct Message: Decodable { var message: String }
         let message = try? JSONDecoder().decode(Message.self, from: Data(body)).message

@@ -19,15 +19,15 @@ extension Docker {
             case actor = "Actor"
             case time = "timeNano"
         }
-        /// `container`, `node`, `service`, …
+        /// The kind of object, such as `container`, `node` or `service`.
         package var type: String?
-        /// `start`, `die`, `health_status: healthy`, …
+        /// The event's action, such as `start`, `die` or `health_status: healthy`.
         package var action: String?
         package var actor: Actor?
         package var time: Int64?
     }
 
-    /// Newline-delimited JSON, one event a line; a line that is no event is passed over.
+    /// Decodes Docker's event stream, which has one JSON object per line. Invalid lines are skipped.
     package struct Events: AsyncSequence, Sendable {
         package typealias Element = Event
         let body: HTTPClientResponse.Body

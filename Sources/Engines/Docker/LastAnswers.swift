@@ -1,22 +1,23 @@
 import Synchronization
 
-/// The last answers to what is asked again and again. In a Swarm at rest each is the same as the one before, byte by byte,
-/// and reading sixty tasks again costs more than all else that a question does.
+/// Caches the decoded responses of frequently polled Docker endpoints. An idle Swarm returns identical bytes each time,
+/// and decoding sixty tasks costs more than the rest of the request.
 final class LastAnswers: Sendable {
     private struct Known: Sendable {
         var body: [UInt8]
         var value: any Sendable
     }
 
-    /// Lists in which times pass seldom, if at all; those of single objects would pile up.
+    /// The cached endpoints, whose responses rarely change. Single objects are excluded because they would accumulate.
     private static let paths: Set<Substring> = ["/containers/json", "/nodes", "/services", "/tasks"]
 
-    /// More than are asked again and again: the rest are filters of the moment.
+    /// The cache size limit. It exceeds the number of regularly polled requests, so only one-off filters reach it.
     private static let most = 8
 
     private let all = Mutex<[String: Known]>([:])
 
-    /// - Parameter target: path and query.
+    /// Returns the cached value if `body` is unchanged for `target`, the request's path and query. Otherwise decodes
+    /// it.
     func value<Value: Sendable>(of body: [UInt8], to target: String, decode: () throws -> Value) rethrows -> Value {
         guard Self.paths.contains(target.prefix { $0 != "?" }) else { return try decode() }
         let known = all.withLock { $0[target] }

@@ -1,8 +1,8 @@
 import NIOCore
 
 extension Docker {
-    /// Takes Docker's log stream apart: an 8-byte head with the stream's number and the length, then the bytes. With a
-    /// terminal there are no heads and one stream.
+    /// Splits Docker's log stream into frames. Each has an 8-byte header with the stream number and payload length. A
+    /// container with a TTY has a single stream without headers, which is split into lines.
     struct LogFrames {
         struct Frame: Equatable {
             var isError: Bool
@@ -22,12 +22,12 @@ extension Docker {
             pending.writeBuffer(&chunk)
         }
 
-        /// The next whole frame, or nil until more is fed.
+        /// Returns the next complete frame, or nil if more input is needed.
         mutating func next() -> Frame? {
             isMultiplexed ? nextFrame() : nextLine()
         }
 
-        /// What is left when the stream has ended.
+        /// Returns the unterminated last line of a TTY stream after the stream has ended.
         mutating func rest() -> Frame? {
             guard !isMultiplexed, pending.readableBytes > 0 else { return nil }
             defer { pending.clear() }

@@ -4,11 +4,11 @@ import NIOCore
 extension Docker {
     package struct LogOptions: Sendable, Equatable {
         package var follow: Bool
-        /// The last so many lines; nil for all.
+        /// The number of lines to return from the end of the log, or nil for all.
         package var tail: Int?
-        /// Seconds since 1970, with a fraction if wanted. Docker's own client makes them of all else that people write.
+        /// The start time as a Unix timestamp, optionally with a fraction. Only Docker's CLI understands other formats.
         package var since: String?
-        /// The container has a terminal, whose output Docker does not take apart.
+        /// Whether the container has a TTY, in which case Docker does not separate stdout from stderr.
         package var hasTerminal: Bool
 
         package init(follow: Bool = false, tail: Int? = nil, since: String? = nil, hasTerminal: Bool = false) {
@@ -29,18 +29,18 @@ extension Docker {
 
     package struct LogLine: Sendable, Equatable {
         package var isError: Bool
-        /// RFC 3339 to the nanosecond.
+        /// The timestamp in RFC 3339 format, with nanoseconds.
         package var time: String
         package var text: String
-        /// Of a service's log.
+        /// The ID of the Swarm task that wrote the line. It is set only in service logs.
         package var task: String?
         package var node: String?
 
-        /// `TIME KEY=VALUE,KEY=VALUE text`, the second word only with details.
+        /// Parses a line of the form `TIME KEY=VALUE,KEY=VALUE text`. The second field is present only if `hasDetails`.
         static func parse(_ text: String, isError: Bool, hasDetails: Bool) -> LogLine {
             var rest = Substring(text)
             while rest.last?.isNewline == true { rest.removeLast() }
-            // Docker's own remarks, such as that a node does not answer, come without a time.
+            // Docker's own messages, such as about an unreachable node, have no timestamp.
             guard rest.first?.isNumber == true else { return LogLine(isError: isError, time: "", text: String(rest)) }
             let time = word(&rest)
             guard hasDetails else { return LogLine(isError: isError, time: time, text: String(rest)) }
@@ -65,7 +65,7 @@ extension Docker {
         }
     }
 
-    /// Lines as they come; ends with the container, or with the log where it is not followed.
+    /// A stream of log lines. It ends at the end of the log or, with `follow`, when the container stops.
     package struct Logs: AsyncSequence, Sendable {
         package typealias Element = LogLine
         let body: HTTPClientResponse.Body

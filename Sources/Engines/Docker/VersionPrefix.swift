@@ -1,8 +1,8 @@
 import Synchronization
 
 extension Docker {
-    /// The version of the API that all calls ask for. What is decoded here was written for 1.41; a daemon that no longer
-    /// speaks it is asked for the oldest version it does speak, which is the nearest.
+    /// Negotiates and caches the Docker API version. Trivet's types are written for 1.41. If the daemon no longer
+    /// supports that version, requests use the oldest one that it does support.
     final class VersionPrefix: Sendable {
         private struct Prefixes {
             var call: String
@@ -10,7 +10,8 @@ extension Docker {
         }
 
         private static let wanted = APIVersion(major: 1, minor: 41)
-        /// Of an older version a newer Docker drops the `start_interval` of the service that is updated.
+        /// The API version for updates. With an older version, Docker drops the service's health check
+        /// `start_interval`.
         private static let wantedToUpdate = APIVersion(major: 1, minor: 44)
         private let known = Mutex<Prefixes?>(nil)
 
@@ -27,7 +28,7 @@ extension Docker {
                 throw Failure(
                     code: .refused(400),
                     operation: "GET /version",
-                    message: "Docker speaks API \(newest) only; at least 1.41 (Docker 20.10) is needed"
+                    message: "Docker only supports API version \(newest); at least 1.41 (Docker 20.10) is needed"
                 )
             }
             let oldest = oldest.flatMap(APIVersion.init) ?? wanted

@@ -6,7 +6,7 @@ package enum Hetzner {
     package static let address = "https://api.hetzner.cloud/v1"
 
     package struct Failure: Error, Sendable, Equatable {
-        /// Hetzner's, such as `resource_unavailable`; `lost` where nobody knows what became of the request.
+        /// Hetzner's error code, such as `resource_unavailable`, or `lost` if the request's outcome is unknown.
         package var code: String
         package var message: String
     }
@@ -14,7 +14,7 @@ package enum Hetzner {
     package struct Client: Sendable {
         private let wire: Wire
         private let token: String
-        /// Waits before a request is repeated, and tells the operator the reason if there is one.
+        /// Waits before a retry, and shows the reason to the operator if there is one.
         package let pause: @Sendable (_ seconds: Int, _ why: String?) async throws -> Void
 
         package init(token: String, address: String, pause: @escaping @Sendable (Int, String?) async throws -> Void) {
@@ -23,7 +23,7 @@ package enum Hetzner {
             self.pause = pause
         }
 
-        /// All pages of a kind, such as `servers`.
+        /// Fetches all pages of a resource collection, such as `servers`.
         package func list(_ kind: String, _ query: [(String, String)] = []) async throws -> [JSONValue] {
             var all: [JSONValue] = []
             for page in 1...100 {
@@ -34,9 +34,10 @@ package enum Hetzner {
             return all
         }
 
-        /// Sends it once, and waits for the actions that it begins.
+        /// Sends a modifying request and waits for the actions that it starts. It is not repeated if the response is
+        /// lost.
         ///
-        /// - Parameter patience: seconds.
+        /// - Parameter patience: the timeout for each action, in seconds.
         @discardableResult
         package func change(_ method: Wire.Method, _ path: String, _ body: JSONValue? = nil, patience: Int = 600)
             async throws -> JSONValue
@@ -53,9 +54,12 @@ package enum Hetzner {
                 var waited = 0
                 while Hetzner.Status(of: action) == .running {
                     guard waited < patience else {
-                        throw Failure(code: "hangs", message: "\(name) (action \(id)) still runs after \(waited) s")
+                        throw Failure(
+                            code: "hangs",
+                            message: "\(name) (action \(id)) is still running after \(waited) s"
+                        )
                     }
-                    // A project gets one request back each second.
+                    // Poll less often over time, because Hetzner's rate limit refills by one request per second.
                     let seconds = 1 + waited / 15
                     try await pause(seconds, nil)
                     waited += seconds
@@ -65,7 +69,7 @@ package enum Hetzner {
             }
         }
 
-        /// Repeats what was refused for the moment, and questions whose answers were lost.
+        /// Sends a request. It retries with backoff after a temporary rejection, or if the response to a GET is lost.
         package func call(_ method: Wire.Method, _ path: String, query: [(String, String)] = [], body: JSONValue? = nil)
             async throws -> JSONValue
         {
@@ -101,7 +105,7 @@ package enum Hetzner {
                 throw Failure(code: "lost", message: words)
             } catch {
                 try Task.checkCancellation()
-                throw Failure(code: "lost", message: "no whole answer in time")
+                throw Failure(code: "lost", message: "no complete response in time")
             }
             let value =
                 answer.status == 204 ? .null : try? JSONDecoder().decode(JSONValue.self, from: Data(answer.body))
@@ -116,7 +120,7 @@ package enum Hetzner {
         private static func failure(_ value: JSONValue, _ prefix: String = "") -> Failure {
             Failure(
                 code: value["error"]["code"].text ?? "",
-                message: prefix + (value["error"]["message"].text ?? "no reason").prefix(500)
+                message: prefix + (value["error"]["message"].text ?? "no reason given").prefix(500)
             )
         }
     }

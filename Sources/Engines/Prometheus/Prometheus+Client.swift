@@ -15,22 +15,22 @@ extension Prometheus {
             wire = Wire(http: http, base: "https://\(address):\(port)/api/v1", deadline: deadline)
         }
 
-        /// Passes on what somebody else asks, such as Grafana.
+        /// Forwards a request from another client, such as Grafana, to Prometheus.
         ///
-        /// - Parameter path: below `/api/v1`, with its query.
+        /// - Parameter path: the path relative to `/api/v1`, including the query string.
         package func ask(_ path: String) async throws -> Wire.Answer {
             try await wire.send(.get, path)
         }
 
-        /// The series that a query selects, as they are now.
+        /// Runs a PromQL instant query.
         package func query(_ text: String) async throws -> [Sample] {
             try await find("/query", [("query", text)])
         }
 
-        /// The same over time.
+        /// Runs a PromQL range query.
         ///
         /// - Parameters:
-        ///   - begin: seconds since 1970, as `end`.
+        ///   - begin: the start of the range. Both `begin` and `end` are Unix timestamps.
         ///   - step: seconds between two values.
         package func query(_ text: String, from begin: Int, to end: Int, step: Int) async throws -> [Series] {
             try await find(

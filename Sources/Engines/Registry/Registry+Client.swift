@@ -6,9 +6,10 @@ import NIOSSL
 import Timeouts
 
 extension Registry {
-    /// Lives for one round of questions.
+    /// A short-lived client for one batch of requests to a container registry.
     package struct Client: Sendable {
-        /// Indexes first: the digest depends on what is accepted.
+        /// The media types for the `Accept` header. Indexes come first, because the returned digest depends on the
+        /// type.
         private static let kinds = [
             "oci.image.index.v1", "docker.distribution.manifest.list.v2", "oci.image.manifest.v1",
             "docker.distribution.manifest.v2",
@@ -18,14 +19,14 @@ extension Registry {
         private let base: String
         private let login: Docker.Login?
         private let deadline: Duration
-        /// Many responses that each come just in time must not hold up the other registries.
+        /// The overall deadline, which keeps many slow responses from delaying the checks of other registries.
         private let end: ContinuousClock.Instant
-        /// By repository.
+        /// The cached `Authorization` header for each repository.
         private var authorizations: [String: String] = [:]
 
         /// - Parameters:
-        ///   - isPrivate: only the authority that Docker has for it is trusted.
-        ///   - deadline: for one request. No request starts after twelve times as long.
+        ///   - isPrivate: whether to trust only the certificate authorities in Docker's `certs.d` for this server.
+        ///   - deadline: the timeout for one request. No request starts after twelve times as long.
         package static func with<Value>(
             _ server: String,
             login: Docker.Login?,
@@ -45,14 +46,14 @@ extension Registry {
             configuration.httpVersion = .http1Only
             let http = HTTPClient(configuration: configuration)
             defer { http.shutdown { _ in } }
-            // As Docker does.
+            // Like Docker, use plain HTTP for a registry on the loopback address.
             let scheme = server.hasPrefix("127.0.0.1:") ? "http" : "https"
             let end = ContinuousClock.now + TimeoutFactor.stretch(deadline * 12)
             var client = Client(http: http, base: "\(scheme)://\(server)", login: login, deadline: deadline, end: end)
             return try await body(&client)
         }
 
-        /// By `HEAD`, which no registry counts as a pull.
+        /// Fetches an image's digest with a `HEAD` request, which registries do not count towards pull limits.
         ///
         /// - Parameter reference: a tag or a digest.
         package mutating func digest(of repository: String, _ reference: String) async throws -> String {
@@ -74,7 +75,7 @@ extension Registry {
             return tags
         }
 
-        /// What the image says of itself. This counts as a pull.
+        /// Fetches an image's configuration. This counts towards the registry's pull limit.
         package mutating func config(of repository: String, _ digest: String) async throws -> Docker.ImageConfig {
             struct Manifest: Decodable {
                 struct Part: Decodable {
@@ -110,7 +111,7 @@ extension Registry {
                 answer = try await send(method, address, authorizations[repository])
                 if answer.status == 401, authorizations[repository] == basic { throw Failure.loginRefused }
             }
-            // Other servers do not get the login.
+            // Follow redirects, but do not send the credentials to other servers.
             for _ in 0..<3 where (300..<400).contains(answer.status) {
                 let next = answer.header("Location") ?? ""
                 answer =
@@ -118,7 +119,9 @@ extension Registry {
                     ? send(method, base + next, authorizations[repository]) : send(method, next, nil)
             }
             if [401, 403, 404].contains(answer.status) { throw Failure.missing }
-            guard answer.status == 200 else { throw Failure.unreachable("it answers \(answer.status)") }
+            guard answer.status == 200 else {
+                throw Failure.unreachable("the registry responded with HTTP \(answer.status)")
+            }
             return answer
         }
 
@@ -126,7 +129,7 @@ extension Registry {
             login.map { "Basic " + Data("\($0.user):\($0.password)".utf8).base64EncodedString() }
         }
 
-        /// - Parameter challenge: such as `Bearer realm="…",service="…"`.
+        /// Builds the `Authorization` header for a `WWW-Authenticate` challenge such as `Bearer realm="…",service="…"`.
         private func authorization(for repository: String, _ challenge: String) async throws -> String {
             struct Grant: Decodable {
                 enum CodingKeys: String, CodingKey { case token, other = "access_token" }
@@ -143,7 +146,9 @@ extension Registry {
             let answer = try await send(.get, realm + (realm.contains("?") ? "&" : "?") + query.dropFirst(), basic)
             if answer.status == 401, login != nil { throw Failure.loginRefused }
             if [401, 403].contains(answer.status) { throw Failure.missing }
-            guard answer.status == 200 else { throw Failure.unreachable("its login server answers \(answer.status)") }
+            guard answer.status == 200 else {
+                throw Failure.unreachable("the registry's login server responded with HTTP \(answer.status)")
+            }
             let grant = try Self.read(Grant.self, answer)
             return "Bearer \(grant.token ?? grant.other ?? "")"
         }
@@ -152,9 +157,9 @@ extension Registry {
             -> Wire.Answer
         {
             guard address.hasBytePrefix("https://") || address.hasBytePrefix("\(base)/") else {
-                throw Failure.unreachable("it refers to a server without HTTPS")
+                throw Failure.unreachable("the registry redirects to a server without HTTPS")
             }
-            guard .now < end else { throw Failure.unreachable("its responses together took too long") }
+            guard .now < end else { throw Failure.unreachable("the registry's responses took too long in total") }
             var wire = Wire(http: http, base: address, deadline: deadline)
             wire.limit = 4 << 20
             let answer: Wire.Answer
@@ -166,14 +171,14 @@ extension Registry {
                     headers: headers + (authorization.map { [("Authorization", $0)] } ?? [])
                 )
             } catch Wire.Failure.timedOut {
-                throw Failure.unreachable("no answer within \(deadline)")
+                throw Failure.unreachable("no response within \(deadline)")
             } catch Wire.Failure.unreachable(let words) {
                 throw Failure.unreachable(words)
             } catch {
                 throw Failure.unreachable(WireWords.of(error))
             }
             guard answer.status == 429 else { return answer }
-            // `100;w=21600`
+            // The header looks like `100;w=21600`, where `w` is the rate limit's window in seconds.
             let window = answer.header("RateLimit-Limit")?.split(separator: "w=").dropFirst().first.flatMap { Int($0) }
             throw Failure.limited(seconds: (answer.retryAfter ?? window).map { max(1, min($0, 86_400)) })
         }
@@ -181,13 +186,13 @@ extension Registry {
         private static func checked(_ digest: String?) throws -> String {
             guard let digest, digest.utf8.count == 71, digest.hasPrefix("sha256:"),
                 digest.dropFirst(7).allSatisfy("0123456789abcdef".contains)
-            else { throw Failure.unreachable("its answer names no digest") }
+            else { throw Failure.unreachable("the registry's response contains no valid digest") }
             return digest
         }
 
         private static func read<Value: Decodable>(_ type: Value.Type, _ answer: Wire.Answer) throws -> Value {
             guard let value = try? JSONDecoder().decode(type, from: Data(answer.body)) else {
-                throw Failure.unreachable("its answer is no registry's")
+                throw Failure.unreachable("the server did not send a valid registry response")
             }
             return value
         }

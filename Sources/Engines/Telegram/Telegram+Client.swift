@@ -1,15 +1,15 @@
 package import AsyncHTTPClient
 import FoundationEssentials
 
-/// A bot at Telegram, as its operator sees it. Messages are sent by Alertmanager.
+/// The parts of the Telegram Bot API that are needed to set up a bot. Alertmanager sends the actual notifications.
 package enum Telegram {
     package static let address = "https://api.telegram.org"
 
     package enum Failure: Error, Sendable, Equatable, CustomStringConvertible {
         case unreachable(String)
-        /// In Telegram's own words.
+        /// Telegram rejected the request with this message.
         case refused(String)
-        /// The group became a supergroup, which has another number. The old one takes nothing any more.
+        /// The group became a supergroup with a new chat ID. The old ID no longer accepts messages.
         case moved(to: Int, String)
 
         package var description: String {
@@ -19,10 +19,10 @@ package enum Telegram {
         }
     }
 
-    /// Somebody who wrote to the bot, or a group that it was added to.
+    /// A chat with a user who wrote to the bot, or a group that the bot was added to.
     package struct Chat: Codable, Sendable, Equatable {
         package var id: Int
-        /// `private`, `group`, `supergroup` or `channel`.
+        /// The kind of chat: `private`, `group`, `supergroup` or `channel`.
         package var type: String
         package var title: String?
         package var firstName: String?
@@ -38,7 +38,7 @@ package enum Telegram {
         private struct Update: Decodable {
             struct Event: Decodable {
                 var chat: Chat
-                /// Told in a group when it became a supergroup.
+                /// The new chat ID, if this event reports that the group became a supergroup.
                 var migrateToChatId: Int?
             }
             var message: Event?
@@ -48,7 +48,8 @@ package enum Telegram {
         private let http: HTTPClient
         private let base: String
 
-        /// Somebody waits for it: what refuses a connection is told at once, and not tried again until the deadline.
+        /// An HTTP client that reports a refused connection immediately instead of retrying, because the operator is
+        /// waiting.
         private static let impatient: HTTPClient = {
             var configuration = HTTPClient.Configuration()
             configuration.connectionPool.retryConnectionEstablishment = false
@@ -60,11 +61,11 @@ package enum Telegram {
             base = "\(address)/bot\(token)"
         }
 
-        /// Of the last day, each once, the one that was heard of last at the end. Groups that became supergroups are left out.
+        /// Lists the chats that were active in the last day, most recent last. It omits groups that became supergroups.
         ///
-        /// - Parameter patience: seconds to wait for the first.
+        /// - Parameter patience: the number of seconds to wait if there are no updates yet.
         package func chats(patience: Int) async throws -> [Chat] {
-            // Without an offset it is the oldest hundred.
+            // The negative offset selects the newest 100 updates instead of the oldest.
             let query = [("timeout", "\(patience)"), ("offset", "-100")]
             let updates: [Update] = try await ask("getUpdates", query, patience: patience)
             let events = updates.compactMap { $0.message ?? $0.channelPost ?? $0.myChatMember }
@@ -75,8 +76,8 @@ package enum Telegram {
             }
         }
 
-        /// Whether the bot may write to a chat, which then shows for some seconds that the bot types. To read about the chat would
-        /// not tell: a group that became a supergroup can be read for ever.
+        /// Checks that the bot may write to a chat, by showing its typing indicator for a few seconds. Reading the chat
+        /// would not prove this, because a group stays readable after it has become a supergroup.
         package func greet(_ chat: Int) async throws {
             let _: Bool = try await ask("sendChatAction", [("chat_id", "\(chat)"), ("action", "typing")], patience: 0)
         }
@@ -93,7 +94,7 @@ package enum Telegram {
             } catch Wire.Failure.unreachable(let words) {
                 throw Failure.unreachable(words)
             } catch Wire.Failure.timedOut {
-                throw Failure.unreachable("no answer in time")
+                throw Failure.unreachable("no response in time")
             }
             let decoder = JSONDecoder()
             decoder.keyDecodingStrategy = .convertFromSnakeCase

@@ -1,38 +1,38 @@
 import AsyncHTTPClient
 import NIOSSL
 
-/// Sites, as somebody on the Internet sees them.
+/// HTTP requests to ordinary websites, for downloads and reachability checks.
 package enum Web {
     package struct Failure: Error, CustomStringConvertible {
         package var description: String
     }
 
-    /// Asks for a name's first page at one address of it.
+    /// Checks a site by requesting its home page from a specific IP address.
     package struct Visitor: Sendable {
         private let roots: [NIOSSLCertificate]?
         private let deadline: Duration
 
-        /// - Parameter roots: the authorities to trust, in PEM; nil for those that the machine trusts.
-        /// - Throws: ``Failure`` where there is no certificate in it.
+        /// - Parameter roots: the CA certificates to trust, in PEM format, or nil for the system's trust store.
+        /// - Throws: ``Failure`` if `roots` contains no certificate.
         package init(trusting roots: [UInt8]? = nil, deadline: Duration = .seconds(8)) throws {
             self.deadline = deadline
             self.roots = try roots.map { pem in
                 guard let all = try? NIOSSLCertificate.fromPEMBytes(pem), !all.isEmpty else {
-                    throw Failure(description: "there is no certificate in it")
+                    throw Failure(description: "no PEM certificate was found")
                 }
                 return all
             }
         }
 
-        /// - Returns: the answer's status; a redirect is not followed.
+        /// Requests `/` of the site `name` from `address` and returns the HTTP status. Redirects are not followed.
         package func ask(_ name: String, at address: String, port: Int, isSecure: Bool) async throws -> Int {
             let place = "\(isSecure ? "https" : "http")://\(name)" + (port == (isSecure ? 443 : 80) ? "" : ":\(port)")
             return try await with(place, dns: [name: address]) { try await $0.open("/").status }
         }
 
-        /// What is there.
+        /// Sends a GET request and returns the response body.
         ///
-        /// - Parameter place: scheme, host and port.
+        /// - Parameter place: the base URL, with scheme, host and port.
         package func read(_ path: String, at place: String) async throws -> [UInt8] {
             try await with(place, dns: [:]) { try await $0.send(.get, path).body }
         }
@@ -62,7 +62,7 @@ package enum Web {
 
         private static func words(_ error: any Error) -> String {
             switch error {
-            case Wire.Failure.timedOut: "no answer in time"
+            case Wire.Failure.timedOut: "no response in time"
             case Wire.Failure.unreachable(let words): words
             default: "\(error)"
             }

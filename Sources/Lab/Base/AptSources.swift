@@ -1,6 +1,6 @@
-/// The archives a base system is made from: the machine's own, for another release.
+/// Derives the APT sources for a lab's base system from this machine's sources, substituting the Debian release.
 package enum AptSources {
-    /// One stanza of deb822 or one line of the older form, as far as it matters here.
+    /// The URI and suites of one APT source, in either the deb822 or the one-line format.
     package struct Source: Sendable, Equatable {
         package var uri: String
         package var suites: [String]
@@ -11,10 +11,11 @@ package enum AptSources {
         }
     }
 
-    /// Suites that belong to a release, beside the one of its own name.
+    /// The suffixes that form a release's suite names, as in `trixie-security`.
     private static let companions = ["", "-updates", "-security"]
 
-    /// Lines for `mmdebstrap`, of `main` only; empty when no source of the machine follows its release.
+    /// Returns source lines for `mmdebstrap`, with the `main` component only. The result is empty if no source uses
+    /// this machine's release, whose codename is `machine`.
     package static func lines(_ sources: [Source], machine: String, release: Release) -> [String] {
         var lines: [String] = []
         for source in sources {
@@ -26,7 +27,7 @@ package enum AptSources {
         return lines
     }
 
-    /// `*.sources` files: stanzas of fields, divided by blank lines.
+    /// Parses a `*.sources` file, which consists of stanzas separated by blank lines.
     package static func deb822(_ text: String) -> [Source] {
         var sources: [Source] = []
         var fields: [String: [String]] = [:]
@@ -46,7 +47,7 @@ package enum AptSources {
         return fields["uris", default: []].map { Source(uri: $0, suites: fields["suites", default: []]) }
     }
 
-    /// `*.list` files: `deb [options] URI SUITE COMPONENT…`.
+    /// Parses a `*.list` file, whose lines have the form `deb [options] URI SUITE COMPONENT…`.
     package static func oneLine(_ text: String) -> [Source] {
         text.split(separator: "\n").compactMap { line in
             guard line.hasPrefix("deb ") else { return nil }

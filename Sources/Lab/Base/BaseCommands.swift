@@ -1,6 +1,6 @@
 package import Planning
 
-/// The commands that make a base system.
+/// The commands that build a base system, the root file system from which lab hosts start.
 package enum BaseCommands {
     package static func bootstrap(_ release: Release, tree: String, sources: [String]) -> Command {
         Command(
@@ -13,7 +13,7 @@ package enum BaseCommands {
         )
     }
 
-    /// A script of ``BaseScripts`` inside the tree, with a /proc that vanishes with it.
+    /// Runs a script in a chroot of `tree`, with a private `/proc` mount that disappears when the script exits.
     package static func inside(_ tree: String, script: String, packages: [String]) -> Command {
         Command(
             "unshare",
@@ -29,16 +29,16 @@ package enum BaseCommands {
         Command("cp", ["-a", "--reflink=auto", tree, copy], timeout: slow)
     }
 
-    /// Writes a tree into a new disk image, which takes space only as it is written.
+    /// Copies a directory tree into a new sparse ext4 disk image.
     package static func pack(_ tree: String, into disk: String) -> Command {
         Command("mke2fs", ["-q", "-t", "ext4", "-L", "system", "-d", tree, disk, "20G"], timeout: slow)
     }
 
-    /// Of this file system alone: never through a mount that was left behind.
+    /// Deletes a directory tree without descending into any leftover mounts.
     package static func remove(_ tree: String) -> Command {
         Command("rm", ["-rf", "--one-file-system", tree], timeout: slow)
     }
 
-    /// Archives can be far away.
+    /// The timeout for build commands, in seconds. It is long because package mirrors can be slow.
     private static let slow = 1800.0
 }

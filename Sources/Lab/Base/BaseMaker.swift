@@ -2,33 +2,33 @@ import FoundationEssentials
 import Hosts
 import Planning
 
-/// Makes base systems and keeps them for every lab that follows.
+/// Builds the root file systems from which lab hosts start, and caches them for later labs.
 struct BaseMaker {
     let paths: LabPaths
     let talk: LabOutput
 
-    /// The tree of a base system, made when there is none yet.
+    /// Returns the root directory of a base system, and builds it first if it is not cached.
     func tree(_ system: BaseSystem) async throws -> String {
         try await once(paths.base(system.directory)) { try await make(system) }
     }
 
-    /// The image of a base system for virtual machines, made when there is none yet.
+    /// Returns the virtual machine image of a base system, and builds it first if it is not cached.
     func image(_ system: BaseSystem) async throws -> ImagePaths {
         ImagePaths(directory: try await once(paths.base(system.imageDirectory)) { try await makeImage(system) })
     }
 
-    /// Returns the directory if it exists. Otherwise it calls `make`, and lets no other command make a base system meanwhile.
+    /// Returns the directory if it exists. Otherwise calls `make` under a lock that allows one build at a time.
     private func once(_ directory: String, make: () async throws -> String) async throws -> String {
         if FileManager.default.fileExists(atPath: directory) { return directory }
         try FileManager.default.createDirectory(atPath: paths.bases, withIntermediateDirectories: true)
         let lock = try await FileLock.take(paths.lock("base")) {
-            talk.say("waiting for another base system to be made")
+            talk.say("waiting for another base system to be built")
         }
         defer { lock.release() }
         return FileManager.default.fileExists(atPath: directory) ? directory : try await make()
     }
 
-    /// A name that no lab looks for, used until a base system is complete.
+    /// Returns the temporary path of a base system under construction, so that no lab uses it before it is complete.
     private func draft(of directory: String) -> String {
         "\(paths.bases)/.draft-\(ProcessInfo.processInfo.processIdentifier)-\(directory)"
     }
@@ -39,7 +39,7 @@ struct BaseMaker {
         let image = ImagePaths(directory: draft(of: system.imageDirectory))
         let tree = "\(image.directory)/tree"
         try FileManager.default.createDirectory(atPath: image.directory, withIntermediateDirectories: true)
-        try await talk.step("image for virtual machines, \(system)") {
+        try await talk.step("building the image for virtual machines, \(system)") {
             try await Shell.check(BaseCommands.copy(source, to: tree))
             let arguments = [system.release.rawValue, system.kind.rawValue]
             try await Shell.check(
@@ -64,21 +64,22 @@ struct BaseMaker {
         try await removeDrafts()
         switch system.kind {
         case .plain:
-            try await talk.step("base system \(system)") { try await bootstrap(system, draft) }
+            try await talk.step("building the base system \(system)") { try await bootstrap(system, draft) }
         case .prepared:
             let plain = paths.base(BaseSystem(release: system.release, kind: .plain).directory)
-            try await talk.step("base system \(system)") { try await prepare(system, plain, draft) }
+            try await talk.step("building the base system \(system)") { try await prepare(system, plain, draft) }
         }
         try FileManager.default.moveItem(atPath: draft, toPath: tree)
         return tree
     }
 
-    /// What a maker that was killed has left; its children may live on, so no draft's name is used twice.
+    /// Deletes the leftovers of killed builds. Their child processes may still run, so temporary paths are never
+    /// reused.
     private func removeDrafts() async throws {
         let names = try FileManager.default.contentsOfDirectory(atPath: paths.bases)
         for name in names where name.hasPrefix(".draft-") {
             try await Mounts.clear(below: "\(paths.bases)/\(name)")
-            // Such a child may still write; what it leaves goes the next time.
+            // Ignore failures, because an orphaned process may still be writing. The next build removes the rest.
             _ = try await Shell.run(BaseCommands.remove("\(paths.bases)/\(name)"))
         }
     }
@@ -87,11 +88,11 @@ struct BaseMaker {
         let sources = try AptSources.ofThisMachine(for: system.release)
         try await Shell.check(
             BaseCommands.bootstrap(system.release, tree: draft, sources: sources),
-            what: "making the base system \(system) failed"
+            what: "building the base system \(system) failed"
         )
         try await Shell.check(
             BaseCommands.inside(draft, script: BaseScripts.plain, packages: system.packages),
-            what: "completing the base system \(system) failed"
+            what: "configuring the base system \(system) failed"
         )
     }
 
@@ -99,7 +100,7 @@ struct BaseMaker {
         try await Shell.check(BaseCommands.copy(plain, to: draft))
         try await Shell.check(
             BaseCommands.inside(draft, script: BaseScripts.prepared, packages: system.packages),
-            what: "installing the engines' packages in the base system \(system) failed"
+            what: "installing Docker, Ceph and the other packages in the base system \(system) failed"
         )
     }
 }

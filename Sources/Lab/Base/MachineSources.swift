@@ -3,9 +3,9 @@ import FoundationEssentials
 import Planning
 
 extension AptSources {
-    /// The lines for a release, read from this machine.
+    /// Returns the APT source lines for a Debian release, using this machine's mirrors.
     ///
-    /// - Throws: ``Failure`` when the machine is no Debian, or has no archive of it.
+    /// - Throws: ``Failure`` if this machine does not run Debian or has no Debian mirror configured.
     package static func ofThisMachine(for release: Release) throws -> [String] {
         let directory = "/etc/apt/sources.list.d"
         let names = (try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []
@@ -19,8 +19,8 @@ extension AptSources {
         guard !lines.isEmpty else {
             throw Failure(
                 .failed,
-                "this machine's APT sources name no Debian archive to make \(release) from",
-                next: "the lab runs on Debian; look at /etc/apt/sources.list.d"
+                "this machine's APT sources contain no Debian mirror to install \(release) from",
+                next: "run the lab on Debian, and check /etc/apt/sources.list.d"
             )
         }
         return lines

@@ -1,15 +1,15 @@
 import Escaping
 package import Planning
 
-/// How the machine counts and limits what a host uses.
+/// The cgroup version of the machine that runs the lab.
 package enum CgroupMode: Sendable, Equatable {
-    /// All controllers in version 2.
+    /// All controllers use cgroup v2.
     case unified
-    /// The controllers in version 1.
+    /// The controllers use cgroup v1.
     case legacy
 }
 
-/// The commands that put a host's system together and boot it.
+/// The commands that mount a lab host's file systems and boot it as a container.
 package enum BootCommands {
     package static func overlay(_ paths: HostPaths, base: String) -> Command {
         let options = "lowerdir=\(base),upperdir=\(paths.upper),workdir=\(paths.work)"
@@ -28,13 +28,13 @@ package enum BootCommands {
         Command("losetup", ["--noheadings", "--output", "NAME", "--associated", paths.disk])
     }
 
-    /// As the host sees its disk.
+    /// The device path of the spare disk inside a lab host.
     package static let diskInside = "/dev/vdb"
 
     package static func detachDisk(_ device: String) -> Command { Command("losetup", ["--detach", device]) }
 
-    /// The container manager for a host's system. With all capabilities and an open filter, because a real server
-    /// would let Docker do as much.
+    /// Returns the `systemd-nspawn` command line for a lab host. It grants all capabilities and additional system
+    /// calls, because Docker has them on a real server too.
     package static func nspawn(_ host: LabHost, _ paths: HostPaths, disk: String, extras: [String], mode: CgroupMode)
         -> [String]
     {
@@ -48,13 +48,14 @@ package enum BootCommands {
             "--network-namespace-path=/run/netns/\(host.machine)", "--capability=all", "--resolv-conf=off",
             "--timezone=off", "--system-call-filter=@keyring bpf perf_event_open @module @raw-io",
         ] + (binds + extras).map { "--bind=\($0)" }
-            // Debian 13's systemd asks for this word before it boots on version 1.
+            // Debian 13's systemd refuses to boot on cgroup v1 without this argument.
             + (mode == .legacy ? ["SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1"] : [])
     }
 
-    /// Lets a host run on after Trivet has ended: as a unit where systemd runs the machine, else in a session of its own.
+    /// Starts a lab host so that it outlives this process: as a transient unit under systemd, and otherwise with
+    /// `setsid`.
     ///
-    /// - Parameter again: starts the host again when it reboots itself.
+    /// - Parameter again: the command that restarts the host when it reboots.
     package static func detached(
         _ host: LabHost,
         _ paths: HostPaths,
@@ -74,18 +75,20 @@ package enum BootCommands {
         return Command("systemd-run", ["--quiet", "--collect", title] + properties + ["--"] + start)
     }
 
-    /// Gives a host control groups of its own; without them hosts would share theirs, and one host's systemd would wait
-    /// for another's processes. On version 2 this script stands beside the host's group, because a group with
-    /// processes of its own cannot hand controllers down. A reboot (133) is a start like any other, so that no address
-    /// or rule of the last run is left. It is a file, for systemd would put its own variables into an argument.
+    /// The script that runs a lab host in its own cgroups. With shared cgroups, one host's systemd would wait for
+    /// another host's processes.
+    ///
+    /// On cgroup v2 the script itself runs in a sibling group, because a group that contains processes cannot delegate
+    /// controllers. After a reboot (exit status 133) it does a full start, so that no old addresses or firewall rules
+    /// remain. The script is passed as a file, because systemd would expand the variables in an argument.
     static let entry = String(decoding: PackageResources.entry_sh, as: UTF8.self)
 
-    /// The emptied control groups of a host; depth first, directories only.
+    /// Removes a lab host's empty cgroup directories, deepest first.
     package static func removeCgroups(_ groups: [String]) -> Command {
         Command("find", groups + ["-depth", "-type", "d", "-delete"])
     }
 
-    /// A command inside a host, in all its namespaces.
+    /// Runs a command in all namespaces of the lab host whose init process is `pid`.
     package static func inside(_ pid: Int32, _ words: [String]) -> Command {
         Command("nsenter", ["--target", String(pid), "--all"] + words, timeout: 20)
     }

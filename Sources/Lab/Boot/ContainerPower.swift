@@ -59,13 +59,14 @@ struct ContainerPower: HostPower {
         while !Processes.managers(of: host).isEmpty {
             if ContinuousClock.now > deadline { Processes.managers(of: host).forEach(Processes.end) }
             if ContinuousClock.now > deadline + .seconds(5) {
-                throw Failure(.timeout, "the host's processes do not end", host: host.name)
+                throw Failure(.timeout, "the host's processes did not exit after they were killed", host: host.name)
             }
             try await Task.sleep(for: Self.glance)
         }
     }
 
-    /// New cables and a new namespace: no address, rule or route of the last run is left, as after a real power-off.
+    /// Recreates the host's network namespace and veth pairs. As after a real power cut, no addresses, firewall rules
+    /// or routes remain.
     private func replug(_ host: LabHost) async throws {
         for command in NetworkCommands.unplug(host) { _ = try await Shell.run(command) }
         for command in NetworkCommands.plug(host) { try await Shell.check(command) }
@@ -101,15 +102,15 @@ struct ContainerPower: HostPower {
         ]
         let start = BootCommands.detached(host, place, manager, again: again, underSystemd: underSystemd)
         try Data(BootCommands.entry.utf8).write(to: URL(filePath: place.entry))
-        // A directory that was in use a moment ago makes the manager give up at once.
+        // Retry, because systemd-nspawn exits immediately if the root directory was in use a moment ago.
         for _ in 1...20 {
             try await Shell.check(start)
             if try await comesToLife(host) { return }
         }
-        throw Failure(.failed, "the host does not boot", words: console(place), next: "read \(place.console)")
+        throw Failure(.failed, "the host failed to boot", words: console(place), next: "read \(place.console)")
     }
 
-    /// Whether an init appears before the manager gives up.
+    /// Waits for the host's init process. Returns false if systemd-nspawn exits first or the wait times out.
     private func comesToLife(_ host: LabHost) async throws -> Bool {
         let start = ContinuousClock.now
         while try await Processes.initProcess(of: host) == nil {

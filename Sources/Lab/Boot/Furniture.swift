@@ -2,18 +2,19 @@ import FoundationEssentials
 import Hosts
 import Planning
 
-/// What a host gets before its first boot: a name, keys, a way to look up names.
+/// Configures a lab host's name, SSH keys and DNS resolver before its first boot.
 struct Furniture {
     let lab: Lab
     let paths: LabPaths
 
-    /// Makes the keys of the lab and of a host where there are none.
+    /// Generates an SSH key pair at `path` unless one exists.
     static func makeKey(_ path: String, comment: String) async throws {
         guard !FileManager.default.fileExists(atPath: path) else { return }
         try await Shell.check(Command("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", path]))
     }
 
-    /// Writes into the mounted root of a host before its first boot, and never again: what is there is the host's.
+    /// Writes the initial configuration into a host's root file system. It does so only once, to preserve later
+    /// changes.
     func furnish(_ host: LabHost) async throws {
         let place = paths.host(host.name, of: lab.name)
         guard !FileManager.default.fileExists(atPath: place.machineID) else { return }
@@ -27,7 +28,7 @@ struct Furniture {
         if let settings = lab.clockSettings(of: host) {
             let directory = place.root + "/etc/chrony/conf.d"
             try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
-            // chrony reads it after `trivet.conf`, and keeps the last value.
+            // chrony reads this file after `trivet.conf`, and the last value wins.
             try write(settings, directory + "/zz-trivet-lab.conf")
         }
         let identity = UUID().uuidString.lowercased().filter { $0 != "-" } + "\n"
@@ -48,7 +49,8 @@ struct Furniture {
         try write(key, place.root + "/etc/ssh/trivet-lab-authorized_keys")
     }
 
-    /// The machine's name servers; those behind systemd's stub, which answers on the machine's loopback only.
+    /// Returns this machine's `resolv.conf`. With systemd-resolved it uses the upstream servers, because lab hosts
+    /// cannot reach the stub resolver on this machine's loopback interface.
     private func resolver() throws -> String {
         let text = try String(contentsOfFile: "/etc/resolv.conf", encoding: .utf8)
         guard text.contains("nameserver 127.0.0.53") else { return text }
@@ -70,7 +72,7 @@ struct Furniture {
         }
     }
 
-    /// In place, so that a file keeps its owner.
+    /// Overwrites a file in place, so that it keeps its owner.
     private func write(_ text: String, _ path: String) throws {
         try Data(text.utf8).write(to: URL(filePath: path))
     }

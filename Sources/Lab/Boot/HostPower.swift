@@ -2,22 +2,23 @@ import FoundationEssentials
 import Hosts
 import Planning
 
-/// The power switch and the console of one kind of lab host.
+/// Starts, stops and opens a shell on one kind of lab host: a container or a virtual machine.
 protocol HostPower: Sendable {
     var lab: Lab { get }
     var paths: LabPaths { get }
 
     /// Boots a host that is off, and waits until its system runs.
     func start(_ host: LabHost) async throws
-    /// Cuts the power. The cables go first, so that no connection is closed properly.
+    /// Simulates a power cut. The network links go down first, so that no connection is closed cleanly.
     func kill(_ host: LabHost) async throws
-    /// Removes everything of a host except its directory.
+    /// Kills a host and releases its network interfaces and other resources. Its directory remains.
     func remove(_ host: LabHost) async throws
     /// The process that lives as long as the host has power, or nil when the host is off.
     func process(of host: LabHost) async throws -> Int32?
     /// Whether the host's systemd has started all units, successfully or not.
     func isRunning(_ host: LabHost) async throws -> Bool
-    /// The command that runs `words` as root on a host without using its networks. No words open a login shell.
+    /// Returns the command that runs `words` as root on a host without using its networks. If `words` is empty, it
+    /// opens a login shell.
     func shell(on host: LabHost, process: Int32, words: [String], term: String) -> Command
 }
 
@@ -31,7 +32,7 @@ extension Lab {
 }
 
 extension HostPower {
-    /// Replaces the machine or the disk of a host that is off. A new machine has another SSH key.
+    /// Erases the spare disk of a powered-off host, or the whole host. In the latter case, it gets a new SSH host key.
     func renew(_ host: LabHost, _ part: LabPower.Part) async throws {
         guard try await process(of: host) == nil else {
             throw Failure(.invalid, "the host is running", host: host.name, next: "trivet lab kill \(host.name)")
@@ -56,7 +57,7 @@ extension HostPower {
         } late: { _ in
             throw Failure(
                 .timeout,
-                "the host's system does not come up",
+                "the host did not finish booting in time",
                 words: console(place),
                 next: "read \(place.console)"
             )

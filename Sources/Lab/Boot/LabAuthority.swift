@@ -3,23 +3,23 @@ import Hosts
 import Planning
 
 extension Lab {
-    /// Where the lab's DNS leads every name.
+    /// The addresses to which the lab's DNS server resolves every name.
     package var visitedAddresses: [String] { members.map(\.outsideAddress) }
 }
 
-/// The public authority's place in a lab: Debian's `pebble` gives certificates to the lab's hosts, and `dnsmasq` tells it that
-/// every name leads to them. Both run on the machine, for as long as the lab is there.
+/// Replaces the public certificate authority in a lab. The ACME test server `pebble` issues the certificates, and
+/// `dnsmasq` resolves every name to the lab's hosts for it. Both run on this machine until the lab is removed.
 struct LabAuthority {
     let lab: Lab
     let paths: LabPaths
 
-    /// In the estate's copy: whom the hosts trust when they speak with the authority.
+    /// The file in the lab's estate directory with the certificate that hosts trust when they connect to Pebble.
     static let rootFile = "lab-authority.pem"
 
     private var directory: String { paths.authority(lab.name) }
     private var resolver: String { "\(lab.network.machineOutside):8053" }
 
-    /// Does nothing for an estate that asks another authority, or none.
+    /// Starts Pebble and dnsmasq, but only if the estate uses the lab's certificate authority.
     func start() async throws {
         let estate = "\(paths.estate(lab.name))/\(EstateSource.fileName)"
         guard let text = try? String(contentsOfFile: estate, encoding: .utf8), text.contains(lab.network.authority),
@@ -43,7 +43,7 @@ struct LabAuthority {
         try await Processes.detach(
             ["pebble", "-config", "\(directory)/pebble.json", "-dnsserver", resolver],
             log: "\(directory)/pebble.log",
-            // Without the pauses and the mistakes that it makes to test its clients.
+            // Disable the delays and nonce errors that Pebble injects to test ACME clients.
             environment: ["PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": "0"]
         )
     }

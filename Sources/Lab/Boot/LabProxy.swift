@@ -3,8 +3,8 @@ import Estate
 import FoundationEssentials
 import Planning
 
-/// A port of this machine that leads to the lab's sites, so that a browser here opens `http://blog.localhost:8001` without more.
-/// The hosts' own Caddy runs it, and goes to the next host when one does not answer.
+/// A reverse proxy that lets a browser on this machine open the lab's sites, such as `http://blog.localhost:8001`. It
+/// runs the Caddy binary of the base system, and fails over to the next host when one does not respond.
 struct LabProxy {
     let lab: Lab
     let paths: LabPaths
@@ -13,9 +13,9 @@ struct LabProxy {
     private var settings: String { "\(directory)/caddy.json" }
     private var log: String { "\(directory)/caddy.log" }
 
-    /// Does nothing for hosts without the engines' packages.
+    /// Starts the proxy, unless Caddy is not installed in the lab's base system.
     ///
-    /// - Returns: why there is none, in Caddy's words.
+    /// - Returns: an error message if Caddy failed to start.
     func start() async throws -> String? {
         let caddy = "\(paths.base(lab.base))/usr/bin/caddy"
         let text = Self.settings(lab, port: edgePort)
@@ -38,7 +38,7 @@ struct LabProxy {
             if hasEnded { return Failure.tail(words, lines: 1) }
             if words.contains("serving initial configuration") { return nil }
         }
-        return "it does not start; see \(log)"
+        return "Caddy did not start in time; see \(log)"
     }
 
     func stop() { running().forEach(Processes.end) }
@@ -50,7 +50,8 @@ struct LabProxy {
         return text.flatMap { YAMLNode.read($0) }?["edge"]?["port"]?.text ?? "80"
     }
 
-    /// By the private network hosts serve without HTTPS. A kept connection to a host without power would swallow the next request.
+    /// Returns the proxy's Caddy configuration. It uses the private network, where hosts serve plain HTTP. Keep-alive
+    /// is off, because a request on an open connection to a powered-off host would hang.
     private static func settings(_ lab: Lab, port: String) -> String {
         let hosts = lab.members.map { #"{ "dial": "\#($0.privateAddress):\#(port)" }"# }.joined(separator: ", ")
         let pattern = Quote.json("^(.+)\(Escape.regularExpression(LabNetwork.suffix))(:|$)")

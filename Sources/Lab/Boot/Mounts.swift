@@ -2,7 +2,7 @@ import Escaping
 import Hosts
 import Planning
 
-/// What is mounted below a directory.
+/// Lists and unmounts the file systems mounted below a directory.
 package enum Mounts {
     /// Mount points at or below a directory, in the order in which they were mounted.
     package static func below(_ directory: String, table: String) -> [String] {
@@ -14,12 +14,12 @@ package enum Mounts {
         }
     }
 
-    /// By `cat`, because Foundation takes the first page of a file that claims to be empty for the whole.
+    /// Lists the current mount points. It uses `cat`, because Foundation reads only the first page of a `/proc` file.
     static func below(_ directory: String) async throws -> [String] {
         below(directory, table: try await Shell.check(Command("cat", ["/proc/self/mountinfo"])).output)
     }
 
-    /// Takes away every mount at or below a directory.
+    /// Lazily unmounts everything at or below a directory.
     static func clear(below directory: String) async throws {
         for point in try await below(directory).reversed() {
             try await Shell.check(Command("umount", ["--lazy", point]))

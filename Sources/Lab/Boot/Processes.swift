@@ -3,12 +3,12 @@ import Glibc
 import Hosts
 import Planning
 
-/// A host's processes, seen from outside.
+/// Finds, starts and kills the lab's processes on this machine.
 enum Processes {
-    /// The host's init: in its network namespace or a child of its manager, and number 1 of a process namespace right below
-    /// ours. Where the lab was started in another mount namespace only the manager leads to it.
+    /// Returns the PID of a lab host's init process, or nil if the host is off.
     ///
-    /// Nil when the host is off.
+    /// It searches the host's network namespace and the children of its systemd-nspawn process. Only the latter works
+    /// if the lab was started in another mount namespace.
     static func initProcess(of host: LabHost) async throws -> Int32? {
         let listed = try await Shell.run(Command("ip", ["netns", "pids", host.machine]))
         let pids = listed.lines.compactMap { Int32($0) } + managers(of: host).flatMap(children)
@@ -18,19 +18,20 @@ enum Processes {
         }
     }
 
-    /// Whether a `/proc/PID/status` tells of an init of a host; a container's would have a number more.
+    /// Whether `/proc/PID/status` describes PID 1 of a namespace directly below ours. This excludes the Docker
+    /// containers inside a lab host, which are one level deeper.
     static func isInit(_ status: String) -> Bool {
         let line = status.split(separator: "\n").first { $0.hasPrefix("NSpid:") }
         let numbers = line?.split(whereSeparator: \.isWhitespace).dropFirst() ?? []
         return numbers.count == 2 && numbers.last == "1"
     }
 
-    /// The container managers of a host; one that has ended but was not waited for does not count.
+    /// Returns the PIDs of a host's systemd-nspawn processes, excluding zombies.
     static func managers(of host: LabHost) -> [Int32] {
         running { $0.first?.hasSuffix("systemd-nspawn") == true && $0.contains("--machine=\(host.machine)") }
     }
 
-    /// Those whose command line fits.
+    /// Returns the PIDs of the processes whose command line satisfies `fits`.
     static func running(_ fits: ([Substring]) -> Bool) -> [Int32] {
         let entries = (try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? []
         return entries.compactMap { Int32($0) }.filter { pid in
@@ -44,7 +45,7 @@ enum Processes {
         return String(decoding: text, as: UTF8.self).split(separator: " ").compactMap { Int32($0) }
     }
 
-    /// Starts one that goes on when this command has ended.
+    /// Starts a background process that outlives this one, with its output redirected to `log`.
     static func detach(_ words: [String], log: String, environment: [String: String] = [:]) async throws {
         let script = #"log=$1; shift; exec "$@" > "$log" 2>&1 < /dev/null"#
         try await Shell.check(
@@ -52,7 +53,7 @@ enum Processes {
         )
     }
 
-    /// Whether any thread of a process is left. A zombie that nobody has waited for does not count.
+    /// Whether a process still has any threads. A zombie does not count.
     static func hasThreads(_ pid: Int32) -> Bool {
         let threads = (try? FileManager.default.contentsOfDirectory(atPath: "/proc/\(pid)/task")) ?? []
         let status = (try? String(contentsOfFile: "/proc/\(pid)/status", encoding: .utf8)) ?? ""
@@ -61,7 +62,7 @@ enum Processes {
 
     static func end(_ pid: Int32) { kill(pid, SIGKILL) }
 
-    /// How long a process has been running.
+    /// Returns the number of seconds for which a process has been running.
     static func age(of pid: Int32) async throws -> Int? {
         let result = try await Shell.run(Command("ps", ["-o", "etimes=", "-p", String(pid)]))
         return result.lines.first.flatMap { Int($0.filter(\.isNumber)) }

@@ -20,7 +20,7 @@ package enum QEMUCommands {
         return Command(program, common(machines.accelerator) + machine + console + cards(host) + disks + start)
     }
 
-    /// Boots a kernel with KVM and without a disk. Where KVM works, the kernel soon prints ``probeSuccess`` and QEMU exits.
+    /// Tests KVM by booting a kernel without a disk. If KVM works, the kernel prints ``probeSuccess`` and QEMU exits.
     package static func probeKVM(_ image: ImagePaths) -> Command {
         let boot = ["-kernel", image.kernel, "-append", "console=ttyS0 quiet panic=-1", "-no-reboot"]
         return Command(program, common(.kvm) + ["-m", "256", "-serial", "stdio"] + boot, timeout: 15)
@@ -28,7 +28,7 @@ package enum QEMUCommands {
 
     package static let probeSuccess = "Unable to mount root fs"
 
-    /// Runs `words` as root inside the machine, through the card that only the lab uses.
+    /// Runs `words` as root in the virtual machine, over SSH on a network interface reserved for the lab.
     package static func shell(_ host: LabHost, key: String, words: [String], hasTerminal: Bool) -> Command {
         let settings = [
             "BatchMode=yes", "IdentitiesOnly=yes", "LogLevel=ERROR", "ConnectTimeout=30",
@@ -40,8 +40,8 @@ package enum QEMUCommands {
         return Command("ssh", options + settings.flatMap { ["-o", $0] } + ["root@\(shellAddress(host))"] + command)
     }
 
-    /// Copies a directory's files into a system disk. The mount has its own namespace, because containers that boot meanwhile would
-    /// keep it.
+    /// Copies a directory's files into a disk image. It mounts the image in a private namespace, because containers
+    /// that boot meanwhile would otherwise inherit the mount and keep it open.
     package static func furnish(disk: String, from directory: String) -> Command {
         let script = """
             mount -o loop "$1" /mnt
@@ -56,13 +56,13 @@ package enum QEMUCommands {
         let processor =
             switch accelerator {
             case .kvm: ["-accel", "kvm", "-cpu", "host"]
-            // Newer models have vector instructions, which are slow to emulate.
+            // Newer CPU models have vector instructions, which are slow to emulate.
             case .emulation: ["-accel", "tcg,thread=multi,tb-size=1024", "-cpu", "Nehalem"]
             }
         return processor + ["-nodefaults", "-display", "none"]
     }
 
-    /// A killed QEMU loses the guest's memory and nothing that the guest wrote to the disk, so this machine need not flush.
+    /// Returns QEMU's options for a disk. Flushing is disabled, because killing QEMU does not lose completed writes.
     private static func disk(_ path: String, serial: String) -> [String] {
         [
             "-drive", "if=none,id=\(serial),file=\(path),format=raw,cache=unsafe",
@@ -70,7 +70,8 @@ package enum QEMUCommands {
         ]
     }
 
-    /// The cards `eth0` and `eth1` for the lab's networks, and `eth2` for its shell.
+    /// Returns QEMU's options for the interfaces `eth0` and `eth1` (the lab's networks) and `eth2` (`trivet lab
+    /// shell`).
     private static func cards(_ host: LabHost) -> [String] {
         let taps = Side.allCases.map { side in "tap,ifname=\(host.cable(side)),script=no,downscript=no" }
         let shell = "user,restrict=on,ipv6=off,hostfwd=tcp:\(shellAddress(host)):\(shellPort)-10.0.2.15:22"

@@ -11,7 +11,7 @@ struct VirtualPower: HostPower {
 
     private var image: ImagePaths { ImagePaths(directory: paths.base(machines.image)) }
 
-    /// Finds out whether KVM can run the image's kernel. Some virtual servers have `/dev/kvm` and cannot boot a guest with it.
+    /// Tests whether KVM can run the image's kernel. Some virtual servers have `/dev/kvm` but cannot boot a guest.
     static func accelerator(for image: ImagePaths) async -> VirtualMachines.Accelerator {
         guard FileManager.default.fileExists(atPath: "/dev/kvm") else { return .emulation }
         let result = try? await Shell.run(QEMUCommands.probeKVM(image))
@@ -37,11 +37,11 @@ struct VirtualPower: HostPower {
         for side in Side.allCases { _ = try await Shell.run(NetworkCommands.cable(host, side, up: false)) }
         guard let pid = process(of: host) else { return }
         Processes.end(pid)
-        // QEMU's command line is gone before its last thread has closed the disks and the cables.
+        // Poll the threads, because QEMU's command line vanishes before it has closed its disks and TAP devices.
         try await Stopwatch().poll(within: .seconds(30), every: .milliseconds(100)) {
             Processes.hasThreads(pid) ? .waiting(nil) : .done(())
         } late: { _ in
-            throw Failure(.timeout, "QEMU (process \(pid)) does not end", host: host.name)
+            throw Failure(.timeout, "QEMU (process \(pid)) did not exit after it was killed", host: host.name)
         }
     }
 
@@ -73,7 +73,8 @@ struct VirtualPower: HostPower {
         for command in NetworkCommands.unplug(host) { _ = try await Shell.run(command) }
     }
 
-    /// Copies the image and furnishes the copy. It gets its final name last, so an interrupted attempt starts over.
+    /// Copies the base image and configures it for the host. The copy is renamed last, so an interrupted run starts
+    /// over.
     private func makeSystemDisk(_ host: LabHost, _ place: HostPaths) async throws {
         guard !FileManager.default.fileExists(atPath: place.systemDisk) else { return }
         let draft = place.systemDisk + ".draft"

@@ -1,7 +1,7 @@
 import FoundationEssentials
 import Planning
 
-/// The lab's working copy of an estate: the same stacks, the lab's addresses, and the operator's own files.
+/// The lab's working copy of an estate directory, in which the hosts' addresses are replaced by the lab's.
 struct EstateCopy {
     let lab: Lab
     let paths: LabPaths
@@ -9,7 +9,8 @@ struct EstateCopy {
     private var directory: String { paths.estate(lab.name) }
     private var files: FileManager { .default }
 
-    /// Brings the copy up to date; what was made in it (keys, certificates, secrets, known hosts) stays.
+    /// Updates the working copy from the source estate. The copy keeps its own keys, certificates, secrets and known
+    /// hosts.
     func refresh(from source: EstateSource?) throws {
         try files.createDirectory(atPath: directory, withIntermediateDirectories: true)
         if let source, source.directory != directory {
@@ -35,13 +36,13 @@ struct EstateCopy {
         """
     }
 
-    /// How a file of the source gets into the copy.
+    /// Determines when a file of the source estate is copied into the lab's working copy.
     enum Treatment {
-        /// As often as it changes.
+        /// The file is copied on every refresh.
         case always
-        /// With the copy's first making; later it is the copy's own: an authority's secrets and certificates go together.
+        /// The file is copied only if it is missing, so that the copy's keys and certificates keep matching each other.
         case once
-        /// The lab writes its own.
+        /// The file is not copied, because the lab generates its own version.
         case never
     }
 

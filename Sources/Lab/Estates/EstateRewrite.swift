@@ -1,12 +1,16 @@
 import Estate
 import Planning
 
-/// An estate file with a lab's hosts and network in it, every other line as it was.
+/// Rewrites `trivet.yaml` to use a lab's hosts, network and certificate authority, and preserves all other lines.
 package enum EstateRewrite {
-    /// - Throws: ``Failure`` when the text is no mapping in YAML.
+    /// - Throws: ``Failure`` if the text is not a YAML mapping or has no `hosts` key.
     package static func rewrite(_ text: String, for lab: Lab) throws -> String {
         guard let root = YAMLNode.read(text), !root.entries.isEmpty else {
-            throw Failure(.invalid, "\(EstateSource.fileName) is not valid YAML", next: "`trivet check` says where")
+            throw Failure(
+                .invalid,
+                "\(EstateSource.fileName) is not valid YAML",
+                next: "run `trivet check` to find the error"
+            )
         }
         let service = root["network"]?["service"]?.text
         var blocks = blocks(
@@ -14,7 +18,7 @@ package enum EstateRewrite {
             lines: text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
         )
         guard let hosts = blocks.firstIndex(where: { $0.key == "hosts" }) else {
-            throw Failure(.invalid, "\(EstateSource.fileName) names no hosts", next: "trivet check")
+            throw Failure(.invalid, "\(EstateSource.fileName) defines no hosts", next: "trivet check")
         }
         if let place = blocks.firstIndex(where: { $0.key == "edge" }), let edge = edge(lab, as: root["edge"]) {
             blocks[place].replace(with: edge)
@@ -30,7 +34,7 @@ package enum EstateRewrite {
         return blocks.flatMap(\.lines).joined(separator: "\n")
     }
 
-    /// The smallest estate for a lab that was made without one.
+    /// Generates a minimal `trivet.yaml` for a lab that was created without an estate.
     package static func minimal(_ lab: Lab) -> String {
         let head = ["estate: \(lab.name)", timeoutFactor(lab), ""].compactMap(\.self)
         let lines = head + hosts(lab) + [""] + network(lab, service: nil)
@@ -42,7 +46,7 @@ package enum EstateRewrite {
         return "timeout_factor: \(factor)    # the lab's virtual machines are emulated"
     }
 
-    /// A host with disks in the estate has the lab's one instead.
+    /// Generates the `hosts:` section. If a host has `disks` in the estate, the lab host's spare disk replaces them.
     private static func hosts(_ lab: Lab, as written: YAMLNode? = nil) -> [String] {
         ["hosts:"]
             + lab.members.map { host in
@@ -58,8 +62,8 @@ package enum EstateRewrite {
         return lines + (service.map { ["  service: \($0)"] } ?? [])
     }
 
-    /// A rehearsal changes nothing at Cloudflare and asks no public authority: both ways in become the lab's own. Nil for an estate
-    /// without either.
+    /// Generates an `edge:` section that uses the lab's ACME server, so that a lab never contacts Cloudflare or a
+    /// public certificate authority. Returns nil if the estate uses neither.
     private static func edge(_ lab: Lab, as written: YAMLNode?) -> [String]? {
         guard let written, written["cloudflare"] != nil || written["acme"] != nil || written.text == "acme" else {
             return nil
@@ -72,12 +76,12 @@ package enum EstateRewrite {
         return lines
     }
 
-    /// A top-level key's lines; the lines before the first key have none.
+    /// The lines of one top-level YAML key. `key` is nil for the lines before the first key.
     private struct Block {
         var key: String?
         var lines: [String]
 
-        /// Blank lines and comments after a block are the next one's.
+        /// Replaces the block's lines but keeps trailing blank lines and comments, which belong to the next key.
         mutating func replace(with new: [String]) {
             let rest = lines.reversed().prefix { $0.allSatisfy(\.isWhitespace) || $0.hasPrefix("#") || $0 == "..." }
             lines = new + rest.reversed()

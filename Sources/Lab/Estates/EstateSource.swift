@@ -3,7 +3,7 @@ import Estate
 import FoundationEssentials
 import Planning
 
-/// An estate's directory, read as far as a lab needs it; whether it is sound is for `check` to say.
+/// The directory, name and host names of the estate that a lab copies. Validation is left to `trivet check`.
 package struct EstateSource: Sendable, Equatable {
     package var directory: String
     package var estate: String
@@ -17,7 +17,7 @@ package struct EstateSource: Sendable, Equatable {
             throw Failure(
                 .invalid,
                 "\(file) cannot be read",
-                next: "name an estate with --estate, or make one: trivet init"
+                next: "select an estate with --estate, or create one with `trivet init`"
             )
         }
         directory = Paths.directory(of: file)
@@ -33,17 +33,17 @@ package struct EstateSource: Sendable, Equatable {
 
     static func read(_ text: String) throws -> Outline {
         guard let root = YAMLNode.read(text) else {
-            throw Failure(.invalid, "\(fileName) is not valid YAML", next: "`trivet check` says where")
+            throw Failure(.invalid, "\(fileName) is not valid YAML", next: "run `trivet check` to find the error")
         }
         guard let estate = root["estate"]?.text, let hosts = root["hosts"]?.entries, !hosts.isEmpty else {
-            throw Failure(.invalid, "\(fileName) names no estate or no hosts", next: "trivet check")
+            throw Failure(.invalid, "\(fileName) must set `estate` and define at least one host", next: "trivet check")
         }
         return Outline(estate: estate, hosts: hosts.map(\.key))
     }
 
-    /// The estate in a directory or the nearest one above it.
+    /// Finds the estate in a directory or in its nearest parent that has a `trivet.yaml`.
     ///
-    /// - Throws: ``Failure`` when there is a file that cannot be understood.
+    /// - Throws: ``Failure`` if that file cannot be parsed.
     package static func nearest(to directory: String) throws -> EstateSource? {
         var directory = directory
         while Paths.isAbsolute(directory) {

@@ -1,7 +1,7 @@
 import Hosts
 import Planning
 
-/// The machine's ends of a host's cables.
+/// Simulates unplugging a lab host's network cables by setting its interfaces on this machine down or up.
 package enum HostCables {
     static func set(_ host: LabHost, _ sides: [Side], up: Bool) async throws {
         for side in sides {
@@ -9,7 +9,7 @@ package enum HostCables {
         }
     }
 
-    /// The sides whose cable is pulled.
+    /// Returns the networks from which the host is disconnected.
     static func cut(_ host: LabHost) async throws -> [Side] {
         var cut: [Side] = []
         for side in Side.allCases {
@@ -19,8 +19,7 @@ package enum HostCables {
         return cut
     }
 
-    /// Whether a line such as `7: tl1h1-in@if2: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 …` is of an interface that is
-    /// switched on.
+    /// Whether a line of `ip link` output has the `UP` flag, as in `7: tl1h1-in@if2: <BROADCAST,UP> mtu 1500 …`.
     package static func isUp(_ line: String) -> Bool {
         let flags = line.split(separator: "<").dropFirst().first?.split(separator: ">").first ?? ""
         return flags.split(separator: ",").contains("UP")

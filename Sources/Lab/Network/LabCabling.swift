@@ -2,14 +2,14 @@ import FoundationEssentials
 import Hosts
 import Planning
 
-/// The part of a lab's network that its hosts share.
+/// Manages the bridges, NAT and forwarding rules that a lab's hosts share.
 struct LabCabling {
     let network: LabNetwork
     let paths: LabPaths
 
     private static let forwarding = "/proc/sys/net/ipv4/ip_forward"
 
-    /// Lays what is missing.
+    /// Creates any missing bridges, enables IP forwarding and installs the lab's firewall rules.
     func lay() async throws {
         for side in Side.allCases where try await !exists(network.bridge(side)) {
             for command in NetworkCommands.bridge(network, side) { try await Shell.check(command) }
@@ -26,7 +26,7 @@ struct LabCabling {
         }
     }
 
-    /// Takes it away; `last` when no other lab is left to need the machine's forwarding.
+    /// Removes the lab's bridges and rules. If this is the `last` lab, it also restores the IP forwarding setting.
     func remove(last: Bool) async throws {
         _ = try await Shell.run(NetworkCommands.removeMasquerade(network))
         _ = try await Shell.run(NetworkCommands.removeLinks(network))

@@ -1,6 +1,6 @@
 package import Planning
 
-/// The commands that lay and take away a lab's network. Every one names only what carries the lab's number.
+/// The commands that create and remove a lab's networks. They touch only objects with the lab's number in their name.
 package enum NetworkCommands {
     package static func bridge(_ network: LabNetwork, _ side: Side) -> [Command] {
         let bridge = network.bridge(side)
@@ -32,7 +32,8 @@ package enum NetworkCommands {
         ] + (shorter ?? [])
     }
 
-    /// Creates a virtual machine's cables. They have the same names as a container's, so cutting them works alike.
+    /// Creates a virtual machine's TAP devices. They are named like a container's veth devices, so that the same
+    /// commands disconnect both.
     package static func plugTaps(_ host: LabHost) -> [Command] {
         Side.allCases.flatMap { side in
             let mtu = side == .inside ? host.network.mtu : nil
@@ -43,8 +44,8 @@ package enum NetworkCommands {
         }
     }
 
-    /// A virtual machine's `/etc/network/interfaces`. With `allow-hotplug`, as Debian's installer writes it, the addresses may come
-    /// after `network-online.target`.
+    /// Generates a virtual machine's `/etc/network/interfaces`. It uses `allow-hotplug` as Debian's installer does, so
+    /// the addresses may appear after `network-online.target`.
     package static func interfaces(of host: LabHost) -> String {
         """
         auto lo
@@ -63,7 +64,7 @@ package enum NetworkCommands {
         """
     }
 
-    /// The cables go first: a namespace lingers for as long as any process of it does.
+    /// Deletes a host's interfaces and then its network namespace, which would linger while any process still uses it.
     package static func unplug(_ host: LabHost) -> [Command] {
         Side.allCases.map { ip("link", "delete", host.cable($0)) } + [ip("netns", "delete", host.machine)]
     }
@@ -76,7 +77,7 @@ package enum NetworkCommands {
         ip("link", "set", host.cable(side), up ? "up" : "down")
     }
 
-    /// Hosts reach package archives through the machine. Whole in one transaction, so it may be loaded again.
+    /// Sets up NAT so that lab hosts can reach package mirrors. It replaces the table atomically and is safe to repeat.
     package static func masquerade(_ network: LabNetwork) -> Command {
         let range = network.outsideRange
         let rules = """
@@ -97,8 +98,8 @@ package enum NetworkCommands {
         Command("nft", ["delete", "table", "ip", network.table])
     }
 
-    /// Drops what two hosts say to each other over the private network, or lets it through again. On a network with shorter packets
-    /// than usual no part of a packet gets through either, as at some hosters.
+    /// Blocks private network traffic between pairs of hosts, or unblocks it if `apart` is false. With a custom MTU it
+    /// also drops IP fragments, as some hosting providers do.
     package static func links(_ network: LabNetwork, _ pairs: [(LabHost, LabHost)] = [], apart: Bool = true) -> Command
     {
         let table = "bridge \(network.table)"
@@ -119,7 +120,7 @@ package enum NetworkCommands {
         }
         if !elements.isEmpty {
             let list = "element \(table) apart { \(elements.joined(separator: ", ")) }"
-            // What is not there could not be deleted.
+            // Add the elements before deleting them, because nftables fails to delete a missing element.
             lines += apart ? ["add \(list)"] : ["add \(list)", "delete \(list)"]
         }
         return Command("nft", ["-f", "-"], input: lines.map { $0 + "\n" }.joined())
@@ -133,7 +134,8 @@ package enum NetworkCommands {
         Command("nft", ["delete", "table", "bridge", network.table])
     }
 
-    /// Where Docker or a firewall on the machine drops what it does not know, the lab's traffic needs a word of its own.
+    /// Adds or deletes iptables rules that accept the lab's traffic, for machines where Docker or a firewall drops
+    /// forwarded packets by default.
     package static func forward(_ network: LabNetwork, action: String) -> [Command] {
         Side.allCases.flatMap { side in
             ["-i", "-o"].map { direction in
@@ -149,7 +151,7 @@ package enum NetworkCommands {
         }
     }
 
-    /// One line, with the interface's flags in angle brackets.
+    /// Prints an interface's state on one line, with its flags in angle brackets.
     package static func show(_ link: String) -> Command { ip("-o", "link", "show", "dev", link) }
 
     package static func ip(_ words: String...) -> Command { Command("ip", words) }

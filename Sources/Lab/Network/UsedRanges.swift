@@ -1,11 +1,11 @@
 package import Estate
 import FoundationEssentials
 
-/// What the machine's interfaces and routes already use.
+/// Finds the IP ranges that this machine's interfaces and routes use, so that a new lab can avoid them.
 package enum UsedRanges {
     /// - Parameters:
-    ///   - addresses: what `ip -j -4 addr` prints.
-    ///   - routes: what `ip -j -4 route show table all` prints.
+    ///   - addresses: the output of `ip -j -4 addr`.
+    ///   - routes: the output of `ip -j -4 route show table all`.
     package static func read(addresses: String, routes: String) throws -> [AddressRange] {
         let interfaces = try decode([Interface].self, addresses)
         let own = interfaces.flatMap(\.addr_info).map { "\($0.local)/\($0.prefixlen)" }
@@ -13,7 +13,7 @@ package enum UsedRanges {
         return (own + ways).compactMap { AddressRange($0) }
     }
 
-    /// The lowest number whose two networks meet nothing that is in use; nil when there is none.
+    /// Returns the lowest free lab number whose two subnets overlap no used range, or nil if there is none.
     package static func freeNumber(used: [AddressRange], taken: Set<Int>) -> Int? {
         LabNetwork.numbers.first { number in
             let network = LabNetwork(number: number)
@@ -22,7 +22,7 @@ package enum UsedRanges {
         }
     }
 
-    /// A range that holds everything, such as a default route, is no neighbour.
+    /// Whether two ranges overlap. A `/0` range, such as a default route, is ignored.
     private static func meets(_ one: AddressRange, _ other: AddressRange) -> Bool {
         let shorter = min(one.length, other.length)
         guard shorter > 0 else { return false }

@@ -6,12 +6,13 @@ package enum Release: String, Sendable, Codable, CaseIterable {
     case trixie, bookworm
 }
 
-/// What a lab's hosts start from.
+/// Identifies the cached Debian root file system from which a lab's hosts start.
 package struct BaseSystem: Sendable, Equatable, Codable {
     package enum Kind: String, Sendable, Codable {
-        /// As a hoster delivers a server; the engines' packages lie downloaded.
+        /// Debian as a hosting provider delivers it. Docker, Ceph and the other packages are downloaded but not
+        /// installed.
         case plain
-        /// With the engines' packages installed, nothing enabled.
+        /// Debian with Docker, Ceph and the other packages installed, and their services disabled.
         case prepared
     }
     package var release: Release
@@ -22,25 +23,26 @@ package struct BaseSystem: Sendable, Equatable, Codable {
         self.kind = kind
     }
 
-    /// What every host has from the beginning.
+    /// The packages that are installed in every base system.
     package static let included = [
         "systemd-sysv", "openssh-server", "iproute2", "ca-certificates", "dbus", "iputils-ping", "kmod", "procps",
         "sudo",
     ]
 
-    /// Those of all the systems that Trivet runs, so that applying an estate downloads nothing, and what tests ask with.
+    /// All packages that Trivet may install, so that `trivet apply` downloads nothing, plus `curl` for the tests.
     package var packages: [String] { AllSystems.packages(for: release.rawValue) + ["curl"] }
 
-    /// The tree's directory; another list of packages or another recipe makes another tree.
+    /// The name of the cache directory. It includes a hash of the build scripts and packages, so changes cause a
+    /// rebuild.
     package var directory: String {
         let recipe = ([BaseScripts.plain, BaseScripts.prepared] + Self.included + packages).joined(separator: " ")
         return "\(release)-\(kind)-\(Self.digest(recipe))"
     }
 
-    /// The directory of the same system as an image for virtual machines.
+    /// The name of the cache directory for this base system's virtual machine image.
     package var imageDirectory: String { "vm-\(directory)-\(Self.digest(BaseScripts.virtual))" }
 
-    /// FNV-1a: a name for a directory, no more.
+    /// Returns a short FNV-1a hash for directory names. It is not cryptographically secure.
     static func digest(_ text: String) -> String {
         let hash = text.utf8.reduce(UInt64(0xcbf2_9ce4_8422_2325)) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 }
         return String(String(hash, radix: 16).prefix(10))

@@ -1,16 +1,17 @@
-/// One lab: hosts inside this machine that belong together. It lies on disk as `lab.json`.
+/// A group of test hosts inside this machine. Its state is stored in `lab.json`.
 package struct Lab: Sendable, Equatable, Codable {
     package var name: LabName
-    /// All addresses and names on the machine come from it.
+    /// The lab's unique number, from which its subnets and interface names are derived.
     package var number: Int
     package var system: BaseSystem
-    /// The base system's directory. A newer recipe has another, but what a host wrote lies over this one.
+    /// The directory of the base system that the lab was created from. The hosts' overlays depend on it, so it stays
+    /// the same even when a newer base system exists.
     package var base: String
-    /// Size of each host's disk, as `truncate` takes it.
+    /// The size of each host's spare disk, in the format of `truncate -s`.
     package var disk: String
-    /// In the estate's order; a host's place is its number in addresses, from 1.
+    /// The host names in the estate's order. A host's position, starting at 1, is the last byte of its IP addresses.
     package var hosts: [String]
-    /// Of the private network's packets, in bytes; nil for the usual 1500.
+    /// The MTU of the private network in bytes, or nil for the default of 1500.
     package var mtu: Int?
     /// The hosts that are virtual machines, or nil when all are containers.
     package var virtualMachines: VirtualMachines?
@@ -31,23 +32,24 @@ package struct Lab: Sendable, Equatable, Codable {
     }
 
     package func isVirtual(_ host: LabHost) -> Bool { virtualMachines?.hosts.contains(host.name) ?? false }
-    /// The directories of the base systems that its hosts need.
+    /// The directories of the base systems that this lab's hosts depend on.
     package var bases: [String] { [base] + [virtualMachines?.image].compactMap(\.self) }
 
     /// Additional settings for a host's chrony, if it needs any.
     ///
-    /// A virtual machine boots with a clock that is up to a second off, which Ceph's monitors report as skew. Without a time server the
-    /// hosts follow one of their own, and containers cannot set their clock. A lower stratum makes a container the one to follow.
+    /// A virtual machine boots with a clock that is up to a second off, which Ceph monitors report as skew. Without a
+    /// time server, the hosts elect one of themselves as the time source. Containers cannot set their clock, so they
+    /// get a lower stratum to win that election.
     package func clockSettings(of host: LabHost) -> String? {
         virtualMachines == nil || isVirtual(host) ? nil : "local stratum 8 orphan\n"
     }
 
-    /// Host names of a lab that is made without an estate.
+    /// The default host names for a lab that is created without an estate.
     package static let birds = ["kestrel", "merlin", "osprey", "heron", "plover"]
     package static let sizes = 1...5
 }
 
-/// One host of a lab and what it is called on the machine.
+/// A lab host, with its addresses and the names of its resources on this machine.
 package struct LabHost: Sendable, Equatable {
     package let name: String
     package let place: Int
@@ -61,8 +63,8 @@ package struct LabHost: Sendable, Equatable {
 
     package var privateAddress: String { network.privateAddress(place) }
     package var outsideAddress: String { network.outsideAddress(place) }
-    /// Its network namespace, its machine's name and its control group.
+    /// The name of the host's network namespace, cgroup, and container or virtual machine.
     package var machine: String { "tl\(network.number)-\(name)" }
-    /// The machine's ends of its cables; the kernel allows 15 characters.
+    /// Returns the name of the host's veth or TAP device on this machine. Linux allows at most 15 characters.
     package func cable(_ side: Side) -> String { "tl\(network.number)h\(place)-\(side.rawValue)" }
 }

@@ -1,6 +1,6 @@
 import Planning
 
-/// What a lab is called: a directory's name, and part of what `status` prints.
+/// A validated lab name, which is safe to use as a directory name.
 package struct LabName: Sendable, Hashable, Codable, CustomStringConvertible {
     package let text: String
     package var description: String { text }
@@ -11,7 +11,7 @@ package struct LabName: Sendable, Hashable, Codable, CustomStringConvertible {
         guard fits, text.first?.isLetter == true, text != Self.taken else {
             throw Failure(
                 .invalid,
-                "`\(text)` cannot be the name of a lab",
+                "`\(text)` is not a valid lab name",
                 next:
                     "use 1 to 32 lower-case letters, digits and dashes, beginning with a letter, and not `\(Self.taken)`"
             )
@@ -28,7 +28,7 @@ package struct LabName: Sendable, Hashable, Codable, CustomStringConvertible {
         try container.encode(text)
     }
 
-    /// The directory of base systems stands beside the labs.
+    /// A reserved name, because the directory of base systems is next to the labs' directories.
     private static let taken = "base"
 
     private static func allows(_ byte: UInt8) -> Bool {

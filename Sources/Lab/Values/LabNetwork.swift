@@ -1,8 +1,8 @@
 /// The two networks that a lab's hosts are plugged into.
 package enum Side: String, Sendable, Codable, CaseIterable {
-    /// Where hosts talk to each other.
+    /// The private network between the hosts.
     case inside = "in"
-    /// Where the Internet would be; the default route leads there.
+    /// The network that simulates the Internet and carries the default route.
     case outside = "out"
 
     /// The interface's name inside a host.
@@ -14,10 +14,10 @@ package enum Side: String, Sendable, Codable, CaseIterable {
     }
 }
 
-/// Addresses and names that follow from a lab's number.
+/// The subnets, addresses and interface names of a lab, all derived from its number.
 package struct LabNetwork: Sendable, Equatable {
     package let number: Int
-    /// The longest packet of the private network, where it is another than usual.
+    /// The MTU of the private network, or nil for the default.
     package let mtu: Int?
 
     package init(number: Int, mtu: Int? = nil) {
@@ -26,31 +26,32 @@ package struct LabNetwork: Sendable, Equatable {
     }
 
     package static let numbers = 1...99
-    /// The machine's own place in both networks.
+    /// The last byte of this machine's own address in both lab networks.
     package static let machinePlace = 254
 
     package var privateRange: String { "10.\(100 + number).0.0/24" }
-    /// Out of 198.18.0.0/15, which is set aside for testing networks and never routed.
+    /// The simulated public subnet. It is part of 198.18.0.0/15, which is reserved for network tests and never routed.
     package var outsideRange: String { "198.18.\(number).0/24" }
     package func privateAddress(_ place: Int) -> String { "10.\(100 + number).0.\(place)" }
     package func outsideAddress(_ place: Int) -> String { "198.18.\(number).\(place)" }
-    /// Where the operator's connections come from.
+    /// This machine's address in the simulated public network, from which the operator's connections come.
     package var machineOutside: String { outsideAddress(Self.machinePlace) }
 
-    /// The directory of the authority that gives the lab certificates.
+    /// The ACME directory URL of the lab's certificate authority.
     package var authority: String { "https://\(machineOutside):14000/dir" }
-    /// Where it tells of itself. Its root is another after each start.
+    /// The URL of Pebble's management API, which serves its root certificate. The root changes on every start.
     package var authorityOffice: String { "https://\(machineOutside):15000" }
 
-    /// The port of this machine that leads to the lab's sites.
+    /// The port on this machine at which the proxy to the lab's sites listens.
     package var proxyPort: Int { 8000 + number }
 
-    /// Where a browser on this machine opens a route, whose name no DNS but the lab's may know: browsers look for `.localhost` here.
+    /// Returns the URL at which a browser on this machine can open a lab's site. The host name ends in `.localhost`,
+    /// which browsers resolve without DNS.
     package func site(_ name: String) -> String {
         "http://\(name)\(name.hasSuffix(".localhost") ? "" : Self.suffix):\(proxyPort)/"
     }
 
-    /// What the proxy takes off again.
+    /// The suffix that is appended to site names in local URLs. The lab's proxy strips it from the `Host` header.
     package static let suffix = ".lab.localhost"
 
     package func bridge(_ side: Side) -> String { "tl\(number)-\(side.rawValue)" }

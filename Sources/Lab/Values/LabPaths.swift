@@ -1,4 +1,4 @@
-/// Where a lab keeps its things.
+/// The paths of the labs' files on this machine.
 package struct LabPaths: Sendable, Equatable {
     package let root: String
     package init(root: String = LabPaths.standard) { self.root = root }
@@ -9,7 +9,7 @@ package struct LabPaths: Sendable, Equatable {
     package func base(_ directory: String) -> String { "\(bases)/\(directory)" }
     package func lab(_ name: LabName) -> String { "\(root)/\(name)" }
     package func state(_ name: LabName) -> String { "\(lab(name))/lab.json" }
-    /// Written while Trivet's own change of the machine's forwarding stands.
+    /// A marker file that records that Trivet enabled IP forwarding, and must disable it when the last lab is removed.
     package var forwardingMark: String { "\(root)/.forwarding-was-off" }
     package func lock(_ what: String) -> String { "\(root)/.lock-\(what)" }
 
@@ -17,19 +17,19 @@ package struct LabPaths: Sendable, Equatable {
     package func estate(_ name: LabName) -> String { "\(lab(name))/estate" }
     package func authority(_ name: LabName) -> String { "\(lab(name))/authority" }
     package func proxy(_ name: LabName) -> String { "\(lab(name))/proxy" }
-    /// The operator's key for every host of the lab.
+    /// The path of the private SSH key that logs in to all of the lab's hosts.
     package func key(_ name: LabName) -> String { "\(lab(name))/id_ed25519" }
     package func host(_ host: String, of name: LabName) -> HostPaths {
         HostPaths(directory: "\(lab(name))/hosts/\(host)")
     }
 }
 
-/// What one host of a lab consists of on the machine's file system.
+/// The paths of one lab host's files on this machine.
 package struct HostPaths: Sendable, Equatable {
     package let directory: String
     package init(directory: String) { self.directory = directory }
 
-    /// What the host wrote over the base system.
+    /// The overlay's upper directory, which holds the host's changes to the base system.
     package var upper: String { "\(directory)/upper" }
     package var work: String { "\(directory)/work" }
     package var root: String { "\(directory)/root" }
@@ -38,13 +38,13 @@ package struct HostPaths: Sendable, Equatable {
     package var disk: String { "\(directory)/disk" }
     /// The disk from which a virtual machine boots.
     package var systemDisk: String { "\(directory)/system" }
-    /// Held while the host is being started.
+    /// The lock file that is held while the host is starting.
     package var lock: String { "\(directory)/lock" }
     package var entry: String { "\(directory)/boot.sh" }
     package var console: String { "\(directory)/console" }
-    /// The host's own SSH key; it outlives a rewritten disk.
+    /// The SSH host key. It is stored outside the host's disks, so it survives when a disk is replaced.
     package var hostKey: String { "\(directory)/ssh_host_ed25519_key" }
-    /// Written last when a host is furnished.
+    /// A copy of the host's machine ID. It is written last, and so marks the first-boot setup as complete.
     package var machineID: String { "\(directory)/machine-id" }
 }
 

@@ -7,7 +7,7 @@ package struct VirtualMachines: Sendable, Equatable, Codable {
     }
 
     package var hosts: [String]
-    /// The directory of their system image, among the base systems.
+    /// The name of the directory with the virtual machines' base image, inside the cache of base systems.
     package var image: String
     package var accelerator: Accelerator
     /// The memory of each machine, in MiB.

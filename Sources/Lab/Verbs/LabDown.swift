@@ -2,7 +2,7 @@ import FoundationEssentials
 import Hosts
 import Planning
 
-/// Takes labs away, so that nothing of them is left on the machine.
+/// Implements `trivet lab down`, which removes a lab's hosts, networks and files.
 package struct LabDown: Sendable {
     let store: LabStore
     let talk: LabOutput
@@ -18,21 +18,21 @@ package struct LabDown: Sendable {
             talk.say("waiting for another command on the lab \(lab.name)")
         }
         defer { lock.release() }
-        try await talk.step("taking the lab \(lab.name) away") {
+        try await talk.step("removing the lab \(lab.name)") {
             for host in lab.members { try await lab.power(of: host, paths: paths).remove(host) }
             try LabAuthority(lab: lab, paths: paths).stop()
             LabProxy(lab: lab, paths: paths).stop()
             let last = store.all().allSatisfy { $0.name == lab.name }
             try await LabCabling(network: lab.network, paths: paths).remove(last: last)
             try await Mounts.clear(below: paths.lab(lab.name))
-            // The lab's file goes last: what is left by a failure can still be taken away.
+            // Delete the state file last, so that the command can be repeated after a failure.
             try await Shell.check(BaseCommands.remove("\(paths.lab(lab.name))/hosts"))
             try await Shell.check(BaseCommands.remove(paths.lab(lab.name)))
         }
         try FileManager.default.removeIfPresent(paths.lock("lab-\(lab.name)"))
     }
 
-    /// Removes the base systems too; labs that stand on them keep theirs.
+    /// Removes the cached base systems that no lab uses.
     package func removeBases() async throws {
         let used = Set(store.all().flatMap(\.bases))
         let names = (try? FileManager.default.contentsOfDirectory(atPath: store.paths.bases)) ?? []

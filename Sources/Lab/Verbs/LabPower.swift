@@ -2,9 +2,9 @@ import FoundationEssentials
 import Hosts
 import Planning
 
-/// Starts hosts, and takes power or cables from them: several at once, each to its end.
+/// Starts, powers off and disconnects lab hosts in parallel. A failure on one host does not interrupt the others.
 package struct LabPower: Sendable {
-    /// What of a host can be replaced.
+    /// The part of a lab host to replace.
     package enum Part: Sendable {
         case machine, disk
     }
@@ -19,27 +19,27 @@ package struct LabPower: Sendable {
         self.talk = talk
     }
 
-    /// New machines or new disks for hosts that are off.
+    /// Replaces powered-off hosts with new machines, or replaces only their spare disks.
     package func renew(_ hosts: [LabHost], _ part: Part) async throws {
         try await each(hosts, failing: "could not be renewed") { host in
             try await power(of: host).renew(host, part)
-            talk.say("\(host.name) is \(part == .disk ? "the same with an empty disk" : "a new machine")")
+            talk.say("\(host.name) \(part == .disk ? "now has an empty disk" : "is a new machine")")
         }
     }
 
-    /// Boots those that are off, after laying the network if the machine has lost it.
+    /// Boots the hosts that are off. It first recreates the lab's networks if they are missing.
     package func start(_ hosts: [LabHost]) async throws {
         for base in lab.bases.map(paths.base) where !FileManager.default.fileExists(atPath: base) {
             throw Failure(
                 .failed,
-                "the base system \(base) is gone",
-                next: "trivet lab down --name \(lab.name), then make it again: trivet lab up"
+                "the base system \(base) is missing",
+                next: "run `trivet lab down --name \(lab.name)`, then recreate the lab with `trivet lab up`"
             )
         }
         try await LabCabling(network: lab.network, paths: paths).lay()
         try await LabAuthority(lab: lab, paths: paths).start()
         if let problem = try await LabProxy(lab: lab, paths: paths).start() {
-            talk.say("no port of this machine leads to the lab's sites: \(problem)")
+            talk.say("cannot start the local proxy for the lab's sites: \(problem)")
         }
         try await join(hosts)
         try await each(hosts, failing: "did not start") { host in
@@ -51,14 +51,14 @@ package struct LabPower: Sendable {
     package func kill(_ hosts: [LabHost]) async throws {
         try await each(hosts, failing: "could not be powered off") { host in
             try await power(of: host).kill(host)
-            talk.say("\(host.name) is without power")
+            talk.say("\(host.name) is powered off")
         }
     }
 
     package func cable(_ hosts: [LabHost], _ sides: [Side], up: Bool) async throws {
         if up, sides.contains(.inside) { try await join(hosts) }
         try await each(hosts, failing: "could not be reached") { host in
-            // The machine would answer in the name of a host without power, once its cables are in.
+            // If a powered-off host's links came up, this machine's kernel would respond at the host's addresses.
             guard try await power(of: host).process(of: host) != nil else {
                 throw Failure(.invalid, "the host is off", host: host.name, next: "trivet lab start \(host.name)")
             }
@@ -68,14 +68,16 @@ package struct LabPower: Sendable {
         }
     }
 
-    /// Two hosts do not see each other over the private network; the others see both.
+    /// Blocks private network traffic between `hosts` and `others`. The remaining hosts can still reach both groups.
     package func part(_ hosts: [LabHost], from others: [LabHost]) async throws {
         let pairs = hosts.flatMap { host in others.filter { $0 != host }.map { (host, $0) } }
         try await Shell.check(NetworkCommands.links(lab.network, pairs))
-        for (host, other) in pairs { talk.say("\(host.name) and \(other.name) do not see each other") }
+        for (host, other) in pairs {
+            talk.say("\(host.name) and \(other.name) can no longer reach each other on the private network")
+        }
     }
 
-    /// Undoes ``part(_:from:)``, whatever the host was cut off from.
+    /// Removes every network partition between these hosts and the other hosts of the lab.
     private func join(_ hosts: [LabHost]) async throws {
         let pairs = hosts.flatMap { host in lab.members.filter { $0 != host }.map { (host, $0) } }
         guard !pairs.isEmpty, try await Shell.run(NetworkCommands.showLinks(lab.network)).succeeded else { return }

@@ -2,9 +2,9 @@ import FoundationEssentials
 import Hosts
 import Planning
 
-/// A way into a host that needs neither its network nor its SSH.
+/// Implements `trivet lab shell`, which works even if the host's network or SSH server is down.
 package enum LabShell {
-    /// Becomes the command inside the host; only a failure returns.
+    /// Replaces this process with a command that runs inside the host. It returns only by throwing.
     package static func enter(_ host: LabHost, of lab: Lab, _ words: [String]) async throws -> Never {
         let power = lab.power(of: host, paths: LabPaths())
         guard let pid = try await power.process(of: host) else {
@@ -14,7 +14,7 @@ package enum LabShell {
         try Successor.become(power.shell(on: host, process: pid, words: words, term: term))
     }
 
-    /// A login shell when there is no command; the operator's own environment stays outside.
+    /// Returns the `nsenter` arguments that run `words` with a clean environment, or a login shell if `words` is empty.
     package static func arguments(_ pid: Int32, _ words: [String], term: String) -> [String] {
         let path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
         return ["--target", String(pid), "--all", "env", "-i", "HOME=/root", "USER=root", "TERM=\(term)", path]
@@ -23,16 +23,16 @@ package enum LabShell {
 }
 
 extension Lab {
-    /// The hosts of these names.
+    /// Looks up lab hosts by name.
     ///
-    /// - Throws: ``Failure`` that names the lab's hosts when one is not among them.
+    /// - Throws: ``Failure`` with the list of valid names if a name is unknown.
     package func hosts(named names: [String]) throws -> [LabHost] {
         try names.map { name in
             guard let host = members.first(where: { $0.name == name }) else {
                 throw Failure(
                     .invalid,
                     "the lab \(self.name) has no host `\(name)`",
-                    next: "its hosts are \(hosts.joined(separator: ", "))"
+                    next: "use one of its hosts: \(hosts.joined(separator: ", "))"
                 )
             }
             return host

@@ -1,6 +1,6 @@
 package import FoundationEssentials
 
-/// How a host of a lab is right now.
+/// The current state of a lab host, as shown by `trivet lab status`.
 package struct LabHostStatus: Sendable, Equatable, Codable {
     package enum Power: String, Sendable, Codable {
         case running, off
@@ -8,19 +8,19 @@ package struct LabHostStatus: Sendable, Equatable, Codable {
     package var lab: String
     package var host: String
     package var power: Power
-    /// The networks it is cut off from: `private`, `outside`.
+    /// The networks from which the host is disconnected: `private`, `outside` or both.
     package var cut: [String]
     package var outside: String
     package var `private`: String
     package var release: String
-    /// How it runs: `container`, `kvm` or `emulation`.
+    /// The host's virtualisation type: `container`, `kvm` or `emulation`.
     package var machine: String
-    /// When it was booted; nil while it is off.
+    /// The host's boot time, or nil while it is off.
     package var since: Date?
-    /// The id of its init process, or of its QEMU, on this machine.
+    /// The PID of the host's init or QEMU process on this machine.
     package var process: Int32?
 
-    /// `running`, `off`, or what is cut.
+    /// The state for display: `running`, `off`, or `cut` with the disconnected networks.
     package var state: String {
         switch power {
         case .off: "off"
@@ -30,7 +30,7 @@ package struct LabHostStatus: Sendable, Equatable, Codable {
 }
 
 extension Lab {
-    /// Looks at every host.
+    /// Returns the current power and network state of every host.
     package func status() async throws -> [LabHostStatus] {
         var all: [LabHostStatus] = []
         for host in members {

@@ -1,10 +1,10 @@
 import FoundationEssentials
 import Planning
 
-/// What `trivet lab up` was asked for.
+/// The options of `trivet lab up`.
 package struct LabRequest: Sendable {
     package var name: String?
-    /// Without one, the hosts are given by their number.
+    /// The estate to copy. If it is nil, the lab gets `count` hosts with default names.
     package var source: EstateSource?
     package var count: Int?
     package var system: BaseSystem
@@ -24,7 +24,7 @@ package struct LabRequest: Sendable {
         self.mtu = mtu
     }
 
-    /// Whether the request says which hosts the lab has. If not, an existing lab fits whatever hosts it has.
+    /// Whether the request specifies the hosts. If it does not, an existing lab is reused with the hosts that it has.
     var namesHosts: Bool { source != nil || count != nil }
 
     package func labName() throws -> LabName { try LabName(name ?? source?.estate ?? "lab") }
@@ -35,7 +35,7 @@ package struct LabRequest: Sendable {
             throw Failure(
                 .invalid,
                 "a lab has one to five hosts, not \(source == nil ? count ?? 0 : hosts.count)",
-                next: source == nil ? "trivet lab up --hosts 3" : "leave some hosts out of the estate you rehearse with"
+                next: source == nil ? "trivet lab up --hosts 3" : "use an estate with at most five hosts"
             )
         }
         let unknown = virtualHosts.filter { !hosts.contains($0) }
@@ -44,7 +44,7 @@ package struct LabRequest: Sendable {
     }
 }
 
-/// Makes labs and starts what is not running of them.
+/// Implements `trivet lab up`, which creates a lab if needed and starts its stopped hosts.
 package struct LabUp: Sendable {
     let store: LabStore
     let talk: LabOutput
@@ -98,21 +98,21 @@ package struct LabUp: Sendable {
         return machines
     }
 
-    /// A lab keeps the hosts it was made with.
+    /// Throws if the request's hosts differ from the existing lab's, because they cannot change after creation.
     private func check(_ lab: Lab, against request: LabRequest, _ hosts: [String]) throws {
         let containers = request.virtualHosts.filter { lab.virtualMachines?.hosts.contains($0) != true }
         guard containers.isEmpty else {
             throw Failure(
                 .invalid,
-                "the lab \(lab.name) exists, and has no virtual machine \(containers.joined(separator: ", "))",
-                next: "trivet lab down --name \(lab.name), or give the new one another --name"
+                "the lab \(lab.name) already exists and has no virtual machine \(containers.joined(separator: ", "))",
+                next: "remove it with `trivet lab down --name \(lab.name)`, or choose another --name"
             )
         }
         guard lab.hosts == hosts else {
             throw Failure(
                 .invalid,
                 "the lab \(lab.name) has the hosts \(lab.hosts.joined(separator: ", ")), not \(hosts.joined(separator: ", "))",
-                next: "trivet lab down --name \(lab.name), or give the new one another --name"
+                next: "remove it with `trivet lab down --name \(lab.name)`, or choose another --name"
             )
         }
     }

@@ -1,13 +1,13 @@
 extension Ceph.Client {
-    /// `ceph fs dump`
+    /// Returns the CephFS file systems and their metadata servers.
     package func fileSystems() async throws -> Ceph.FileSystems { try await ask(["fs", "dump"]) }
 
-    /// `ceph tell mds.RANK client ls`: who has the file system mounted.
+    /// Lists the clients that have CephFS mounted.
     package func sessions(rank: Int = 0) async throws -> [Ceph.Session] {
         try await ask(["tell", "mds.\(rank)", "client", "ls"])
     }
 
-    /// `ceph tell mds.RANK client evict`: what it had opened and locked is free for others.
+    /// Evicts a CephFS client, which releases its open files and locks.
     package func evict(session id: Int, rank: Int = 0) async throws {
         try await ceph(["tell", "mds.\(rank)", "client", "evict", "id=\(id)"])
     }

@@ -1,5 +1,5 @@
 extension Ceph.Client {
-    /// `rados lock info`: who has the lock of this name on the object; empty when nobody has it.
+    /// Lists the holders of a named lock on a RADOS object. The list is empty if the lock is free.
     package func lockers(of object: String, lock: String, pool: String) async throws -> [Ceph.Locker] {
         let words = ["lock", "info", object, lock, "--format", "json"]
         do {
@@ -10,7 +10,7 @@ extension Ceph.Client {
         }
     }
 
-    /// `rados lock get`: exclusive, until it is broken; false when somebody has it.
+    /// Takes an exclusive RADOS lock that does not expire. Returns false if another client holds it.
     package func takeLock(
         on object: String,
         lock: String,
@@ -30,7 +30,7 @@ extension Ceph.Client {
         }
     }
 
-    /// `rados lock break`: of this very locker and nobody else; false when that one does not have it any more.
+    /// Breaks a RADOS lock only if `locker` holds it. Returns false if that client no longer does.
     package func breakLock(on object: String, lock: String, pool: String, of locker: Ceph.Locker) async throws -> Bool {
         do {
             try await rados(pool, ["lock", "break", object, lock, locker.name, "--lock-cookie", locker.cookie])
@@ -40,7 +40,7 @@ extension Ceph.Client {
         }
     }
 
-    /// `rados ls`
+    /// Lists the names of the objects in a RADOS pool.
     package func objects(in pool: String) async throws -> [String] {
         try await rados(pool, ["ls"]).split(whereSeparator: \.isNewline).map(String.init)
     }

@@ -1,19 +1,19 @@
 extension Ceph.Client {
-    /// `ceph osd tree`: hosts and the OSDs on them.
+    /// Returns the hosts and the OSDs on each.
     package func osdTree() async throws -> Ceph.OSDTree { try await ask(["osd", "tree"]) }
 
-    /// `ceph osd df`: how full each OSD is. A manager daemon must answer.
+    /// Returns the disk usage of each OSD. This needs a running Ceph manager daemon.
     package func osdUsage() async throws -> Ceph.OSDUsage { try await ask(["osd", "df"]) }
 
-    /// `ceph osd dump`, now or as it was after an earlier change; the monitors keep some hundreds.
+    /// Returns the current OSD map, or the map of the epoch `change`. The monitors keep a few hundred epochs.
     package func osdMap(at change: Int? = nil) async throws -> Ceph.OSDMap {
         try await ask(["osd", "dump"] + (change.map { ["\($0)"] } ?? []))
     }
 
-    /// `ceph osd blocklist ls`
+    /// Lists the client addresses that Ceph has blocklisted.
     package func blocklist() async throws -> [Ceph.Blocked] { try await ask(["osd", "blocklist", "ls"]) }
 
-    /// `ceph osd blocklist add`: no OSD takes anything more from this client. An entry that is there already keeps its end.
+    /// Blocklists a client, so that all OSDs reject its requests. An existing entry keeps its expiry time.
     package func block(_ address: String, seconds: Int) async throws {
         try await ceph(["osd", "blocklist", "add", address, String(seconds)])
     }

@@ -5,7 +5,7 @@ extension Cloudflare.Client {
     package func policies() async throws -> [Cloudflare.AccessPolicy] { try await list("\(access)/policies") }
     package func applications() async throws -> [Cloudflare.AccessApplication] { try await list("\(access)/apps") }
 
-    /// - Returns: its number.
+    /// Creates a Cloudflare Access policy and returns its ID.
     package func make(_ policy: Cloudflare.AccessPolicy) async throws -> String {
         let made: Cloudflare.AccessPolicy = try await send(.post, "\(access)/policies", policy)
         return made.id ?? ""

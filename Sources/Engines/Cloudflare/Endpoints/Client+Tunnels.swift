@@ -29,12 +29,12 @@ extension Cloudflare.Client {
         try await order(.post, tunnels, NewTunnel(name: name, secret: secret))
     }
 
-    /// Connectors with the old one stay connected until they are sent away.
+    /// Changes a tunnel's secret. Connectors that use the old secret keep working until they are disconnected.
     package func change(secret: String, of tunnel: String) async throws {
         try await order(.patch, "\(tunnels)/\(tunnel)", NewSecret(secret: secret))
     }
 
-    /// By which a connector logs in: its account, the tunnel and the tunnel's secret.
+    /// Returns the token with which `cloudflared` authenticates. It encodes the account, the tunnel and its secret.
     package func token(of tunnel: String) async throws -> String { try await get("\(tunnels)/\(tunnel)/token") }
 
     package func configuration(of tunnel: String) async throws -> Cloudflare.Configuration {
@@ -49,7 +49,7 @@ extension Cloudflare.Client {
         try await get("\(tunnels)/\(tunnel)/connections")
     }
 
-    /// Sends one connector away, or all; those with a valid secret come back.
+    /// Disconnects one connector, or all if `connector` is nil. Connectors with a valid secret reconnect.
     package func disconnect(_ tunnel: String, connector: String? = nil) async throws {
         let one = connector.map { Escape.query([("client_id", $0)]) } ?? ""
         try await order(.delete, "\(tunnels)/\(tunnel)/connections\(one)", String?.none)
@@ -58,7 +58,7 @@ extension Cloudflare.Client {
     package func delete(tunnel: String) async throws { try await order(.delete, "\(tunnels)/\(tunnel)", String?.none) }
 }
 
-/// Private networks behind tunnels.
+/// Manages the routes to private networks through Cloudflare tunnels.
 extension Cloudflare.Client {
     private var routes: String { "/accounts/\(account)/teamnet/routes" }
 

@@ -1,11 +1,12 @@
 extension Cloudflare.Client {
-    /// Those of the account that the token sees.
+    /// Lists the account's DNS zones that the API token can access.
     package func zones() async throws -> [Cloudflare.Zone] {
         let found: [Cloudflare.Zone] = try await list("/zones")
         return found.filter { $0.account.id == account }
     }
 
-    /// Those whose comment begins so; Cloudflare ignores case there, so they are compared again.
+    /// Lists the DNS records with exactly this comment. Cloudflare's filter matches a prefix and ignores case, so the
+    /// results are filtered again.
     package func records(of zone: String, comment: String) async throws -> [Cloudflare.Record] {
         let found: [Cloudflare.Record] = try await list(
             "/zones/\(zone)/dns_records",
@@ -18,7 +19,7 @@ extension Cloudflare.Client {
         try await list("/zones/\(zone)/dns_records", [("name.exact", name)])
     }
 
-    /// All of them, or none.
+    /// Applies a batch of DNS record changes atomically.
     package func change(_ changes: Cloudflare.RecordChanges, of zone: String) async throws {
         try await order(.post, "/zones/\(zone)/dns_records/batch", changes)
     }

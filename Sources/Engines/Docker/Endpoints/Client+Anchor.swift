@@ -1,7 +1,7 @@
 extension Docker {
     package struct Network: Sendable, Equatable {
         package var id: String
-        /// `10.0.1.0/24`
+        /// The network's subnets in CIDR notation, such as `10.0.1.0/24`.
         package var subnets: [String]
 
         package init(id: String, subnets: [String]) {
@@ -12,14 +12,13 @@ extension Docker {
 }
 
 extension Docker.Client {
-    /// Nil where there is none.
+    /// Returns the Swarm service described by ``Docker/Anchor``, or nil if it does not exist.
     package func anchor() async throws -> Docker.Service? {
         do {
             return try await service(Docker.Anchor.name)
         } catch let failure as Docker.Failure where failure.code == .notFound { return nil }
     }
 
-    /// `GET /networks`
     package func overlayNetworks() async throws -> [Docker.Network] {
         let all: [JSONValue] = try await get("/networks", query: filters(["driver": ["overlay"]]))
         return all.map {

@@ -2,19 +2,19 @@ import Escaping
 import FoundationEssentials
 
 extension Docker.Client {
-    /// `GET /images/json`
+    /// Lists the images stored on this host.
     package func images() async throws -> [Docker.Image] {
         let all: [Docker.Image] = try await get("/images/json")
         return all.filter { $0.tags != [Docker.Anchor.image] }
     }
 
-    /// `DELETE /images/{name}`, never by force: what a container uses stays, and so do images it was built on.
+    /// Removes an image unless a container uses it. Its parent images are kept.
     package func remove(image name: String) async throws {
         _ = try await call(.delete, "/images/\(name)", query: [("force", "false"), ("noprune", "true")])
     }
 
-    /// `GET /distribution/{name}/json`: what the registry has for the image's name now. For several platforms that is the digest
-    /// of their list, as Swarm pins it.
+    /// Returns the digest that the registry currently has for an image name. For a multi-platform image, this is the
+    /// digest of the manifest list, which Swarm pins.
     package func publishedDigest(of image: String, login: Docker.Login? = nil) async throws -> String {
         let path = "/distribution/\(image)/json"
         let body = try await call(.get, path, headers: Self.headers(login))
@@ -22,7 +22,7 @@ extension Docker.Client {
         return found.descriptor.digest
     }
 
-    /// `GET /images/{name}/json`; nil for an image that this host lacks.
+    /// Returns an image's configuration, or nil if the image is not on this host.
     package func config(image name: String) async throws -> Docker.ImageConfig? {
         struct Found: Decodable {
             enum CodingKeys: String, CodingKey { case config = "Config" }
@@ -37,14 +37,13 @@ extension Docker.Client {
         } catch let failure as Docker.Failure where failure.code == .notFound { return nil }
     }
 
-    /// `POST /images/create`
     package func pull(image name: String, login: Docker.Login?) async throws {
         _ = try await transfer("/images/create", [("fromImage", name)], login)
     }
 
-    /// Gives an image another name and pushes that.
+    /// Tags an image as `repository:tag` and pushes it.
     ///
-    /// - Returns: its digest there.
+    /// - Returns: the image's digest in the target registry.
     package func push(image name: String, to repository: String, tag: String) async throws -> String? {
         _ = try await call(.post, "/images/\(name)/tag", query: [("repo", repository), ("tag", tag)])
         let lines = try await transfer(
@@ -52,7 +51,7 @@ extension Docker.Client {
             [("tag", tag)],
             Docker.Login(server: "", user: "", password: "")
         )
-        // `1: digest: sha256:… size: 528`
+        // The status line with the digest looks like `1: digest: sha256:… size: 528`.
         return lines.flatMap { $0["status"].text?.split(separator: " ") ?? [] }.last { $0.hasPrefix("sha256:") }.map(
             String.init
         )
@@ -74,7 +73,8 @@ extension Docker.Client {
         _ = try await call(.post, "/services/\(id)/update", query: query, headers: headers, body: body)
     }
 
-    /// A failure stands at the end of an answer that began with 200.
+    /// Runs a pull or push and returns its last progress messages. Docker sends status 200 first, and reports a failure
+    /// only at the end of the body.
     private func transfer(_ path: String, _ query: [(String, String)], _ login: Docker.Login?) async throws
         -> [JSONValue]
     {
@@ -92,9 +92,9 @@ extension Docker.Client {
         return [("X-Registry-Auth", text.replacingBytes("+", with: "-").replacingBytes("/", with: "_"))]
     }
 
-    /// `POST /build/prune`: what builds have not used for so long.
+    /// Removes the build cache entries that have not been used for `age`.
     ///
-    /// - Returns: bytes.
+    /// - Returns: the number of bytes freed.
     package func pruneBuildCache(unusedFor age: String) async throws -> Int {
         let query = [("all", "true")] + (try filters(["until": [age]]))
         let body = try await call(.post, "/build/prune", query: query)

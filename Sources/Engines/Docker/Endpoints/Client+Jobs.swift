@@ -1,6 +1,6 @@
 import FoundationEssentials
 
-/// What services that end need.
+/// The Docker API calls for jobs, which are services that run to completion.
 extension Docker.Client {
     /// The tasks of a service whose containers have a label.
     package func tasks(of service: String, labelled label: String, _ value: String) async throws -> [Docker.Task] {
@@ -19,7 +19,7 @@ extension Docker.Client {
             .min()
     }
 
-    /// `GET /tasks/{id}/logs`: as many of the last lines as come within five seconds.
+    /// Returns the last `count` log lines of a task, or as many as arrive within five seconds.
     package func lastLines(_ count: Int, of task: String, hasTerminal: Bool) async -> [String] {
         let options = Docker.LogOptions(tail: count, hasTerminal: hasTerminal)
         return await withTaskGroup(of: [String].self) { group in
@@ -42,12 +42,12 @@ extension Docker.Client {
         }
     }
 
-    /// No task restarts for it.
+    /// Sets a service label, which does not restart the service's tasks.
     package func setLabel(_ label: String, to value: String, service id: String) async throws {
         try await change("/services/\(id)") { $0["Labels"][label] = .string(value) }
     }
 
-    /// Starts a service whose tasks have ended; that they end again is no reason for a rollback.
+    /// Reruns a service whose tasks have exited. It turns off automatic rollback, because they will exit again.
     package func startAgain(service id: String) async throws {
         try await change("/services/\(id)") { spec in
             spec["UpdateConfig"]["FailureAction"] = "continue"
@@ -55,18 +55,17 @@ extension Docker.Client {
         }
     }
 
-    /// A service's whole spec.
+    /// Returns a service's complete spec as raw JSON.
     package func spec(service id: String) async throws -> JSONValue {
         let service: JSONValue = try await get("/services/\(id)")
         return service["Spec"]
     }
 
-    /// `POST /services/create`
     package func create(service spec: JSONValue) async throws {
         _ = try await call(.post, "/services/create", body: Array(JSONEncoder().encode(spec)))
     }
 
-    /// `GET /configs`: the contents of those with a label, by their names.
+    /// Returns the contents of the Swarm configs that have the label, keyed by name.
     package func configs(labelled label: String) async throws -> [String: [UInt8]] {
         let all: [JSONValue] = try await get("/configs", query: filters(["label": [label]]))
         return all.reduce(into: [:]) { configs, config in
@@ -81,7 +80,7 @@ extension Docker.Client {
         package var content: [UInt8]
     }
 
-    /// The same of configs whose names end in `_NUMBER`, the highest last.
+    /// Returns the Swarm configs that have the label and a name ending in `_NUMBER`, in ascending order of that number.
     package func numbered(labelled label: String) async throws -> [NumberedConfig] {
         try await configs(labelled: label).compactMap { name, content in
             name.split(separator: "_").last.flatMap { UInt32($0) }.map {
@@ -90,7 +89,6 @@ extension Docker.Client {
         }.sorted { $0.number < $1.number }
     }
 
-    /// `POST /configs/create`
     package func create(config name: String, _ content: [UInt8], labels: JSONValue) async throws {
         let spec: JSONValue = [
             "Name": .string(name), "Labels": labels, "Data": .string(Data(content).base64EncodedString()),
@@ -98,9 +96,7 @@ extension Docker.Client {
         _ = try await call(.post, "/configs/create", body: Array(JSONEncoder().encode(spec)))
     }
 
-    /// `DELETE /configs/{id}`
     package func remove(config name: String) async throws { _ = try await call(.delete, "/configs/\(name)") }
 
-    /// `DELETE /services/{id}`
     package func remove(service id: String) async throws { _ = try await call(.delete, "/services/\(id)") }
 }

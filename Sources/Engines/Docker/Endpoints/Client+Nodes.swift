@@ -15,7 +15,7 @@ extension Docker.Client {
         }
     }
 
-    /// Reads an object, changes its spec and writes it; from the start again when somebody else wrote first.
+    /// Reads a Swarm object, edits its spec and writes it back. It starts over if a concurrent update came first.
     func change(
         _ path: String,
         query: [(String, String)] = [],

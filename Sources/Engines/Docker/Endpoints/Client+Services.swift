@@ -1,19 +1,21 @@
 extension Docker.Client {
-    /// `GET /services/{id}`: an id or a name.
+    /// Inspects a service by ID or name.
     package func service(_ id: String) async throws -> Docker.Service { try await get("/services/\(id)") }
 
-    /// `POST /services/{id}/update`. What the service was before is what Swarm rolls it back to from then on.
+    /// Edits a service's spec. The spec before this edit becomes Swarm's rollback target.
     package func change(service id: String, _ edit: (inout JSONValue) -> Void) async throws {
         try await change("/services/\(id)", edit)
     }
 
-    /// `POST /services/{id}/update`: restarts its tasks though nothing of them changed.
+    /// Restarts a service's tasks without changing them, like `docker service update --force`.
     package func forceUpdate(service id: String) async throws {
         try await change("/services/\(id)") { $0.countUp() }
     }
 
-    /// The same of a service that is being rolled back. An update would end that for Docker, and nobody would hear of it: so its
-    /// label changes, and that change is what is rolled back. No task restarts for these two.
+    /// Restarts the tasks of a service that is being rolled back, and preserves its rollback status.
+    ///
+    /// A forced update clears that status, so the rollback would go unreported. To restore it, this changes a label and
+    /// rolls that change back. Neither of those two steps restarts a task.
     package func forceRollBack(service id: String, changing label: String) async throws {
         try await forceUpdate(service: id)
         try await change("/services/\(id)") { spec in
@@ -23,7 +25,7 @@ extension Docker.Client {
         try await change("/services/\(id)", query: [("rollback", "previous")]) { _ in }
     }
 
-    /// `GET /services/{id}/logs`: of all its tasks, on whichever hosts.
+    /// Streams the logs of a service's tasks from all hosts.
     package func logs(service id: String, _ options: Docker.LogOptions) async throws -> Docker.Logs {
         let body = try await stream("/services/\(id)/logs", query: options.query + [("details", "true")])
         return Docker.Logs(body: body, options: options, hasDetails: true)
@@ -31,7 +33,7 @@ extension Docker.Client {
 }
 
 extension JSONValue {
-    /// Swarm starts the tasks of a service again when this number changes.
+    /// Increments `ForceUpdate` in a service spec, which makes Swarm restart the service's tasks.
     mutating func countUp() {
         let count = self["TaskTemplate"]["ForceUpdate"].integer ?? 0
         self["TaskTemplate"]["ForceUpdate"] = .integer(count + 1)

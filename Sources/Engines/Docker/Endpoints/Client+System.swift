@@ -1,14 +1,13 @@
 extension Docker.Client {
-    /// `GET /version`
     package func version() async throws -> Docker.Version { try await get("/version") }
 
-    /// `GET /events`: lasts until the connection or the task ends.
+    /// Streams Docker events until the connection closes or the calling task is cancelled.
     package func events(filters: Docker.Filters = [:], since: String? = nil) async throws -> Docker.Events {
         let query = try self.filters(filters) + (since.map { [("since", $0)] } ?? [])
         return Docker.Events(body: try await stream("/events", query: query))
     }
 
-    /// `GET /version` before the version to ask for is known.
+    /// Requests `/version` without an API version prefix, in order to negotiate the API version.
     func unversioned() async throws -> Docker.Version {
         let operation = "GET /version"
         let answer = try await translating(operation) { try await wire.send(.get, "/version") }

@@ -1,5 +1,5 @@
 extension Docker.Client {
-    /// `GET /volumes`: their names. Docker loads all drivers to answer it.
+    /// Lists the volume names. As a side effect, Docker loads all volume drivers.
     package func volumes() async throws -> [String] {
         let list: Docker.VolumeList = try await get("/volumes")
         return (list.volumes ?? []).map(\.name)
