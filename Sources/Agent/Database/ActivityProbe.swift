@@ -4,17 +4,18 @@ import Systems
 /// Reads from `/proc` how much work MariaDB has done.
 struct ActivityProbe {
     private static let millisecondsPerTick = 10
-    /// `utime` and `stime`, counted from the field after the program's name.
+    /// The indexes of `utime` and `stime` in `/proc/PID/stat`, counted from the field after the program name.
     private static let timeFields = 11...12
 
-    /// Stands before each path.
+    /// The prefix of every path that is read. It is empty except in tests.
     let root: String
     let server: Int
 
-    /// A state transfer and a crash recovery run in child processes.
+    /// Measures the server and its child processes, in which state transfers and crash recovery run.
     func wholeServer() -> MemberActivity { total(.server, of: tree(of: server).map { "\(root)/proc/\($0)" }) }
 
-    /// Clients' reads are left out, because a frozen member may still answer them.
+    /// Measures the threads that apply changes. Client reads are excluded, because a frozen member may still serve
+    /// them.
     func appliers(_ threads: ServerThreads) -> MemberActivity {
         // A schema change hands some of its work to InnoDB's own threads.
         if let statement = threads.statement, statement.isSchemaChange, !statement.isWaiting { return wholeServer() }

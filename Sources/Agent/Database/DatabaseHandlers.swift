@@ -4,7 +4,7 @@ import NIOCore
 import Planning
 import Systems
 
-/// What the agent answers about the member and the router of its host, and about all routers.
+/// The agent's HTTP handlers for the local database member, the local router and the sessions of all routers.
 struct DatabaseHandlers: Sendable {
     let host: String
     let keeper: DatabaseKeeper
@@ -17,21 +17,24 @@ struct DatabaseHandlers: Sendable {
         addSessions(to: router)
         router.serve(DatabaseAPI.member) { _ in
             guard let state = await keeper.state() else {
-                throw Answers.Refusal(.serviceUnavailable, "it has no member of a database, or does not know of it yet")
+                throw Answers.Refusal(
+                    .serviceUnavailable,
+                    "this host has no database member, or has not checked it yet"
+                )
             }
             return state
         }
         router.serve(DatabaseAPI.claim) { call in
             guard let claim = try? await call.body() else {
-                throw Answers.Refusal(.badRequest, "host and position are needed")
+                throw Answers.Refusal(.badRequest, "a vote request needs a host and a position")
             }
-            // A vote binds for a minute.
+            // A vote is binding for a minute, so a peer may request one only for itself.
             guard Sender.isHost(claim.host) else { throw PeersOnly.refusal }
             return await keeper.answer(claim)
         }
         router.serve(DatabaseAPI.recover) { call in
             guard let order = try? await call.body() else {
-                throw Answers.Refusal(.badRequest, "an order is needed")
+                throw Answers.Refusal(.badRequest, "the body is not a valid recovery request")
             }
             do {
                 try await keeper.recover(order)
@@ -42,7 +45,7 @@ struct DatabaseHandlers: Sendable {
         }
     }
 
-    /// The host's member is about to stop, or the host to be shut down.
+    /// Adds the route that moves the writer away before the member stops or the host shuts down.
     private func addLeave(to router: Router<BasicRequestContext>) {
         router.serve(DatabaseAPI.leave) { _ in
             do {
@@ -64,7 +67,7 @@ struct DatabaseHandlers: Sendable {
 }
 
 extension EstateSessions {
-    /// What all routers say, each asked by its host's agent.
+    /// Collects the sessions of all routers through their hosts' agents.
     static func read(host: String, router: RouterClient, peers: Peers) async -> EstateSessions {
         async let others = peers.ask(DatabaseAPI.sessions)
         var hosts: [String: [DatabaseSession]] = [:]

@@ -3,27 +3,28 @@ import Planning
 import Systems
 
 extension DatabaseKeeper {
-    /// The commands and probes that the keeper uses. Tests replace them.
+    /// The commands and probes that the controller uses. Tests replace them.
     struct Dependencies: Sendable {
         var run: @Sendable (Command) async throws -> CommandResult = { try await Shell.run($0) }
         var look: @Sendable () async -> HostDatabase? = { try? await MemberLook().read() }
-        /// The server's process; nil when there is none. Asked every second, so it must cost nothing.
+        /// Returns the server's process ID, or nil if it is not running. It is called every second, so it must be
+        /// cheap.
         var pulse: @Sendable () -> Int? = { ServerPulse.read() }
         /// The state that each other member reports. Members that do not respond are left out.
         var others: @Sendable () async -> [String: HostDatabase]
-        /// Asks a member for its vote; nil when it does not answer.
+        /// Requests a member's vote. Returns nil if the member does not respond.
         var ask: @Sendable (String, DatabaseVoteRequest) async -> DatabaseVote?
-        /// The member that the routers write to, where that is known.
+        /// Returns the member that the routers write to, if it is known.
         var writer: @Sendable () async -> String? = { nil }
-        /// Has them write to another.
+        /// Moves the writer role to another member.
         var makeWay: @Sendable () async -> Void = {}
-        /// Bytes that are free where the data lies; asked every second.
+        /// Returns the free bytes on the file system of the data directory. It is called every second.
         var room: @Sendable () -> Int? = { nil }
-        /// Whether the host's router finds that its member holds up the others.
+        /// Whether the local router reports that this host's member blocks the other members.
         var holdsUp: @Sendable () -> Bool = { false }
-        /// The slow statement of this moment. It gives up quickly, because the status waits for it.
+        /// Returns the slow statement that is running now. It times out quickly, because status requests wait for it.
         var statement: @Sendable () async -> SlowStatement? = { nil }
-        /// Whether a look is held up by a long crash recovery.
+        /// Whether a long crash recovery is running, which blocks the probe of the member.
         var isRecovering: @Sendable () -> Bool = { false }
     }
 }

@@ -7,9 +7,9 @@ import RouterProtocol
 import ServiceLifecycle
 import Systems
 
-/// Keeps this host's member in the cluster: starts it when it is known from whom it gets what it lacks, and brings the
-/// cluster back when all of it was down. Every agent looks at all members and decides by the same rules
-/// (``GaleraFormation``); each does only what is its own host's to do.
+/// Keeps this host's member in the Galera cluster. It starts the member once a donor is known, and recovers the cluster
+/// after a full outage. Every agent checks all members and applies the same rules (``GaleraFormation``), but performs
+/// only the actions for its own host.
 actor DatabaseKeeper: Service {
     private let host: String
     private let config: @Sendable () -> DatabaseCluster?
@@ -22,18 +22,18 @@ actor DatabaseKeeper: Service {
     private var lookedAt = Int.min
     private var isLooking = false
     private var pulse: Int?
-    /// Somebody wants a pass now.
+    /// Whether an immediate check of the members has been requested.
     private var isWanted = false
     private var seen = GaleraSeen(hosts: [:])
     private var leaderlessSince: Int?
     private var votes = VoteKeeper()
-    /// An order is being carried out.
+    /// Whether an action on the member is in progress.
     private var isActing = false
     private var backoff = Backoff(first: .seconds(2), longest: .seconds(60))
     private var notBefore = 0
-    /// Since when something would be done that may turn out to be needless.
+    /// The time since which an action has been delayed because it may turn out to be unnecessary.
     private var unsureSince: Int?
-    /// When it was last taken out because it stood still.
+    /// The time at which the member was last removed from the cluster because it was frozen.
     private var leftAt: Int?
     private var told: String?
     private let wake = WakeSignal()
@@ -58,7 +58,8 @@ actor DatabaseKeeper: Service {
         }
     }
 
-    /// Soon while something is to be done, or when the server came or went; else now and then.
+    /// Waits for the next check: a second if the member needs attention, and otherwise a minute. The wait ends early
+    /// when the server starts or stops. Returns false on cancellation.
     private func pause() async -> Bool {
         let isMember = config()?.members.contains { $0.host == host } ?? false
         let isCalm = !isMember || own?.isSynced == true && own?.trouble == nil && own?.hasWork == false
@@ -70,7 +71,7 @@ actor DatabaseKeeper: Service {
         return true
     }
 
-    /// What is wrong with the member now, without looking at it whole.
+    /// The member's current problem (out of disk space or frozen), determined without a full probe.
     private var trouble: String? { own.map(present)?.trouble }
 
     private func present(_ last: HostDatabase) -> HostDatabase {
@@ -85,14 +86,14 @@ actor DatabaseKeeper: Service {
         wake.raise()
     }
 
-    /// Looks at all members, and does what is this host's to do.
+    /// Checks all members and performs the actions that are due on this host.
     func pass() async {
         guard let cluster = config() else { return own = nil }
         guard cluster.members.contains(where: { $0.host == host }) else { return await watch(cluster) }
         await look()
         guard cluster.engine == .galera, !isActing, let own else { return }
         await watch(cluster)
-        // What changed while the others were asked is looked at in the next pass.
+        // An action may have started while the peers were queried. Leave the result to the next check.
         guard !isActing else { return }
         let formation = GaleraFormation(goal: cluster, isApply: false)
         await note(formation, own)
@@ -100,14 +101,14 @@ actor DatabaseKeeper: Service {
         case .act(let actions): await perform(ripe(actions.filter { $0.host == host }), formation)
         case .wait(let words):
             unsureSince = nil
-            await tell("waits for \(words)")
+            await tell("waiting for \(words)")
         case .decide(let failure):
             unsureSince = nil
             await tell(failure.description)
         }
     }
 
-    /// Nothing until what may be needless was to be done for long enough.
+    /// Holds back actions that may turn out to be unnecessary, until they have been due for long enough.
     private func ripe(_ actions: [GaleraFormation.Action]) -> [GaleraFormation.Action] {
         guard let certainty = actions.compactMap(certainty).max() else {
             unsureSince = nil
@@ -120,13 +121,13 @@ actor DatabaseKeeper: Service {
         return actions
     }
 
-    /// In seconds; nil where nothing speaks against it.
+    /// Returns the seconds for which an action must stay due before it runs, or nil if it can run at once.
     private func certainty(_ action: GaleraFormation.Action) -> Int? {
         switch action {
-        // What the others say may be a minute old: of a cluster that has just died as a whole it may be older than what this
-        // member has. Who is asked looks again when the last look is more than three seconds old.
+        // Peer reports may be a minute old, so just after a full outage this member can wrongly seem to be ahead. A
+        // queried peer probes again if its last probe is more than three seconds old.
         case .setAside: 15
-        // Members that were cut off find each other by themselves, as a rule within seconds.
+        // After a network partition, members usually reconnect by themselves within seconds.
         case .stop where leaderlessSince == nil: 60
         default: nil
         }
@@ -138,7 +139,7 @@ actor DatabaseKeeper: Service {
         lookedAt = now()
         let found = dependencies.pulse()
         let member = await dependencies.look()
-        // Both at once: until then what is known is of the server before.
+        // Update the process ID and the state together, because the old state describes the previous process.
         pulse = found
         own = member.map(present).map { progress.measure($0, now: now()) }
     }
@@ -148,7 +149,7 @@ actor DatabaseKeeper: Service {
         hosts[host] = own
         if hosts.values.contains(where: \.isPrimary) {
             leaderlessSince = nil
-            // The start that was voted for is done.
+            // The cluster is running again, so the vote is no longer binding.
             votes = VoteKeeper()
         } else {
             leaderlessSince = leaderlessSince ?? now()
@@ -157,20 +158,20 @@ actor DatabaseKeeper: Service {
         seen.writer = await dependencies.writer()
     }
 
-    /// Every member keeps what is known of forks, so that it outlives whoever noted it first.
+    /// Stores the fork records of all members on this host, so that they outlive the member that wrote them first.
     private func note(_ formation: GaleraFormation, _ own: HostDatabase) async {
         guard own.isSynced else { return }
         let all = Set(seen.hosts.values.flatMap(\.forks))
         let current = formation.current(all.sorted { $0.from.change < $1.from.change }, seen)
         guard Set(current) != Set(own.forks) else { return }
-        await Logger.agent.attempt("noting the cluster's state") {
+        await Logger.agent.attempt("recording the database cluster's state") {
             try await dependencies.run(DatabaseCommands.note(current))
         }
     }
 
-    /// Into the journal, once.
+    /// Records in the journal why the cluster is unavailable, once for each reason.
     private func tell(_ words: String) async {
-        // The seconds that are left are no news.
+        // Ignore digits, so that a countdown does not count as a new reason.
         let news = words.filter { !$0.isNumber }
         guard told != news else { return }
         told = news
@@ -179,7 +180,7 @@ actor DatabaseKeeper: Service {
     }
 }
 
-/// What it does.
+/// Actions that start, stop and recover the local member.
 extension DatabaseKeeper {
     private func perform(_ actions: [GaleraFormation.Action], _ formation: GaleraFormation) async {
         guard !actions.isEmpty, now() >= notBefore else { return }
@@ -200,7 +201,7 @@ extension DatabaseKeeper {
                 return await rest()
             }
         }
-        // A start that fails is tried again, more and more slowly.
+        // Retry a failed start with increasing delays.
         if own?.unit == .failed { await rest() } else { backoff.reset() }
     }
 
@@ -213,19 +214,19 @@ extension DatabaseKeeper {
         case .stop: try await run(DatabaseCommands.stop)
         case .leave:
             if own?.holdsUp == true {
-                // One that came back and stands still again would go and come for ever.
+                // Leave at most every ten minutes, or a member that keeps freezing would leave and rejoin forever.
                 if let leftAt, now() - leftAt < 600 { return }
                 leftAt = now()
             }
             if seen.writer == host { await dependencies.makeWay() }
             try await run(DatabaseCommands.leave)
         case .recover(_, let missing), .revive(_, let missing): try await resume(without: missing, isForced: false)
-        // Those are for `apply`.
+        // Only `apply` bootstraps and restarts members.
         case .bootstrap, .restart: break
         }
     }
 
-    /// A host is gone, and its sessions would keep their locks for as long as it is away.
+    /// Kills the database connections of a failed host, which would otherwise keep their locks until it returns.
     func lose(_ peer: Peers.Peer) async {
         guard own?.unit == .running,
             await Logger.agent.attempt(
@@ -233,17 +234,26 @@ extension DatabaseKeeper {
                 { try await dependencies.run(DatabaseCommands.endConnections(from: peer.address)) }
             ) != nil
         else { return }
-        await journal.note(what: "connections ended", subject: peer.name, detail: "it is gone, and held its locks")
+        await journal.note(
+            what: "connections ended",
+            subject: peer.name,
+            detail: "the host is down, so its database locks were released"
+        )
     }
 
-    /// The operator's order, or `apply`'s.
+    /// Recovers the cluster from this host's data, at the request of the operator or of `apply`.
     func recover(_ order: DatabaseOrder) async throws {
         guard let cluster = config(), cluster.engine == .galera, cluster.members.contains(where: { $0.host == host })
         else {
-            throw Planning.Failure(.invalid, "it has no member of a database that could be recovered", host: host)
+            throw Planning.Failure(.invalid, "this host has no Galera member to recover the cluster from", host: host)
         }
         guard !isActing else {
-            throw Planning.Failure(.locked, "its agent is at work on it already", host: host, next: "trivet db status")
+            throw Planning.Failure(
+                .locked,
+                "the agent is already starting or stopping MariaDB",
+                host: host,
+                next: "trivet db status"
+            )
         }
         isActing = true
         defer { isActing = false }
@@ -260,15 +270,15 @@ extension DatabaseKeeper {
         want()
     }
 
-    /// Recovers the cluster from this host's data, once nobody who is there votes against it.
+    /// Recovers the cluster from this host's data, unless a reachable member votes against it.
     private func resume(without missing: [String], isForced: Bool) async throws {
         guard let own, let position = own.reached else {
-            throw Planning.Failure(.refused, "it has no data to recover the cluster from", host: host)
+            throw Planning.Failure(.refused, "this host has no data to recover the cluster from", host: host)
         }
         if let writer = seen.hosts.first(where: { $0.value.isPrimary })?.key {
             throw Planning.Failure(
                 .refused,
-                "\(writer) can write: nothing is to be recovered",
+                "\(writer) accepts writes, so the database cluster needs no recovery",
                 next: "trivet db status"
             )
         }
@@ -290,14 +300,14 @@ extension DatabaseKeeper {
         var refusals = [host: votes.answer(claim, own: own, now: now()).refusal]
         for other in seen.hosts.keys.sorted() where other != host && refusals.values.allSatisfy({ $0 == nil }) {
             let answer = await dependencies.ask(other, claim)
-            refusals[other] = answer.map(\.refusal) ?? "it does not answer any more"
+            refusals[other] = answer.map(\.refusal) ?? "it no longer responds"
         }
         for (other, refusal) in refusals {
             guard let refusal else { continue }
             votes.release(host)
             throw Planning.Failure(
                 .refused,
-                "\(other) votes against it: \(refusal)",
+                "\(other) voted against the recovery: \(refusal)",
                 next: "wait a minute, then run the same command again"
             )
         }
@@ -317,11 +327,13 @@ extension DatabaseKeeper {
     }
 }
 
-/// What it tells.
+/// Responses to status and vote requests.
 extension DatabaseKeeper {
-    /// This host's member as it was last seen, at rest a minute ago at most; nil where it has none, or does not know
-    /// yet. Who asks does not wait: a server that hangs must not make its host look dead. But it is looked at again.
-    /// Only the slow statement is read afresh, within a short deadline.
+    /// Returns the cached state of this host's member, or nil if there is no member or it has not been probed yet. The
+    /// state of an idle member is at most a minute old.
+    ///
+    /// The call triggers a new probe but does not wait for it, because a hung server must not make its host look dead.
+    /// Only the slow statement is read afresh, with a short timeout.
     func state() async -> HostDatabase? {
         if dependencies.isRecovering() { return .recovering(forks: own?.forks ?? []) }
         let isAtRest = own?.isSynced == true && own?.hasWork == false && now() - lookedAt > 1
@@ -330,7 +342,7 @@ extension DatabaseKeeper {
         state.statement = state.statement ?? statement
         let isOther = dependencies.pulse() != pulse
         if !isLooking, !isActing, isOther || now() - lookedAt > 3 { want() }
-        // What was seen of a server that is no more is no news of the one that follows: it must not be joined.
+        // The cached state describes a process that has exited. Other members must not try to join it.
         if isOther, state.unit == .running {
             state.unit = .stopping
             state.live = nil
@@ -339,16 +351,16 @@ extension DatabaseKeeper {
     }
 
     func answer(_ claim: DatabaseVoteRequest) async -> DatabaseVote {
-        if isActing { return DatabaseVote(refusal: "its agent is at work on it") }
+        if isActing { return DatabaseVote(refusal: "its agent is starting or stopping MariaDB") }
         await look()
         return votes.answer(claim, own: own, now: now())
     }
 
-    /// Of the whole cluster; nil in an estate without databases.
+    /// Returns the status of the whole cluster, or nil if the estate has no databases.
     ///
     /// - Parameters:
-    ///   - hosts: what each host that answers said of its member.
-    ///   - routers: what each host's router says of the writer.
+    ///   - hosts: the member state that each responding host reported.
+    ///   - routers: the report of each host's router.
     func status(_ hosts: [String: HostDatabase], routers: [String: RouterReport]) -> DatabaseStatus? {
         guard let cluster = config() else { return nil }
         let isLed = hosts.values.contains(where: \.isPrimary)

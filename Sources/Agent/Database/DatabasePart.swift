@@ -11,7 +11,7 @@ import RouterProtocol
 import ServiceLifecycle
 import Systems
 
-/// The host's member of the database, its router, and what both are told.
+/// The part of the agent that manages the host's database member and router.
 struct DatabasePart: AgentPart {
     let system = DatabaseSystem.name
     let keeper: DatabaseKeeper
@@ -77,7 +77,7 @@ struct DatabasePart: AgentPart {
         return note.map { SystemHealth(notes: [$0]) }
     }
 
-    /// The router's own, which Prometheus does not reach.
+    /// Adds the router's metrics, because Prometheus cannot scrape the router directly.
     func metrics(_ page: inout MetricsPage) async {
         if isWanted(), let text = await router.metrics() { page.add(text) }
     }
@@ -93,7 +93,7 @@ struct DatabasePart: AgentPart {
         }
     }
 
-    /// Nil where this host's Docker does not lead the Swarm.
+    /// Returns the drained hosts, or nil if this host is not the Swarm leader.
     private static func drained(_ table: TableKeeper, _ settings: AgentSettings) async -> Set<String>? {
         guard let nodes = await table.lastReading()?.nodes,
             nodes.contains(where: { $0.leader && $0.address == settings.address })

@@ -7,9 +7,9 @@ import Planning
 import Router
 import Systems
 
-/// Reads how this host's MariaDB is: from systemd, from Galera's files and from the server.
+/// Reads the state of this host's MariaDB from systemd, from Galera's files and from the server.
 struct MemberLook: Sendable {
-    /// Stands before each path.
+    /// The prefix of the file paths that are read. It is empty except in tests.
     var root = ""
     var unit: @Sendable () async -> SystemBus.Values? = {
         await SystemBus.read([.load, .active, .process, .start], of: [DatabaseNames.unit], within: .seconds(30))?.values
@@ -27,13 +27,13 @@ struct MemberLook: Sendable {
         guard let unit = await unit() else {
             throw Failure(
                 .timeout,
-                "systemd does not say how MariaDB is",
-                next: "`systemctl status mariadb` on the host"
+                "systemd did not report the state of MariaDB",
+                next: "run `systemctl status mariadb` on the host"
             )
         }
         guard unit[.load] == "loaded" else { return HostDatabase(unit: .absent) }
         var host = HostDatabase(unit: Self.states[UnitState(name: unit[.active] ?? "")] ?? .stopped)
-        // systemd forgets a unit that is neither enabled nor active.
+        // Marker files reveal a manual stop, because systemd forgets a unit that is neither enabled nor active.
         host.isHeld = host.unit == .stopped && has(DatabaseNames.ran) && !has(DatabaseNames.wanted)
         let arguments = HostFile.text("/proc/\(unit[.process] ?? "0")/cmdline")?.split(separator: "\0") ?? []
         host.isBootstrapping = has(DatabaseNames.newCluster) || arguments.contains("--wsrep-new-cluster")
@@ -66,7 +66,7 @@ struct MemberLook: Sendable {
         return host
     }
 
-    /// Whether `find_position` has been at work for a while. A look simply waits for a shorter recovery.
+    /// Whether crash recovery has been running for more than ten seconds. A probe simply waits for a shorter one.
     var isRecovering: Bool {
         let marker = root + DatabaseNames.recovering
         guard let start = FileStamp(marker)?.modified, Date().timeIntervalSince1970 - start > Self.shortRecoverySeconds,
@@ -84,7 +84,7 @@ struct MemberLook: Sendable {
 
     private func has(_ path: String) -> Bool { HostFile.exists(root + path) }
 
-    /// The words of each line `KEY: WORDS` in a file of Galera's, by its key.
+    /// Parses a Galera state file with `KEY: WORDS` lines. Returns the words of each line, grouped by key.
     private func notes(_ name: String) -> [String: [[String]]] {
         (HostFile.foreignText("\(data)/\(name)") ?? "").split(separator: "\n").reduce(into: [:]) { all, line in
             let words = line.split { $0 == ":" || $0 == " " }.map(String.init)
@@ -114,13 +114,15 @@ struct MemberLook: Sendable {
             Logger.agent.attempt("removing \(path)") { try HostFile.remove(root + path) }
         }
         if !has(DatabaseNames.ran) {
-            Logger.agent.attempt("noting that MariaDB has run") {
+            Logger.agent.attempt("recording that MariaDB has run") {
                 try HostFile.write(root + DatabaseNames.ran, [], owner: nil, group: nil)
             }
         }
     }
 
-    /// - Parameter start: of the server, in microseconds of the monotonic clock.
+    /// Returns the configuration files that changed after the server started.
+    ///
+    /// - Parameter start: the server's start time, in microseconds on the monotonic clock.
     private func staleFiles(since start: Double) -> [String] {
         let age = Double(DispatchTime.now().uptimeNanoseconds) / 1e9 - start / 1e6
         let started = Date().timeIntervalSince1970 - age
@@ -136,14 +138,14 @@ struct MemberLook: Sendable {
     private func findPosition(of host: inout HostDatabase, cluster: String?, change: String?) async throws {
         guard let cluster, cluster != "00000000-0000-0000-0000-000000000000" else { return }
         if let change = change.flatMap({ Int($0) }), change >= 0 { return host.position = .init(cluster, change) }
-        // It did not stop of its own will: the data says how far it goes, to a server that has room to start.
+        // After an unclean shutdown, only crash recovery can find the position, and that needs free disk space.
         guard host.room ?? 0 >= HostDatabase.enoughRoom else { return }
         let result = try await run(DatabaseCommands.findPosition)
         if result.status == DatabaseCommands.recoveryInProgress { return host = .recovering(forks: host.forks) }
         guard result.succeeded else { return host.unreadable = Failure.tail(result.errors, lines: 6) }
         guard let line = result.lines.first else { return }
         let words = line.split(separator: ":").map(String.init)
-        // A position that cannot be understood must not pass for data that never was in a cluster.
+        // Report an unparsable position, so that the data is not mistaken for data that was never in a cluster.
         guard words.count == 2, let found = Int(words[1]) else { return host.unreadable = "position \(line)" }
         if found >= 0 { host.position = .init(words[0], found) }
     }

@@ -6,7 +6,7 @@ import NIOCore
 import RouterProtocol
 import Systems
 
-/// This host's router, by its control socket (docs/reference/router.md).
+/// A client for the control socket of this host's database router. See docs/reference/router.md.
 struct RouterClient: Sendable {
     struct Failure: Error, CustomStringConvertible {
         var description: String
@@ -15,31 +15,36 @@ struct RouterClient: Sendable {
     var http: HTTPClient = .shared
     let socket: String
 
-    /// Less than peers wait for this agent's answer.
+    /// The connection to the router. Its timeout is shorter than the time for which peers wait for this agent.
     private var wire: Wire { Wire(http: http, socket: socket, deadline: .seconds(1)) }
 
-    /// `GET /v1/sessions`
+    /// Lists the router's client sessions.
     func sessions() async throws -> [DatabaseSession] {
         do {
             let answer = try await wire.send(.get, "/v1/sessions")
-            guard answer.status == 200 else { throw Failure(description: "its router answers: \(answer.text)") }
+            guard answer.status == 200 else {
+                throw Failure(description: "the database router returned an error: \(answer.text)")
+            }
             return try JSONDecoder().decode([DatabaseSession].self, from: Data(answer.body))
         } catch Wire.Failure.timedOut {
-            throw Failure(description: "its router does not answer; see `systemctl status trivet-router` there")
+            throw Failure(
+                description: "the database router does not respond; see `systemctl status trivet-router` on that host"
+            )
         } catch Wire.Failure.unreachable(let words) {
             throw Failure(
-                description: "its router cannot be reached: \(words); see `systemctl status trivet-router` there"
+                description:
+                    "the database router cannot be reached: \(words); see `systemctl status trivet-router` on that host"
             )
         }
     }
 
-    /// In Prometheus' text format; nil while it does not answer.
+    /// Returns the router's metrics in Prometheus text format, or nil if it does not respond.
     func metrics() async -> String? {
         guard let answer = try? await wire.send(.get, "/metrics"), answer.status == 200 else { return nil }
         return answer.text
     }
 
-    /// Hears what the router says of the writer: at once, and whenever that changes. Returns when the router ends.
+    /// Streams the router's writer reports, starting with the current one. Returns when the router exits.
     func follow(heard: (RouterReport) async -> Void) async throws {
         let response = try await wire.open("/v1/writer?follow")
         guard response.status == 200 else { return }
@@ -48,16 +53,19 @@ struct RouterClient: Sendable {
         }
     }
 
-    /// One that does not hear it says so by what it says of itself next.
+    /// Sends a writer assignment to the router. Errors are only logged, because the router's next report shows whether
+    /// the assignment arrived.
     func tell(_ assignment: WriterAssignment) async {
         guard let body = try? JSONEncoder().encode(assignment) else { return }
-        await Logger.agent.attempt("telling the router its writer") {
+        await Logger.agent.attempt("sending the writer assignment to the router") {
             try await wire.send(.put, "/v1/writer", body: Array(body))
         }
     }
 
-    /// Has it ask all members at once how they are.
+    /// Makes the router run a health check on all database members now.
     func lookAround() async {
-        await Logger.agent.attempt("having the router check its members") { try await wire.send(.post, "/v1/look") }
+        await Logger.agent.attempt("requesting a member health check from the router") {
+            try await wire.send(.post, "/v1/look")
+        }
     }
 }

@@ -1,11 +1,11 @@
 import ServiceLifecycle
 import Systems
 
-/// Hears this host's router for as long as the agent runs.
+/// Receives the reports of this host's database router for as long as the agent runs, reconnecting as needed.
 struct RouterLink: Service {
     let client: RouterClient
     let keeper: WriterKeeper
-    /// Whether there is a database, and so a router.
+    /// Whether the estate has a database, and therefore a router.
     let isWanted: @Sendable () -> Bool
     var clock: any Clock<Duration> = ContinuousClock()
 

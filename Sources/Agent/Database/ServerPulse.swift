@@ -1,6 +1,6 @@
 import Hosts
 
-/// Whether the server's process is there, from the file in which it notes itself.
+/// Reads MariaDB's process ID from its PID file, and checks that the process exists.
 enum ServerPulse {
     static func read() -> Int? {
         guard let text = HostFile.foreignText("/run/mysqld/mysqld.pid"),

@@ -8,7 +8,8 @@ struct ServerThreads: Sendable {
     private(set) var statement: SlowStatement?
     private(set) var rowsToUndo = 0
 
-    /// An applier's `TIME` starts again with each batch of rows, so the age of its transaction counts too. A replica's is its lag.
+    /// The query for the threads and their running time. An applier's `TIME` restarts with each batch of rows, so the
+    /// age of its transaction counts too. Replica threads are excluded, because their `TIME` is the replication lag.
     private static let question = """
         SELECT TID, USER = 'system user' AND COMMAND NOT LIKE 'Slave%' AS is_applier, DB, STATE, LEFT(INFO, 1000),
             GREATEST(TIME, IFNULL(TIMESTAMPDIFF(SECOND, trx_started, NOW()), 0)),
@@ -19,7 +20,7 @@ struct ServerThreads: Sendable {
         ORDER BY is_applier DESC, TIME DESC LIMIT 200
         """
 
-    /// - Parameter deadline: applies to the login and to the query, each.
+    /// - Parameter deadline: the timeout, which applies separately to the login and to the query.
     static func read(within deadline: Duration, socket: String = DatabaseNames.socket) async throws -> ServerThreads {
         // InnoDB gives the start of a transaction in the system's time zone.
         let statement = "SET STATEMENT time_zone = SYSTEM FOR \(question)"

@@ -4,17 +4,17 @@ import RouterProtocol
 import ServiceLifecycle
 import Systems
 
-/// Sees to it that all routers write to the same member. Each agent hears its own router and, by their heartbeats, the
-/// others' ones; the Swarm's leader decides by ``WriterAgreement``, and each hands the newest assignment to its own
-/// router.
+/// Ensures that all routers write to the same member. Each agent receives reports from its own router, and those of
+/// other routers through heartbeats. The Swarm leader chooses the writer with ``WriterAgreement``, and each agent
+/// passes the latest assignment to its own router.
 actor WriterKeeper: Service {
-    /// What it touches.
+    /// The controller's access to the Swarm, the configuration and the router. Tests replace it.
     struct Dependencies: Sendable {
-        /// Members in the order in which they become writer; empty in an estate without databases.
+        /// Returns the members in the order in which they become writer, or nothing if the estate has no databases.
         var order: @Sendable () -> [String]
-        /// Hosts that are drained, where this host's Docker leads the Swarm; nil where it does not.
+        /// Returns the drained hosts, or nil if this host is not the Swarm leader.
         var drained: @Sendable () async -> Set<String>?
-        /// Tells this host's router.
+        /// Sends a writer assignment to this host's router.
         var tell: @Sendable (WriterAssignment) async -> Void
         var lookAround: @Sendable () async -> Void
     }
@@ -23,7 +23,7 @@ actor WriterKeeper: Service {
     private let dependencies: Dependencies
     private let clock: any Clock<Duration>
     private let now: @Sendable () -> Int
-    /// What this agent tells the others.
+    /// The routing state that this agent sends to its peers in heartbeats.
     nonisolated let news = NewsBoard<RoutingNews>(RoutingNews())
 
     private var others: [String: RoutingNews] = [:]
@@ -31,7 +31,7 @@ actor WriterKeeper: Service {
     private var standing: WriterAssignment?
     private var agreement = WriterAgreement()
     private var leavingUntil = Int.min
-    /// Its member has been down since it was asked to leave.
+    /// Whether the local member has been down since it gave up the writer role.
     private var hasStopped = false
     private let wake = WakeSignal()
 
@@ -53,7 +53,7 @@ actor WriterKeeper: Service {
         }
     }
 
-    /// Whoever is drained, and who leads, is looked at now and then; what routers say wakes it at once.
+    /// Waits for the next periodic check of drained hosts and leadership. A router report ends the wait at once.
     private func pause() async -> Bool { (try? await Beat.wait(for: wake)) != nil }
 
     func pass() async {
@@ -69,7 +69,7 @@ actor WriterKeeper: Service {
         publish()
     }
 
-    /// The newest assignment that anybody has heard stands.
+    /// Adopts the latest writer assignment that any agent or router has received.
     private func settle() {
         let heard = others.values.flatMap { [$0.assignment, $0.router?.assignment] } + [standing, router?.assignment]
         standing = heard.compactMap(\.self).max { $0.epoch < $1.epoch }
@@ -86,9 +86,9 @@ actor WriterKeeper: Service {
     private func publish() { news.put(RoutingNews(router: router, assignment: standing, isLeaving: isLeaving)) }
 }
 
-/// What it hears.
+/// Handles incoming reports from the local router and from peers.
 extension WriterKeeper {
-    /// From this host's router; nil when that has ended.
+    /// Receives a report from this host's router. The report is nil if the router has exited.
     func hear(_ report: RouterReport?) {
         router = report
         if isLeaving, let report, report.isInformed { settleLeave(report) }
@@ -96,43 +96,44 @@ extension WriterKeeper {
         wake.raise()
     }
 
-    /// Once its member is back it need not be spared any more: in a restart of all, another's turn comes next.
+    /// Lets the member become writer again once it has restarted, because a rolling restart stops another member next.
     private func settleLeave(_ report: RouterReport) {
         guard report.canUse(host) else { return hasStopped = true }
         if hasStopped { leavingUntil = Int.min }
     }
 
-    /// From another agent; nil when its heartbeats have ended.
+    /// Receives a peer's routing state. The state is nil if the peer's heartbeats have stopped.
     func hear(_ news: RoutingNews?, of peer: String) async {
         let before = others[peer]?.router
         others[peer] = news
         wake.raise()
         guard let before, let after = news?.router, let router, after.isWorse(than: before) else { return }
-        // What another router has lost this one may not have missed yet.
+        // Another router has lost a member, and the local router may not have noticed the failure yet.
         if router.members.contains(where: { $0.takesWrites == true && !after.canUse($0.name) }) {
             await dependencies.lookAround()
         }
     }
 }
 
-/// What it tells, and does when asked.
+/// Reports the current writer, and moves the writer role on request.
 extension WriterKeeper {
     var report: RouterReport? { router }
 
-    /// By the router's host.
+    /// The latest report of each router, by host.
     var routers: [String: RouterReport] {
         var all = others.compactMapValues(\.router)
         all[host] = router
         return all
     }
 
-    /// Whom routers write to, as far as this host knows.
+    /// The member that the routers write to, as far as this host knows.
     var writer: String? { router?.writer ?? standing?.writer }
 
-    /// Has all routers write to another member, because this host's is about to stop.
+    /// Moves the writer role to another member, because this host's member is about to stop.
     ///
-    /// - Returns: whom they write to now; nil while nobody says.
-    /// - Throws: ``Failure`` when some still write to this host's after five seconds; then it may be the writer again.
+    /// - Returns: the new writer, or nil if none has been reported.
+    /// - Throws: ``Failure`` if some routers still write to this member after five seconds. The member is then eligible
+    ///   as writer again.
     func leave() async throws -> String? {
         leavingUntil = now() + Self.leave
         hasStopped = false
@@ -148,12 +149,12 @@ extension WriterKeeper {
         let users = routers.filter { $0.value.writer == host }.keys.sorted()
         throw Planning.Failure(
             .refused,
-            "it is the writer, and the routers on \(users.joined(separator: ", ")) did not go to another member within 5 s",
+            "this host is the database writer, and the routers on \(users.joined(separator: ", ")) did not switch to another member within 5 s",
             host: host,
             next: "trivet db status"
         )
     }
 
-    /// Seconds for which a host that was asked to leave is not made writer: as long as a restart of its member may take.
+    /// The seconds for which a leaving member is not made writer. This is long enough for it to restart.
     private static let leave = 120
 }

@@ -5,13 +5,13 @@ import Planning
 package import Systems
 import Workspace
 
-/// The estate's databases as its agents and one server see them.
+/// Queries and manages the estate's databases, through the agents and one MariaDB server.
 package struct DatabaseClient: Workflow {
     package let context: OperationContext
     package let estate: Estate
     package let spec: DatabaseSpec
 
-    /// - Parameter looks: whether nothing is changed; then the rest of the estate file may have faults.
+    /// - Parameter looks: whether the caller only reads. If so, errors elsewhere in the estate file are tolerated.
     package init(_ context: OperationContext, looks: Bool = false) throws {
         self.context = context
         estate = try looks ? context.workspace.draft() : context.workspace.estate()
@@ -24,9 +24,9 @@ package struct DatabaseClient: Workflow {
         try MariaDBStore.status(in: await agents.status())
     }
 
-    /// A host whose member answers.
+    /// Returns a host whose database member is synced.
     ///
-    /// - Parameter isReader: rather not the first, which the routers write to by default.
+    /// - Parameter isReader: avoids the first member, to which the routers write by default.
     package func server(_ status: DatabaseStatus, isReader: Bool = false) throws -> Host {
         try MariaDBStore.server(status, of: estate, isReader: isReader)
     }
@@ -34,7 +34,7 @@ package struct DatabaseClient: Workflow {
     package func contents(on host: Host) async throws -> DatabaseContents {
         let result = try await run(DatabaseObservation.contents, on: host)
         guard let contents = DatabaseObservation.contents(result) else {
-            throw Failure(.refused, "MariaDB does not answer", host: host.name, words: Failure.tail(result.errors))
+            throw Failure(.refused, "MariaDB does not respond", host: host.name, words: Failure.tail(result.errors))
         }
         return contents
     }
@@ -52,9 +52,9 @@ package struct DatabaseClient: Workflow {
         return report
     }
 
-    /// Adds what a server lists; one that is busy does not hold up what is known already.
+    /// Adds the server's databases and problem tables to the report. Timeouts keep a busy server from blocking it.
     private func complete(_ report: inout DatabaseReport, on server: Host) async throws {
-        let late: @Sendable () -> Failure = { Failure(.timeout, "no answer within 5 s") }
+        let late: @Sendable () -> Failure = { Failure(.timeout, "no response within 5 s") }
         let contents = try await withDeadline(seconds: 5, { try await self.contents(on: server) }, onExpiry: late)
         let own = Set(spec.databases.map(\.name))
         report.databases = contents.databases.filter(own.contains)
@@ -68,7 +68,7 @@ package struct DatabaseClient: Workflow {
             onExpiry: late
         )
         report.alone = alone.lines
-        // The search opens every table. It gets the time for that unless the operator is here for a fault.
+        // The search opens every table, which is slow. Cut it short if there are more urgent problems to show.
         let patience: Double = report.problems.isEmpty ? KeylessTable.list.timeout : 5
         let keyless = try await withDeadline(
             seconds: patience,
@@ -84,9 +84,9 @@ package struct DatabaseClient: Workflow {
         }
     }
 
-    /// Does something to members one after the other, with all hosts locked meanwhile.
+    /// Runs an operation on the database members while holding the lock on all hosts.
     ///
-    /// - Parameter what: the command, as another operator is told of it.
+    /// - Parameter what: the command that other operators see when they find the hosts locked.
     func drive(_ what: String, _ body: @Sendable (DatabaseWork) async throws -> Void) async throws {
         let goal = DatabaseGoal(cluster: DatabaseSystem.cluster(of: estate, spec), databases: [], accounts: [])
         try await connections.withAll(estate.hosts) { sessions in
@@ -95,7 +95,7 @@ package struct DatabaseClient: Workflow {
         }
     }
 
-    /// What a server has and the estate does not name.
+    /// Returns the databases and accounts that exist on the server but are not in the estate file.
     package func extra(_ contents: DatabaseContents) -> DatabaseContents.Extra {
         let own = [DatabaseGoal.Account("trivet_watch", at: "%", login: .socket)]
         let users = spec.allUsers.map { DatabaseGoal.Account($0.name, at: "%", login: .socket) }
@@ -107,7 +107,7 @@ package struct DatabaseClient: Workflow {
         return contents.extra(beside: goal)
     }
 
-    /// How MariaDB's client logs in through the router as the user that a database belongs to.
+    /// Returns the client options for logging in through the router as the database's owner.
     package func login(owning database: String) -> [String] {
         let owner = spec.databases.first { $0.name == database }?.owner.name ?? database
         return ["--defaults-extra-file=\(DatabaseNames.client(owner))"]
@@ -121,7 +121,7 @@ package struct DatabaseClient: Workflow {
 
     func member(_ name: String) throws -> Host {
         guard let host = members.first(where: { $0.name == name }) else {
-            throw Failure.unknown("the database has no member on a host", [name], among: members.map(\.name))
+            throw Failure.unknown("the database cluster has no member", [name], among: members.map(\.name))
         }
         return host
     }

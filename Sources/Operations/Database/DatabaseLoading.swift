@@ -5,17 +5,17 @@ import Synchronization
 package import Systems
 import Workspace
 
-/// SQL on its way into a database.
+/// Loads SQL into a database from a file or from another server.
 package struct DatabaseLoading: Workflow {
     package enum Source: Sendable {
-        /// A descriptor that is open, its length where it has one, and what people call it.
+        /// An open file descriptor, with its size if known, its compression format and its name for messages.
         case file(Int32, total: Int?, form: DatabaseLoad.Form, name: String)
         case server(DatabaseSource, password: Secret)
     }
 
     package let context: OperationContext
     let database: String
-    /// Where MariaDB's client runs.
+    /// The host on which the MariaDB client runs.
     let host: Host
     let client: Command
     let source: Source
@@ -37,7 +37,7 @@ package struct DatabaseLoading: Workflow {
             let line = Mutex<[UInt8]?>(Array("\(password.reveal())\n".utf8))
             pieces = {
                 if let line = line.withLock({ $0.take() }) { return line }
-                // Its end says that nobody wants it any more.
+                // Keep standard input open, because closing it cancels the load.
                 while !interrupts.stopping, (try? await Task.sleep(for: .milliseconds(200))) != nil {}
                 return nil
             }
@@ -46,10 +46,10 @@ package struct DatabaseLoading: Workflow {
         let status = try await programs.feed(command, pieces: pieces) { report.read($0) }
         report.line.finish()
         guard !interrupts.stopping else {
-            throw Failure(.interrupted, "stopped as you asked, after \(report.summary)", next: Self.again)
+            throw Failure(.interrupted, "interrupted after \(report.summary)", next: Self.again)
         }
         guard status == 0 else { throw failure(status, report) }
-        say("\(database) has all of \(name): \(report.summary)")
+        say("loaded \(name) into \(database): \(report.summary)")
     }
 
     private var name: String {
@@ -60,14 +60,14 @@ package struct DatabaseLoading: Workflow {
     }
 
     private static let again =
-        "what came so far stays; the same command again begins again, and a dump replaces its own tables"
+        "run the same command to start over (the data loaded so far stays, and a dump replaces its own tables)"
 
     private func failure(_ status: Int32, _ report: LoadReport) -> Failure {
         let after = "after \(report.summary)"
         let words = report.words
         switch status {
         case DatabaseLoad.Status.cutOff:
-            return Failure(.failed, "the way to the host broke \(after)", host: host.name, next: Self.again)
+            return Failure(.failed, "the transfer to the host was cut off \(after)", host: host.name, next: Self.again)
         case DatabaseLoad.Status.noSource:
             return Failure(
                 .refused,
@@ -79,7 +79,7 @@ package struct DatabaseLoading: Workflow {
         case DatabaseLoad.Status.damaged:
             return Failure(
                 .invalid,
-                "\(name) is damaged \(after), or is not what the ending of its name says",
+                "\(name) is damaged \(after), or its format does not match its file extension",
                 words: words,
                 next: Self.again
             )
@@ -88,12 +88,13 @@ package struct DatabaseLoading: Workflow {
                 .refused,
                 "zstd is missing",
                 host: host.name,
-                next: "`trivet apply` installs it; or unpack it here: zstd -dc FILE | trivet db load \(database)"
+                next:
+                    "run `trivet apply` to install it, or decompress the file locally: zstd -dc FILE | trivet db load \(database)"
             )
         case 255:
             return Failure(
                 .unreachable,
-                "the connection broke \(after)",
+                "the connection was lost \(after)",
                 host: host.name,
                 words: words,
                 next: Self.again
@@ -101,10 +102,10 @@ package struct DatabaseLoading: Workflow {
         default:
             return Failure(
                 .refused,
-                "MariaDB refused it \(after)",
+                "MariaDB rejected the SQL \(after)",
                 host: host.name,
                 words: words,
-                next: "\(Self.again); if you trust the dump, with --root it is read as MariaDB's root"
+                next: "\(Self.again); if you trust the dump, add --root to load it as MariaDB's root"
             )
         }
     }
@@ -116,12 +117,12 @@ extension DatabaseClient {
     {
         let host = try server(try await status())
         try dialogue.agree(
-            "Tables of the same names in \(database) are replaced. Load it?",
+            "The dump will replace tables of the same names in \(database). Load it?",
             otherwise: "nothing was loaded",
             unless: isAgreed
         )
         let login = asRoot ? ["--no-defaults", "--socket=\(DatabaseNames.socket)"] : login(owning: database)
-        // Nothing in a dump can make the client run a program or read a file of the host.
+        // These options keep a dump from making the client run a program or read a file on the host.
         let client = Command(
             "mariadb",
             login + ["--binary-mode", "--local-infile=0", "--max-allowed-packet=256M", database]

@@ -7,7 +7,7 @@ package struct DatabaseRemoval: Workflow {
     package let context: OperationContext
     let name: String
     let isUser: Bool
-    /// The name once more, instead of the question.
+    /// The value of `--confirm`, which repeats the name to skip the prompt.
     let confirm: String?
 
     package init(_ context: OperationContext, name: String, isUser: Bool, confirm: String?) {
@@ -26,9 +26,14 @@ package struct DatabaseRemoval: Workflow {
         let command = DatabaseCommands.run(within: DatabaseCommands.longWork, Secret(statements))
         let result = try await client.run(command, on: server)
         guard result.succeeded else {
-            throw Failure(.refused, "MariaDB refused it", host: server.name, words: Failure.tail(result.errors))
+            throw Failure(
+                .refused,
+                "MariaDB could not drop \(name)",
+                host: server.name,
+                words: Failure.tail(result.errors)
+            )
         }
-        say("\(name) is gone")
+        say("\(name) was dropped")
     }
 
     private func dropDatabase(_ client: DatabaseClient, _ contents: DatabaseContents) throws -> String {
@@ -36,7 +41,7 @@ package struct DatabaseRemoval: Workflow {
         guard client.extra(contents).databases.contains(name) else {
             throw Failure(.invalid, "there is no such database \(name)", next: "trivet db status")
         }
-        say("The database \(name) goes, with everything in it; only a dump or a backup brings it back.")
+        say("The database \(name) and all its data will be deleted. Only a dump or a backup can restore it.")
         return DatabaseStatements.drop(database: name)
     }
 
@@ -53,24 +58,26 @@ package struct DatabaseRemoval: Workflow {
     private func named(_ key: String) -> Failure {
         Failure(
             .refused,
-            "\(name) is in the estate file, the next `trivet apply` would make it again",
-            next: "take it out of `database.\(key)`, then run this again"
+            "\(name) is in the estate file, so the next `trivet apply` would create it again",
+            next: "remove it from `database.\(key)`, then run this again"
         )
     }
 
     private func ask() throws {
         if let confirm {
-            guard confirm == name else { throw Failure(.declined, "nothing was dropped: \(confirm) is another name") }
+            guard confirm == name else {
+                throw Failure(.declined, "nothing was dropped: --confirm \(confirm) does not match \(name)")
+            }
             return
         }
         guard dialogue.isInteractive else {
             throw Failure(
                 .declined,
-                "nothing was dropped: without a terminal nobody can be asked",
+                "nothing was dropped: cannot ask for confirmation without a terminal",
                 next: "add --confirm \(name)"
             )
         }
-        guard dialogue.ask("Its name once more, to drop it:") == name else {
+        guard dialogue.ask("Type the name again to drop it:") == name else {
             throw Failure(.declined, "nothing was dropped")
         }
     }

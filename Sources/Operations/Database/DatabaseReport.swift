@@ -1,22 +1,22 @@
 package import Systems
 
-/// All that `trivet db status` shows.
+/// The data that `trivet db status` shows.
 package struct DatabaseReport: Sendable, Codable {
     package var estate: String
     package var status: DatabaseStatus
     package var databases: [String] = []
-    /// There, and not in the estate file.
+    /// The databases that exist on the server but are not in the estate file.
     package var keptDatabases: [String] = []
     package var keptUsers: [String] = []
     /// Tables that are not replicated.
     package var alone: [String] = []
-    /// The largest first, and 100 at most.
+    /// The 100 largest tables without a primary key, largest first.
     package var withoutPrimaryKey: [KeylessTable] = []
-    /// Why nothing is known of these.
+    /// The error, if the server's databases and tables could not be listed.
     package var unlisted: String?
 
-    /// A silent host is a problem of the estate, and here of the databases.
+    /// The cluster's problems, plus one for each member whose host does not respond.
     package var problems: [String] {
-        status.members.filter { $0.state == nil }.map { "\($0.host) does not answer" } + status.problems
+        status.members.filter { $0.state == nil }.map { "\($0.host) does not respond" } + status.problems
     }
 }

@@ -4,22 +4,24 @@ package import FoundationEssentials
 package import Planning
 import Timeouts
 
-/// What is done on a host for its MariaDB: calls of the functions in `member.sh`.
+/// Commands that manage a host's MariaDB server. Most of them call a function in `member.sh`.
 package enum DatabaseCommands {
-    /// The seconds allowed for work that grows with the data. It is only a last resort: `member.sh` gives up on a server that makes
-    /// no progress, and killing a client would not end its statement.
+    /// The timeout in seconds for work that grows with the amount of data. It is only a last resort, because
+    /// `member.sh` already gives up on a server that makes no progress, and killing a client would not end its
+    /// statement.
     package static let longWork = 7 * 86_400
 
-    /// Makes a first cluster of the data that Debian's package made, or that a single server has.
+    /// Creates the first Galera cluster, from a fresh installation or from the data of a standalone server.
     package static let bootstrap = call("bootstrap", timeout: longWork)
 
-    /// Starts a new cluster's life from this host's data. Fails after `deadline`.
+    /// Bootstraps the cluster again from this host's data. The command fails if it starts after `deadline`.
     ///
-    /// - Parameter forks: of all members, this one's too; every host that goes on notes them.
+    /// - Parameter forks: the forks known to any member, including this one. Every remaining member records them.
     package static func recover(noting forks: [HostDatabase.Fork], until deadline: Date) -> Command {
         call("recover", text(forks), "\(Int(deadline.timeIntervalSince1970))", timeout: longWork)
     }
-    /// Fails when the running member has left `position`, or after `deadline`.
+    /// Makes a running member that lost its quorum accept writes again. The command fails if the member is no longer at
+    /// `position`, or if `deadline` has passed.
     package static func revive(
         noting forks: [HostDatabase.Fork],
         at position: HostDatabase.Position,
@@ -31,7 +33,7 @@ package enum DatabaseCommands {
     }
     package static func note(_ forks: [HostDatabase.Fork]) -> Command { call("note_forks", text(forks)) }
 
-    /// Does not wait until it has joined.
+    /// Starts the member so that it joins the cluster. The command does not wait for the join to finish.
     package static func join(donors: [String]) -> Command {
         call("join_cluster", donors.joined(separator: ","), timeout: longWork)
     }
@@ -41,21 +43,24 @@ package enum DatabaseCommands {
         call("restart", donors.joined(separator: ","), timeout: longWork)
     }
 
-    /// Kills a server that neither stops nor makes progress.
+    /// Stops the server, and kills it if the shutdown makes no progress.
     package static let stop = call("stop", timeout: longWork)
 
-    /// It cannot write what an orderly stop has to, and all wait meanwhile. What it acknowledged is on the disk.
+    /// Kills a member that blocks the cluster. Such a member cannot do the writes of a clean shutdown, and the others
+    /// would wait for it. All transactions that it acknowledged are already on disk.
     package static let leave = call("leave")
 
-    /// Ends the connections of a host that is lost, which keep locks until somebody does.
+    /// Kills the database connections from a failed host, which would otherwise keep their locks.
     ///
-    /// - Parameter address: the host's private one.
+    /// - Parameter address: the private address of the failed host.
     package static func endConnections(from address: String) -> Command { call("end_connections", address) }
 
-    /// - Parameter stamp: ends the name of the directory, such as `20261126-101500`.
+    /// Renames MariaDB's data directory and creates an empty one.
+    ///
+    /// - Parameter stamp: the suffix of the renamed directory, such as `20261126-101500`.
     package static func setAside(_ stamp: String) -> Command { call("set_aside", stamp, timeout: longWork) }
 
-    /// Has the server carry statements out, given by standard input.
+    /// Runs SQL statements on the host's server, passing them on standard input.
     package static func run(within seconds: Int = 10, _ statements: Secret) -> Command {
         Command(
             "sh",
@@ -65,12 +70,12 @@ package enum DatabaseCommands {
         )
     }
 
-    /// Brings the server's own tables to its version, where it says that they are behind.
+    /// Upgrades MariaDB's system tables if they are older than the server.
     package static let upgradeTables = call("upgrade_tables", timeout: longWork)
 
-    /// Finds out how far data goes that was left in the middle, which may take as long as a start.
+    /// Finds the last committed transaction after an unclean shutdown. This can take as long as starting the server.
     package static let findPosition = call("find_position", timeout: longWork)
-    /// The status of ``findPosition`` while another process is recovering the data.
+    /// The exit status of ``findPosition`` while another process is recovering the data.
     package static let recoveryInProgress: Int32 = 75
 
     package static func stamp(_ date: Date) -> String {
@@ -80,13 +85,14 @@ package enum DatabaseCommands {
     private static func text(_ forks: [HostDatabase.Fork]) -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        // Texts and numbers always encode.
+        // Encoding strings and numbers cannot fail.
         return forks.isEmpty ? "" : String(decoding: (try? encoder.encode(forks)) ?? Data(), as: UTF8.self)
     }
 
-    /// Answers statements as the server's root, on its socket.
+    /// Returns the command line of a MariaDB client that logs in as root on the Unix socket.
     ///
-    /// - Parameter factor: stretches the timeouts. A command in a file takes the estate's, so that the file does not depend on who applies it.
+    /// - Parameter factor: multiplies the timeouts. Pass the estate's factor for a command that is written to a file,
+    ///   so that the file is the same for every operator.
     static func client(within seconds: Int = 10, factor: Int = TimeoutFactor.current) -> String {
         "timeout \(seconds * factor) mariadb --no-defaults --batch --raw --skip-column-names --connect-timeout=\(3 * factor) --user=root --socket=\(DatabaseNames.socket)"
     }

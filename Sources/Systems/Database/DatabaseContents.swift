@@ -2,19 +2,19 @@ import Escaping
 package import Estate
 package import Planning
 
-/// Databases and accounts as a server has them. What the estate no longer names is kept.
+/// The databases and accounts that exist on a server. Trivet keeps those that were removed from the estate file.
 package struct DatabaseContents: Sendable, Equatable {
     package struct Account: Sendable, Equatable {
         package var name: String
         package var place: String
-        /// `mysql_native_password`, `unix_socket` …
+        /// The authentication plugin, such as `mysql_native_password` or `unix_socket`.
         package var plugin: String
-        /// Of the password, as the server keeps it.
+        /// The password hash, as the server stores it.
         package var hash: Secret
-        /// A router's certificate is asked for.
+        /// Whether a login requires the router's client certificate.
         package var wantsCertificate: Bool
         package var isLocked: Bool
-        /// As `SHOW GRANTS` has them, without the login.
+        /// The privileges as `SHOW GRANTS` prints them, without the account and its credentials.
         package var grants: [String]
 
         package init(
@@ -48,18 +48,20 @@ package struct DatabaseContents: Sendable, Equatable {
 
     package enum Action: Sendable, Equatable {
         case make(database: String)
+        /// Creates or corrects an account.
+        ///
         /// - Parameters:
-        ///   - reasons: why it is not as it should be; empty for a new one.
-        ///   - resetsRights: its rights are not the wanted ones, and go first.
+        ///   - reasons: how the account differs from the goal. The list is empty for a new account.
+        ///   - resetsRights: whether its privileges are wrong and must be revoked first.
         case grant(DatabaseGoal.Account, reasons: [String], resetsRights: Bool)
     }
 }
 
 extension DatabaseContents {
-    /// Everything left to do, in order.
+    /// Returns the actions that create the missing databases and correct the accounts, in order.
     ///
-    /// - Parameter isWhole: all hosts are there. The router of one that is away may lack the certificate that accounts ask for: those that
-    ///   do not ask yet go on so.
+    /// - Parameter isWhole: whether all hosts are reachable. If not, existing accounts do not start requiring the
+    ///   router's certificate, because the router of an unreachable host may not have it yet.
     package func actions(for goal: DatabaseGoal, isWhole: Bool = true) -> [Action] {
         let missing = goal.databases.filter { !databases.contains($0) }
         return missing.map { .make(database: $0) } + goal.accounts.compactMap { action($0, isWhole: isWhole) }
@@ -82,7 +84,7 @@ extension DatabaseContents {
         package var accounts: [String]
     }
 
-    /// What is there and the estate does not name.
+    /// Returns the databases and accounts that exist on the server but are not in the estate file.
     package func extra(beside goal: DatabaseGoal) -> Extra {
         let known = Set(goal.accounts.map { "\($0.name)@\($0.place)" })
         return Extra(
@@ -98,7 +100,7 @@ extension DatabaseContents.Account {
         switch wanted.login {
         case .password(let password):
             if plugin != "mysql_native_password" {
-                reasons.append("it logs in by \(plugin)")
+                reasons.append("it authenticates with \(plugin)")
             } else if hash.reveal().uppercased() != Digest.nativePassword(password.reveal()) {
                 reasons.append("its password differs")
             }
@@ -106,7 +108,7 @@ extension DatabaseContents.Account {
                 reasons.append("it may log in without a router's certificate")
             }
         case .socket:
-            if plugin != "unix_socket" { reasons.append("it logs in by \(plugin)") }
+            if plugin != "unix_socket" { reasons.append("it authenticates with \(plugin)") }
         }
         if isLocked { reasons.append("it is locked") }
         return reasons
@@ -120,7 +122,7 @@ extension DatabaseContents.Account {
 }
 
 extension DatabaseGoal.Account {
-    /// Rights as `SHOW GRANTS` writes them.
+    /// The account's privileges in the format of `SHOW GRANTS`.
     var rights: [String] {
         let all = privileges.isEmpty ? "USAGE" : privileges.joined(separator: ", ")
         let rights = ["\(all) ON *.*"] + grants.map { grant in "\(grant.rights) ON \(Quote.sqlName(grant.pattern)).*" }
@@ -130,17 +132,18 @@ extension DatabaseGoal.Account {
 
 extension DatabaseGoal.Grant {
     package var rights: String { mayWrite ? "ALL PRIVILEGES" : "SELECT, SHOW VIEW" }
-    /// In a grant an underscore stands for any character unless it is escaped.
+    /// The database name escaped for `GRANT`, where a plain underscore matches any character.
     var pattern: String { Escape.sqlPattern(database) }
 }
 
 extension DatabaseContents.Action {
     package var change: Change {
         switch self {
-        case .make(let database): Change(.create, "make the database \(database)")
+        case .make(let database): Change(.create, "create the database \(database)")
         case .grant(let account, let reasons, _) where reasons.isEmpty:
-            Change(.create, "make the user \(account.name)", details: account.rights)
-        case .grant(let account, let reasons, _): Change(.change, "fix the user \(account.name)", details: reasons)
+            Change(.create, "create the database user \(account.name)", details: account.rights)
+        case .grant(let account, let reasons, _):
+            Change(.change, "update the database user \(account.name)", details: reasons)
         }
     }
 }

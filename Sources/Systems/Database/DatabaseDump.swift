@@ -1,8 +1,8 @@
 package import Planning
 
-/// Dumps a database of the host's own MariaDB. Views that no longer work are left out, each with a warning on standard error.
+/// Dumps a database from the host's own MariaDB. Broken views are skipped, each with a warning on standard error.
 package enum DatabaseDump {
-    /// The function of `dump.sh`.
+    /// The name of the shell function in `dump.sh` that makes the dump.
     static let function = "dump_database"
 
     package static func command(_ database: String, socket: String = DatabaseNames.socket) -> Command {

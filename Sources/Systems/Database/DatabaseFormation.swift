@@ -1,10 +1,10 @@
 import Estate
 package import Planning
 
-/// All that was seen of the databases.
+/// The observed state of the database members, and the databases and accounts on them.
 package struct DatabaseSeen: Sendable, Equatable {
     package var members: GaleraSeen
-    /// Nil where nobody answers.
+    /// The databases and accounts, or nil if no member responded.
     package var contents: DatabaseContents?
     /// Whether every host of the estate was reached.
     package var isWhole: Bool
@@ -15,7 +15,7 @@ package struct DatabaseSeen: Sendable, Equatable {
         self.isWhole = isWhole
     }
 
-    /// What a server reads when it starts and the plan changes will be newer than its start.
+    /// Marks the running servers that will need a restart because the plan changes their configuration files.
     package mutating func expect(_ steps: [Plan.Step]) {
         for step in steps where DatabaseNames.startFiles.contains(step.resource.name) && step.change.isOfContent {
             guard let host = step.host, members.hosts[host]?.unit == .running else { continue }
@@ -26,7 +26,8 @@ package struct DatabaseSeen: Sendable, Equatable {
     }
 }
 
-/// What `apply` does about the databases: the members as ``GaleraFormation`` says, then what they hold. Pure.
+/// Decides what `apply` does for MariaDB, without side effects. The actions of ``GaleraFormation`` on the members come
+/// first, followed by changes to databases and accounts.
 package struct DatabaseFormation: Sendable {
     package var goal: DatabaseGoal
 
@@ -48,17 +49,18 @@ package struct DatabaseFormation: Sendable {
         case .decide(let failure): decision.failure = failure
         case .wait(let words):
             decision.waiting = words
-            // A member takes as long to catch up as there is data.
+            // Catching up takes longer the more data there is, so a busy member counts as progress.
             decision.isMoving = seen.members.hosts.values.contains(where: \.isBusy)
             if !seen.members.hosts.values.contains(where: \.isPrimary) {
-                let what = "the databases are unavailable: they wait for \(words)"
+                let what = "the databases are unavailable: waiting for \(words)"
                 decision.refusals = [Failure(.refused, what, next: "trivet db status")]
             }
         }
         return decision
     }
 
-    /// A single MariaDB that is yet to be installed, or started; then it is looked at again before anything is done.
+    /// Whether a standalone MariaDB has yet to be installed or started. The plan then assumes that it is empty, and
+    /// `apply` checks it again before changing anything.
     private func isFresh(_ seen: DatabaseSeen) -> Bool {
         guard goal.cluster.engine == .mariadb, let member = goal.cluster.members.first else { return false }
         return seen.members.hosts[member.host].map { $0.unit == .absent || $0.unit == .stopped } ?? false

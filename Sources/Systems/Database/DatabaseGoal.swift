@@ -1,18 +1,19 @@
 package import Estate
 
-/// The databases as they are to be: what serves them, what there is, and who may use it.
+/// The desired state of MariaDB: its members, databases and accounts.
 package struct DatabaseGoal: Sendable, Equatable {
-    /// Somebody who may log in.
+    /// A MariaDB account with its login method and privileges.
     package struct Account: Sendable, Equatable {
         package var name: String
-        /// From where: `%` or `localhost`.
+        /// The host part of the account name: `%` or `localhost`.
         package var place: String
         package var login: Login
-        /// Some router may still have a certificate of format 1, which is called after its host.
+        /// Whether the account accepts any client certificate of the estate. This is needed while a router may still
+        /// have an old (format 1) certificate, which is named after its host.
         package var takesAnyCertificate = false
-        /// What it may do everywhere, such as `PROCESS`; sorted.
+        /// The global privileges, such as `PROCESS`, in sorted order.
         package var privileges: [String]
-        /// What it may do in which database; sorted.
+        /// The privileges on individual databases, sorted by database.
         package var grants: [Grant]
 
         package init(
@@ -31,9 +32,9 @@ package struct DatabaseGoal: Sendable, Equatable {
     }
 
     package enum Login: Sendable, Equatable {
-        /// By a password, over TLS with a certificate of the estate's authority.
+        /// Logs in with a password, over TLS with a client certificate from the estate's certificate authority.
         case password(Secret)
-        /// As the host's own user of that name, on the server's socket.
+        /// Logs in on the server's Unix socket, as the system user of the same name.
         case socket
     }
 
@@ -58,7 +59,7 @@ package struct DatabaseGoal: Sendable, Equatable {
     }
 }
 
-/// Who serves the databases; the agents know it too, so that they bring them back without anybody.
+/// The hosts that run MariaDB. Agents have a copy, so that they can recover the cluster without an operator.
 package struct DatabaseCluster: Sendable, Equatable, Codable {
     package struct Member: Sendable, Equatable, Codable {
         package var host: String
@@ -71,9 +72,9 @@ package struct DatabaseCluster: Sendable, Equatable, Codable {
     }
 
     package var engine: DatabaseEngine
-    /// In the order of the estate.
+    /// The members in the order of the estate file.
     package var members: [Member]
-    /// Seconds that a majority waits for a member that is away before it goes on without.
+    /// The seconds that a majority waits for a missing member before it restarts the cluster without that member.
     package var patience: Int
 
     package init(engine: DatabaseEngine, members: [Member], patience: Int = 180) {

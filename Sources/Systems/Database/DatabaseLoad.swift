@@ -1,37 +1,39 @@
 import Estate
 package import Planning
 
-/// What runs on a host while SQL is read into a database. Its input is watched: when it ends before its time, the client is
-/// ended before it sees that, since it would run half a statement.
+/// Builds the scripts that load SQL into a database on a host. If the input is truncated, the script kills the MariaDB
+/// client before it sees the end of input, because it would otherwise run an incomplete statement.
 package enum DatabaseLoad {
-    /// How SQL comes.
+    /// The compression format of the SQL input.
     package enum Form: String, Sendable, CaseIterable {
         case plain
         case gzip = "gz"
         case zstd = "zst"
 
-        /// By the ending of the file's name.
+        /// Chooses the format from the file name's extension.
         package init(file: String) {
             self = Self.allCases.first { file.hasSuffix(".\($0.rawValue)") } ?? .plain
         }
     }
 
-    /// Ends plain SQL; what is packed has an end of its own.
+    /// The marker that shows that plain SQL arrived completely. Compressed formats detect truncation themselves.
     package static let mark = "\n-- all of it: trivet db load\n"
 
-    /// The script's own statuses; others are those of MariaDB's client.
+    /// The exit statuses of the load script. Any other status comes from the MariaDB client.
     package enum Status {
         /// The input ended early.
         package static let cutOff: Int32 = 90
-        /// The other server could not be read to its end.
+        /// The dump of the source server failed before it was complete.
         package static let noSource: Int32 = 91
-        /// What was packed could not be unpacked.
+        /// The input could not be decompressed.
         package static let damaged: Int32 = 92
-        /// The program that unpacks is missing.
+        /// The decompression program is not installed.
         package static let noProgram: Int32 = 98
     }
 
-    /// - Parameter client: MariaDB's, as it logs in.
+    /// Returns a script that loads SQL from standard input.
+    ///
+    /// - Parameter client: the MariaDB client command, including its login options.
     package static func script(_ form: Form, into client: Command) -> String {
         script(reading: form == .plain ? "plain" : form.rawValue, into: client, ["MARK": mark])
     }
@@ -41,8 +43,8 @@ package enum DatabaseLoad {
         script(reading: "plain", into: client, ["MARK": mark, "IS_BACKUP": "yes"])
     }
 
-    /// The dump of another server goes straight into the client. The first line of the input is the password there; the
-    /// rest lasts for as long as somebody wants it.
+    /// Returns a script that pipes another server's dump into the client. The first line of standard input is the
+    /// password for that server. Closing standard input cancels the load.
     package static func script(from source: DatabaseSource, into client: Command) -> String {
         script(reading: "server", into: client, ["DUMP": "\(dump(source))"])
     }
@@ -52,7 +54,7 @@ package enum DatabaseLoad {
         into client: Command,
         _ values: KeyValuePairs<String, String>
     ) -> String {
-        // In bash, which knows whether each part of a pipe succeeded.
+        // The script needs bash for `pipefail`.
         let arguments = [source, client.executable] + client.arguments
         return "exec \(ShellFile(PackageResources.load_sh).call("load", arguments, values: values, shell: ["bash"]))"
     }
@@ -68,17 +70,17 @@ package enum DatabaseLoad {
         return Command("mariadb-dump", ["--no-defaults"] + place + security + dumping + [source.database])
     }
 
-    /// A database as it was at one moment, with all that belongs to it; nobody waits for it.
+    /// The `mariadb-dump` options for a consistent dump that includes routines, triggers and events, without locking.
     package static let dumping = [
         "--single-transaction", "--skip-lock-tables", "--quick", "--routines", "--triggers", "--events", "--hex-blob",
         "--max-allowed-packet=256M",
     ]
 }
 
-/// How far a load is.
+/// The progress of loading SQL into a database.
 package struct LoadProgress: Sendable, Equatable {
     package var bytes: Int
-    /// Nil when nobody knows.
+    /// The size of the input in bytes, or nil if it is unknown.
     package var total: Int?
     package var seconds: Double
 
@@ -88,7 +90,7 @@ package struct LoadProgress: Sendable, Equatable {
         self.seconds = seconds
     }
 
-    /// `123 MiB of 1.2 GiB, 24 MiB a second, 45 s left`.
+    /// The progress line, such as `123 MiB of 1.2 GiB, 24 MiB a second, 45 s left`.
     package var text: String {
         let amount = ByteCount.text(bytes) + (total.map { " of \(ByteCount.text($0))" } ?? "")
         guard seconds >= 1, bytes > 0 else { return amount }
@@ -97,7 +99,7 @@ package struct LoadProgress: Sendable, Equatable {
         return "\(amount), \(ByteCount.text(Int(rate))) a second\(left)"
     }
 
-    /// The number in a line such as `12345 bytes (12 kB, 12 KiB) copied, 1 s, 12 kB/s`, which is dd's.
+    /// Parses the byte count from a progress line of `dd`, such as `12345 bytes (12 kB, 12 KiB) copied, 1 s, 12 kB/s`.
     package static func copied(_ line: String) -> Int? {
         let words = line.split(separator: " ", maxSplits: 2)
         guard words.count == 3, words[1] == "bytes" || words[1] == "byte", line.contains(" copied, ") else {

@@ -1,15 +1,15 @@
-/// What the databases' parts are called on a host.
+/// The paths, ports and account names that MariaDB uses on a host.
 package enum DatabaseNames {
     package static let unit = "mariadb.service"
     package static let data = "/var/lib/mysql"
     package static let socket = "/run/mysqld/mysqld.sock"
-    /// MariaDB's own; the well-known 3306 is the router's.
+    /// The port of MariaDB itself. The router listens on the standard port, 3306.
     package static let port = 3307
     static let transferPort = 4444
     static let groupPort = 4567
     static let catchUpPort = 4568
 
-    /// The logs of changes: `trivet.000001`, and `trivet.index`, which lists them.
+    /// The base name of the binary logs (`trivet.000001`) and of their index (`trivet.index`).
     static let changes = "trivet"
 
     static let directory = "/etc/trivet/database"
@@ -18,37 +18,37 @@ package enum DatabaseNames {
     static let key = "\(directory)/key.pem"
     package static let settings = "/etc/mysql/mariadb.conf.d/90-trivet.cnf"
     static let dropIn = "/etc/systemd/system/mariadb.service.d/trivet.conf"
-    /// What the agent knows of the cluster.
+    /// The file from which the agent reads the database engine and the list of members.
     package static let config = "/etc/trivet/database.json"
-    /// Options for the next start, such as whom to ask for the data.
+    /// The environment file with options for the server's next start, such as its state transfer donors.
     static let options = "/run/trivet/database.env"
-    /// Where members went on without others, see ``HostDatabase/Fork``.
+    /// The file that records where the cluster was restarted without some members. See ``HostDatabase/Fork``.
     package static let forks = "/var/lib/trivet/database-forks.json"
-    /// A position that was found, until the server has run again.
+    /// The file that caches the Galera position found by crash recovery, until the server has run again.
     package static let position = "/run/trivet/database.position"
-    /// The ID of the process that is finding the position.
+    /// The file with the ID of the process that is running crash recovery to find the Galera position.
     package static let recovering = "/run/trivet/database.recovering"
-    /// The server has run since the host started.
+    /// A marker file that exists if the server has run since the host booted.
     package static let ran = "/run/trivet/database.ran"
-    /// Trivet stopped the server, so it is started again.
+    /// A marker file that exists if Trivet itself stopped the server, so that the agent starts it again.
     package static let wanted = "/run/trivet/database.wanted"
-    /// Debian's: a start with it makes a new cluster.
+    /// The file that makes Debian's MariaDB unit bootstrap a new cluster at its next start.
     package static let newCluster = "/run/mariadb-wsrep-new-cluster"
-    /// The server reads these when it starts, and only then.
+    /// The configuration files that take effect only when the server starts.
     package static let startFiles = [settings, dropIn]
 
-    /// Takes the data for a joining member, as MariaDB's own system user on the socket.
+    /// The account that reads the data for a state transfer. It is MariaDB's system user, and logs in on the socket.
     static let transferUser = "mysql"
     static let watchUser = "trivet_watch"
-    /// Reads the numbers for Prometheus, as its system user on the socket.
+    /// The account of the Prometheus exporter. It is the exporter's system user, and logs in on the socket.
     static let metricsUser = "prometheus"
-    /// The comment of a database that a restore has not finished.
+    /// The database comment that marks an unfinished restore.
     static let unfinished = "trivet is restoring it"
-    /// The comment of a database that was restored beside the one in use.
+    /// The database comment that marks a copy that was restored under a different name.
     static let copy = "trivet restored it beside the one that is there"
-    /// Whose certificate a login with a password needs.
+    /// The subject of the client certificate that a password login requires.
     static let loginSubject = "/CN=\(RouterSystem.name)"
-    /// Accounts of MariaDB's, of Debian's, and of an exporter that is gone, that are nobody's business.
+    /// The accounts that are never reported as leftovers: those of MariaDB, of Debian and of a removed exporter.
     static let foreign: Set<String> = [
         "root", "mariadb.sys", "mysql", "debian-sys-maint", "PUBLIC", "", metricsUser,
     ]
@@ -58,6 +58,6 @@ package enum DatabaseNames {
 
     static func name(of estate: String) -> String { "trivet-\(estate)" }
     package static let clients = "\(directory)/clients"
-    /// The file by which `trivet db shell` logs in as a user, through the router.
+    /// Returns the path of the option file with which `trivet db shell` logs in as `user` through the router.
     package static func client(_ user: String) -> String { "\(clients)/\(user).cnf" }
 }

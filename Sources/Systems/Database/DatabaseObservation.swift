@@ -3,16 +3,16 @@ import Estate
 import FoundationEssentials
 package import Planning
 
-/// The programs that see the databases of a host, and how their answers read.
+/// Queries the state of a host's MariaDB and parses the output.
 package enum DatabaseObservation {
     package static let contents = DatabaseCommands.call("list_contents", timeout: 30)
-    /// Prints tables that are on one member alone, one a line.
+    /// Prints the tables that Galera does not replicate, one per line.
     package static let alone = DatabaseCommands.call("list_unreplicated", timeout: 30)
 
     static func member(on host: String, of hosts: any HostAccess) async throws -> HostDatabase {
         let answer = try await hosts.agent(AgentRequest("GET", "", to: .database), on: host, within: 630)
         var member = try JSONDecoder().decode(HostDatabase.self, from: Data(answer.utf8))
-        // One look cannot show progress. The agent has been watching, if it runs yet.
+        // A single probe cannot show progress, so take the idle time from the agent if it is running already.
         if member.hasWork, let watched = try? await hosts.ask(DatabaseAPI.member, of: [host], within: 5),
             watched.unit == member.unit
         {
@@ -21,7 +21,7 @@ package enum DatabaseObservation {
         return member
     }
 
-    /// Nil when the server did not answer.
+    /// Parses the list of databases and accounts. Returns nil if the server did not respond.
     package static func contents(_ result: CommandResult) -> DatabaseContents? {
         guard result.succeeded else { return nil }
         var contents = DatabaseContents()
@@ -51,9 +51,9 @@ package enum DatabaseObservation {
         )
     }
 
-    /// ``GRANT SELECT ON `forum`.* TO `reader`@`%` …``
+    /// Adds a line of `SHOW GRANTS`, such as ``GRANT SELECT ON `forum`.* TO `reader`@`%` …``, to its account.
     private static func add(_ grant: String, to contents: inout DatabaseContents) {
-        // Whom an account may stand in for is no right to data.
+        // Proxy grants are skipped, because they are not privileges on data.
         guard grant.hasPrefix("GRANT "), !grant.hasPrefix("GRANT PROXY "), let cut = grant.ranges(of: " TO `").last
         else { return }
         let names = grant[cut.upperBound...].splitBytes(at: "`", keepingEmpty: true)
@@ -61,14 +61,14 @@ package enum DatabaseObservation {
             let index = contents.accounts.firstIndex(where: { $0.name == names[0] && $0.place == names[2] })
         else { return }
         let right = DatabaseContents.ordered(String(grant[grant.index(grant.startIndex, offsetBy: 6)..<cut.lowerBound]))
-        // A grant that may be handed on is another one.
+        // A privilege with the grant option counts as a different privilege.
         let isHandedOn = grant.hasSuffix("WITH GRANT OPTION")
         contents.accounts[index].grants.append(isHandedOn ? "\(right) WITH GRANT OPTION" : right)
     }
 }
 
 extension DatabaseContents {
-    /// The server has its own order of privileges.
+    /// Sorts the privileges of a grant for comparison, because the server prints them in its own order.
     static func ordered(_ right: String) -> String {
         guard let cut = right.firstRange(of: " ON ") else { return right }
         let privileges = right[..<cut.lowerBound].split(separator: ",").map { word in

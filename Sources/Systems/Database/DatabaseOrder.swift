@@ -1,12 +1,13 @@
 package import Planning
 
-/// To an agent: recover the cluster from its host's data.
+/// A request to an agent to recover the Galera cluster from its host's data.
 package struct DatabaseOrder: Sendable, Equatable, Codable {
-    /// Members that are away.
+    /// The missing members that the cluster continues without.
     package var without: [String]
-    /// The operator decided it: nobody who is there votes, except whether somebody can write already.
+    /// Whether the operator forced the recovery. A forced recovery skips the vote, but is still refused if a member
+    /// already accepts writes.
     package var isForced: Bool
-    /// For the journal.
+    /// The name of the requester, for the event journal.
     package var who: String
 
     package init(without: [String], isForced: Bool, who: String) {
@@ -16,10 +17,10 @@ package struct DatabaseOrder: Sendable, Equatable, Codable {
     }
 }
 
-/// How an agent answers an order.
+/// An agent's response to a request to recover the cluster or to move the writer.
 package struct DatabaseReply: Sendable, Equatable, Codable {
     package var failure: Failure?
-    /// Whom the routers write to, when it was asked to have them write to another than its host's member.
+    /// The member that the routers now write to. It is set only in response to a request to move the writer.
     package var writer: String?
 
     package init(failure: Failure? = nil, writer: String? = nil) {
@@ -28,8 +29,8 @@ package struct DatabaseReply: Sendable, Equatable, Codable {
     }
 }
 
-/// Before a member starts the cluster again it asks the others that are there for their votes. Each gives its own to one at a
-/// time, so that two that see the world differently do not both begin.
+/// A member's request for votes before it restarts the cluster. Each reachable member votes for only one candidate at a
+/// time, so that two members with different information cannot both bootstrap a cluster.
 package struct DatabaseVoteRequest: Sendable, Equatable, Codable {
     package var host: String
     package var position: HostDatabase.Position
@@ -40,44 +41,46 @@ package struct DatabaseVoteRequest: Sendable, Equatable, Codable {
     }
 }
 
-/// The answer; without a reason it is in favour.
+/// A member's vote on restarting the cluster. The vote is in favour if `refusal` is nil.
 package struct DatabaseVote: Sendable, Equatable, Codable {
     package var refusal: String?
 
     package init(refusal: String? = nil) { self.refusal = refusal }
 }
 
-/// One member's vote, kept for as long as a start may take. Pure: time comes in.
+/// Remembers a member's vote for as long as a cluster restart may take. The caller supplies the time.
 package struct VoteKeeper: Sendable {
     private struct Holder {
         var host: String
         var until: Int
     }
 
-    /// Seconds for which a vote binds.
+    /// The seconds for which a vote is binding.
     package static let term = 60
 
     private var holder: Holder?
 
     package init() {}
 
-    /// The host has what it claimed no longer in mind.
+    /// Releases the vote if it was given to `host`, which has abandoned its recovery.
     package mutating func release(_ host: String) {
         if holder?.host == host { holder = nil }
     }
 
+    /// Votes on a member's request to restart the cluster from its data.
+    ///
     /// - Parameters:
-    ///   - own: how this member is; nil when it does not know.
-    ///   - now: seconds on a clock that only goes forward.
+    ///   - own: the state of this member, or nil if it is not known yet.
+    ///   - now: the seconds on a monotonic clock.
     package mutating func answer(_ claim: DatabaseVoteRequest, own: HostDatabase?, now: Int) -> DatabaseVote {
-        guard let own else { return DatabaseVote(refusal: "it does not know yet how far its own data goes") }
-        if own.isPrimary { return DatabaseVote(refusal: "its member can write") }
+        guard let own else { return DatabaseVote(refusal: "its own Galera position is not known yet") }
+        if own.isPrimary { return DatabaseVote(refusal: "its database member already accepts writes") }
         if own.unit == .starting || own.unit == .stopping {
-            return DatabaseVote(refusal: "its member starts or stops")
+            return DatabaseVote(refusal: "its database member is starting or stopping")
         }
         if let reached = own.reached, reached.cluster == claim.position.cluster, reached.change > claim.position.change
         {
-            return DatabaseVote(refusal: "its own data goes further, to change \(reached.change)")
+            return DatabaseVote(refusal: "its own data is newer, at transaction \(reached.change)")
         }
         if let holder, holder.until > now, holder.host != claim.host {
             return DatabaseVote(refusal: "it already voted for \(holder.host)")

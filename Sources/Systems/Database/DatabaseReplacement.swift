@@ -2,19 +2,19 @@ import Escaping
 import Estate
 package import Planning
 
-/// Tables of one database take the place of another's, all of them in one step. Those that were there get a database of their
-/// own, by which the same undoes it.
+/// Atomically replaces the tables of one database with those of another. The old tables move to a new database, so that
+/// a second replacement can undo the first.
 /// See docs/internals/backups.md, "Restore and replace".
 package struct DatabaseReplacement: Sendable, Equatable {
     package var database: String
-    /// Whose tables come.
+    /// The database that provides the new tables.
     package var other: String
-    /// Where those go that are there now.
+    /// The database that receives the old tables.
     package var aside: String
-    /// The only one that is replaced; nil for all.
+    /// The only table to replace, or nil to replace all tables.
     package var table: String?
 
-    /// How MariaDB names what was refused before anything had changed.
+    /// The SQLSTATE that signals that the replacement was refused before anything changed.
     package static let refusal = "45000"
 
     package init(database: String, other: String, aside: String, table: String? = nil) {
@@ -24,7 +24,7 @@ package struct DatabaseReplacement: Sendable, Equatable {
         self.table = table
     }
 
-    /// Each refusal comes before anything has changed. Prints whether something went aside.
+    /// Runs all checks and then replaces the tables. The command prints 1 if old tables were moved to ``aside``.
     package var command: Command {
         let quoted = Quote.sqlName
         let text = Quote.sqlString
@@ -72,12 +72,12 @@ package struct DatabaseReplacement: Sendable, Equatable {
         )
     }
 
-    /// An SQL condition. Names are compared byte by byte, like the names of MariaDB's files.
+    /// Returns an SQL condition that matches both databases. It compares bytes, as MariaDB does for its file names.
     private func isEitherDatabase(_ column: String) -> String {
         "BINARY \(column) IN (\(Quote.sqlString(database)), \(Quote.sqlString(other)))"
     }
 
-    /// An addition to an SQL condition. It is empty when all tables are replaced.
+    /// Returns an `AND` clause that matches the chosen table, or an empty string if all tables are replaced.
     private func andIsChosenTable(_ column: String) -> String {
         table.map { " AND BINARY \(column) = \(Quote.sqlString($0))" } ?? ""
     }
@@ -96,13 +96,13 @@ package struct DatabaseReplacement: Sendable, Equatable {
             """
     }
 
-    /// Prints 1 once it is done: all tables move in one statement.
+    /// Prints 1 if the replacement has happened. One moved table proves it, because all move in one statement.
     package var look: Command {
         let tables = "SELECT 1 FROM information_schema.tables WHERE table_schema = \(Quote.sqlString(aside))"
         return DatabaseCommands.run(Secret("SELECT EXISTS (\(tables));"))
     }
 
-    /// The tables that would be missing.
+    /// Lists the tables that the database has now and its replacement lacks.
     package var without: Command {
         let names = { (schema: String) in
             "SELECT table_name FROM information_schema.tables WHERE table_type <> 'VIEW' AND table_schema = \(schema)"
@@ -111,7 +111,8 @@ package struct DatabaseReplacement: Sendable, Equatable {
         return DatabaseCommands.run(Secret("\(names(text(database))) AND table_name NOT IN (\(names(text(other))))"))
     }
 
-    /// A copy of what is there goes with its last table: its views would have none, and no backup could read them.
+    /// Returns SQL that drops a database if it is empty. A restored copy is dropped as soon as it has no tables,
+    /// because its remaining views would be broken and no backup could read them.
     private static func dropEmpty(_ name: String) -> String {
         let text = Quote.sqlString(name)
         return """

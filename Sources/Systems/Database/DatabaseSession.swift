@@ -1,21 +1,21 @@
-/// One client of the databases, as the router that it came through sees it. Values are left out of its statement.
+/// A database client's session, as its router reports it. Literal values are removed from the statement.
 package struct DatabaseSession: Sendable, Equatable, Codable {
-    /// Whose router it is; the router itself does not say.
+    /// The host of the router. The agent fills it in, because the router does not report it.
     package var host: String?
-    /// The number that the client was given at login, which `KILL` takes.
+    /// The connection ID that the client received at login, as used by `KILL`.
     package var id: Int
     package var user: String
-    /// The address it came from; `localhost` through the Unix socket.
+    /// The client's address, or `localhost` for the Unix socket.
     package var client: String
     package var schema: String?
-    /// Where its statement runs, or its connection is.
+    /// The database member that runs the session's statement or holds its connection.
     package var member: String?
-    /// What runs now; nil when nothing does.
+    /// The running statement, or nil if the session is idle.
     package var statement: String?
-    /// For how long it runs.
+    /// How long the current statement has been running.
     package var milliseconds: Int?
     package var isInTransaction: Bool
-    /// What ties it to its member, such as locked tables.
+    /// The state that pins the session to its member, such as locked tables.
     package var holds: [String]
 
     package init(
@@ -42,18 +42,18 @@ package struct DatabaseSession: Sendable, Equatable, Codable {
         self.holds = holds
     }
 
-    /// It runs something, or others may wait for what it did.
+    /// Whether the session is running a statement or has an open transaction, which may block others.
     package var isAtWork: Bool { milliseconds != nil || isInTransaction }
 }
 
-/// The clients of all routers, and the hosts that did not say.
+/// The database sessions of all routers, and the hosts that did not respond.
 package struct EstateSessions: Sendable, Equatable, Codable {
-    /// The longest statement first.
+    /// The sessions, with the longest-running statement first.
     package var sessions: [DatabaseSession]
-    /// Host name → why it did not answer.
+    /// The error for each host that did not respond, by host name.
     package var missing: [String: String]
 
-    /// - Parameter hosts: what each router says.
+    /// - Parameter hosts: the sessions of each router, by host name.
     package init(_ hosts: [String: [DatabaseSession]], missing: [String: String] = [:]) {
         sessions = hosts.flatMap { host, sessions in
             sessions.map { session in

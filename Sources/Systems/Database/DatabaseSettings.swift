@@ -1,9 +1,9 @@
 import Estate
 import Planning
 
-/// The numbers MariaDB runs with.
+/// Generates MariaDB's configuration and sizes it to the host's memory.
 package enum DatabaseSettings {
-    /// - Parameter members: none for a single MariaDB.
+    /// Returns the contents of the host's MariaDB option file.
     static func file(for host: Host, of estate: Estate, spec: DatabaseSpec, memory: Int) -> String {
         let members = DatabaseSystem.members(of: estate, spec)
         let cluster = spec.engine == .galera ? galera(host, estate, spec, members, memory: memory) : ""
@@ -49,7 +49,7 @@ package enum DatabaseSettings {
         _ members: [Host],
         memory: Int
     ) -> String {
-        // Others are asked for the data first, and anybody when none of them can give it.
+        // Prefer the listed donors. The trailing comma in `wsrep_sst_donor` lets Galera fall back to any member.
         let donors = members.reversed().filter { $0.name != host.name }.map(\.name)
         let index = members.firstIndex { $0.name == host.name } ?? 0
         return """
@@ -81,7 +81,8 @@ package enum DatabaseSettings {
             """
     }
 
-    /// For one network: a silent member is lost after 1.2 s instead of 5, on hosts that are never busy after half a second.
+    /// Returns Galera's provider options, tuned for a local network. A silent member is suspected after 1.2 s instead
+    /// of 5 s. Fast detection, which is for hosts that are never overloaded, lowers this to 0.5 s.
     private static func provider(_ host: Host, _ spec: DatabaseSpec, memory: Int) -> String {
         let times =
             switch spec.detection {
@@ -110,16 +111,17 @@ package enum DatabaseSettings {
         return options.joined(separator: ";")
     }
 
-    /// An eighth of the host's memory, which is there for containers and files too; 128 MiB to 32 GiB.
+    /// Sizes InnoDB's buffer pool at an eighth of the host's memory, between 128 MiB and 32 GiB. The rest is left for
+    /// containers and storage.
     static func bufferPool(_ memory: Int) -> Int { min(32 << 30, max(128 << 20, memory / 8)).wholeMebibytes }
 
-    /// Large enough that a burst of writes does not wait for the pages to be written.
+    /// Sizes the redo log so that a burst of writes does not have to wait for pages to be flushed.
     static func redoLog(_ bufferPool: Int) -> Int { min(2 << 30, max(96 << 20, bufferPool / 4)).wholeMebibytes }
 
-    /// What changes within an hour or so, so that a member that was away gets the changes and not all the data.
+    /// Sizes Galera's write-set cache for about an hour of changes, so that a returning member needs no full transfer.
     static func cache(_ memory: Int) -> Int { min(4 << 30, max(256 << 20, memory / 16)).wholeMebibytes }
 
-    /// Each may come to take a few MiB.
+    /// Scales the connection limit with the host's memory, because each connection can use a few MiB.
     static func connections(_ memory: Int) -> Int { min(3000, max(150, (memory >> 20) / 8)) }
 }
 

@@ -2,13 +2,14 @@ import Escaping
 import FoundationEssentials
 import Planning
 
-/// Another server that a database is taken from: `mysql://user@host:port/database?tls=verified`.
+/// An external server to import a database from, written as `mysql://user@host:port/database?tls=verified`.
 package struct DatabaseSource: Sendable, Equatable {
-    /// How the way there is secured.
+    /// The TLS mode of the connection to the source server.
     package enum Security: String, Sendable {
-        /// TLS where the server offers it.
+        /// Uses TLS if the server offers it, without verifying the certificate.
         case offered
-        /// TLS, with a certificate that the asking host trusts, or, from MariaDB 11.4 on, that the password vouches for.
+        /// Requires TLS with a certificate that the connecting host trusts. From version 11.4 on, MariaDB can also
+        /// verify the certificate through the password.
         case verified
         case off
     }
@@ -19,7 +20,8 @@ package struct DatabaseSource: Sendable, Equatable {
     package var database: String
     package var security: Security
 
-    /// - Throws: ``Failure`` of kind `invalid`. A password in it is refused: it would stand in histories and lists of processes.
+    /// - Throws: ``Failure`` of kind `invalid` if the URL is malformed or contains a password, which would appear in
+    ///   shell histories and process lists.
     package init(_ text: String) throws {
         guard let url = URL(string: text), ["mysql", "mariadb"].contains(url.scheme), let host = url.host(),
             let user = url.user(percentEncoded: false), !user.isEmpty, !host.isEmpty
@@ -27,8 +29,8 @@ package struct DatabaseSource: Sendable, Equatable {
         guard url.password(percentEncoded: false) == nil else {
             throw Failure(
                 .invalid,
-                "the password does not belong into --from, where others could read it",
-                next: "leave it out: it is asked for, or taken from TRIVET_FROM_PASSWORD or --password-secret NAME"
+                "--from must not contain the password, because other users could read it there",
+                next: "remove it and enter it at the prompt, or use TRIVET_FROM_PASSWORD or --password-secret NAME"
             )
         }
         let path = url.path(percentEncoded: false).trimmingBytePrefix("/")
@@ -44,18 +46,18 @@ package struct DatabaseSource: Sendable, Equatable {
         guard query.hasPrefix("tls="), let security = Security(rawValue: String(query.dropFirst(4))) else {
             throw Failure(
                 .invalid,
-                "`?\(query)` says nothing about the other server",
-                next: "?tls=verified or ?tls=off"
+                "`?\(query)` is not a valid option in a database URL",
+                next: "use ?tls=verified or ?tls=off"
             )
         }
         self.security = security
     }
 
     private static func malformed(_ text: String) -> Failure {
-        Failure(.invalid, "`\(text)` names no database of a server", next: "--from mysql://USER@HOST:PORT/DATABASE")
+        Failure(.invalid, "`\(text)` is not a valid database URL", next: "use --from mysql://USER@HOST:PORT/DATABASE")
     }
 }
 
 extension DatabaseSource: CustomStringConvertible {
-    package var description: String { "\(database) of \(host)" }
+    package var description: String { "\(database) on \(host)" }
 }

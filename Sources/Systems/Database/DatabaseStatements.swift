@@ -2,9 +2,10 @@ import Escaping
 package import Estate
 import Planning
 
-/// SQL that makes what is wanted; each statement may be run again.
+/// Generates idempotent SQL that creates and drops databases and accounts.
 package enum DatabaseStatements {
-    /// Text in which passwords are only as hashes, which are as good as passwords: it goes in by standard input.
+    /// Returns the SQL for an action. Pass it on standard input, because its password hashes are as sensitive as
+    /// passwords.
     package static func make(_ action: DatabaseContents.Action) -> Secret {
         switch action {
         case .make(let database):

@@ -2,11 +2,11 @@ package import Estate
 import Planning
 package import RouterProtocol
 
-/// How the databases are, as far as somebody sees it.
+/// The status of the database cluster, as seen from one host.
 package struct DatabaseStatus: Sendable, Equatable, Codable {
     package struct Member: Sendable, Equatable, Codable {
         package var host: String
-        /// Nil when its host does not say.
+        /// The member's state, or nil if its host did not report it.
         package var state: HostDatabase?
 
         package init(host: String, state: HostDatabase?) {
@@ -16,23 +16,23 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
     }
 
     package var engine: DatabaseEngine
-    /// In the order of the estate.
+    /// The members in the order of the estate file.
     package var members: [Member]
-    /// What nobody need do anything about.
+    /// The event that the cluster is waiting for, if it needs no manual action.
     package var waiting: String?
-    /// What manual action is required, and how.
+    /// A description of the problem and its remedy, if manual action is required.
     package var decision: String?
     package var problems: [String]
-    /// Whom routers write to, by the routers' hosts; one that finds nobody to write to, or does not answer, is absent.
+    /// The member that each router writes to, by host. Routers that have no writer or do not respond are omitted.
     package var writers: [String: String]
-    /// The epoch of the last assignment of the writer that all routers have heard.
+    /// The epoch of the latest writer assignment that all routers have received.
     package var epoch: UInt64?
-    /// Why no host can fail as far as the databases are concerned; nil when one may.
+    /// The reason why the database is not fault-tolerant, or nil if it can survive the loss of a host.
     package var refusal: String?
 
     /// - Parameters:
-    ///   - routers: what each host's router says.
-    ///   - leaderless: seconds for which nobody was seen who can write.
+    ///   - routers: the report of each host's router.
+    ///   - leaderless: the seconds for which no member has been seen to accept writes.
     package init(
         _ cluster: DatabaseCluster,
         hosts: [String: HostDatabase],
@@ -60,7 +60,7 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
     /// The member that all routers write to.
     package var writer: String? { Set(writers.values).count == 1 ? writers.values.first : nil }
 
-    /// A single server's schema change is no problem of the estate, because it blocks one table at most.
+    /// Describes a slow schema change on a standalone server. It is only a note, because it blocks one table at most.
     package static func note(onSingleServer member: HostDatabase) -> String? {
         member.statement.map { "MariaDB is running \($0.summaryWithTime). Writes to that table may wait." }
     }
@@ -69,7 +69,7 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
         let hosts = Dictionary(grouping: writers.keys.sorted()) { writers[$0] ?? "" }
         guard hosts.count > 1 else { return nil }
         let words = hosts.sorted { $0.key < $1.key }.map { "to \($0.key) from \($0.value.joined(separator: " and "))" }
-        return "the routers disagree about the writer: \(words.joined(separator: ", "))"
+        return "the routers disagree about the writer: writes go \(words.joined(separator: ", "))"
     }
 
     private static func problems(
@@ -81,12 +81,12 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
         let canWrite = members.contains { $0.state?.isPrimary == true }
         var problems = members.compactMap { problem($0, canWrite: canWrite) }
         if engine == .galera, let delay = delayedWrites(members) { problems.insert(delay, at: 0) }
-        // A server that runs and is late proves nothing, unless another one says that the majority is lost.
+        // A running server that responds late does not prove a lost quorum, unless another member reports it.
         let isUnknown =
             engine == .galera && members.contains { $0.state?.unit == .running && $0.state?.live == nil }
             && !members.contains { $0.state?.live?.isPrimary == false }
         if !canWrite, !isUnknown {
-            let how = engine == .galera ? "quorum lost: the databases are unavailable" : "the database does not answer"
+            let how = engine == .galera ? "quorum lost: the databases are unavailable" : "the database does not respond"
             let why =
                 decision.map { _ in "; manual action is required, see `trivet db status`" }
                 ?? waiting.map { "; waiting for \($0)" } ?? ""
@@ -94,24 +94,29 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
         } else if decision != nil,
             members.contains(where: { $0.state?.isPrimary == true && $0.state?.isLoose == false })
         {
-            problems.insert("two clusters take writes; manual action is required, see `trivet db status`", at: 0)
+            problems.insert(
+                "split brain: two database clusters accept writes; manual action is required, see `trivet db status`",
+                at: 0
+            )
         }
         return problems
     }
 
-    /// Names the statement that holds up the writes, once for all members that run it.
+    /// Describes the statement that blocks writes, in one message for all members that run it.
     private static func delayedWrites(_ members: [Member]) -> String? {
         let synced = members.filter { $0.state?.isSynced == true }
         guard let statement = SlowStatement.culprit(among: synced.compactMap { $0.state?.statement }) else {
             let slow = synced.filter { $0.state?.holdsUp == true && $0.state?.trouble == nil }.map(\.host)
-            return slow.isEmpty ? nil : "database writes wait for \(slow.joined(separator: " and ")) to apply a change"
+            return slow.isEmpty
+                ? nil : "database writes are waiting for \(slow.joined(separator: " and ")) to apply a change"
         }
         let hosts = synced.filter { $0.state?.statement?.text == statement.text }.map(\.host)
-        return "database writes wait for \(statement.summaryWithTime), which runs on \(hosts.joined(separator: ", "))"
+        return
+            "database writes are waiting for \(statement.summaryWithTime), which runs on \(hosts.joined(separator: ", "))"
     }
 
     private static func catchingUp(_ state: HostDatabase, on host: String) -> String {
-        let statement = state.statement.map { ", and applies \($0.summaryWithTime)" } ?? ""
+        let statement = state.statement.map { ", and is applying \($0.summaryWithTime)" } ?? ""
         let stall = state.isBusy ? "" : ", but has made no progress for \(Age.text(state.idleSeconds ?? 0))"
         return "MariaDB on \(host) is catching up\(statement)\(stall)"
     }
@@ -120,49 +125,49 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
         guard let state = member.state else { return nil }
         if let trouble = state.trouble, state.unit != .absent {
             return state.isDown
-                ? "MariaDB on \(member.host) has left the cluster: \(trouble); with \(ByteCount.text(HostDatabase.enoughRoom)) it comes back by itself"
-                : "MariaDB on \(member.host) cannot go on: \(trouble)"
+                ? "MariaDB on \(member.host) has left the cluster: \(trouble); it rejoins automatically once \(ByteCount.text(HostDatabase.enoughRoom)) are free"
+                : "MariaDB on \(member.host) cannot continue: \(trouble)"
         }
         switch state.unit {
         case .absent: return "MariaDB is not installed on \(member.host)"
         case .stopped where state.isHeld:
             return "MariaDB on \(member.host) was stopped; `trivet db restart \(member.host)` starts it"
-        case .stopped: return "MariaDB on \(member.host) does not run"
+        case .stopped: return "MariaDB on \(member.host) is not running"
         case .failed: return "MariaDB on \(member.host) has failed"
         case .starting where state.isRecovering == true: return "MariaDB on \(member.host) is recovering from a crash"
         case .starting where canWrite, .running where state.isCatchingUp: return catchingUp(state, on: member.host)
-        case .starting: return "MariaDB on \(member.host) starts"
-        case .stopping: return "MariaDB on \(member.host) stops"
+        case .starting: return "MariaDB on \(member.host) is starting"
+        case .stopping: return "MariaDB on \(member.host) is stopping"
         case .running:
-            if state.live == nil { return "MariaDB on \(member.host) does not answer" }
+            if state.live == nil { return "MariaDB on \(member.host) does not respond" }
             return state.isSynced ? nil : "MariaDB on \(member.host) is not synced: \(state.words(engine: .galera))"
         }
     }
 
     private static func refusal(_ members: [Member], engine: DatabaseEngine) -> String? {
         guard engine == .galera else {
-            return members.first.map { "the databases are on \($0.host) alone" }
+            return members.first.map { "the databases run only on \($0.host)" }
         }
         let synced = members.count { $0.state?.isSynced == true }
         guard (synced - 1) * 2 <= members.count else { return nil }
-        return "\(synced) of \(members.count) members of the database are synced"
+        return "\(synced) of \(members.count) database members are synced"
     }
 }
 
 extension HostDatabase {
-    /// Its state in a word or two.
+    /// Returns a short label for the member's state, such as `synced` or `catching up`.
     package func words(engine: DatabaseEngine) -> String {
         switch unit {
         case .absent: return "not installed"
         case .stopped: return isHeld ? "stopped by hand" : "stopped"
         case .failed: return "failed"
         case .starting where isRecovering == true: return "crash recovery"
-        case .starting: return isBootstrapping ? "starts the cluster" : "starting"
+        case .starting: return isBootstrapping ? "bootstrapping" : "starting"
         case .stopping: return "stopping"
         case .running:
-            guard let live else { return "no answer" }
+            guard let live else { return "no response" }
             if isCatchingUp { return "catching up" }
-            guard live.isPrimary else { return "lost the majority" }
+            guard live.isPrimary else { return "no quorum" }
             guard live.isReady else { return "not ready" }
             return switch live.state {
             case 2: live.isDesynced ? "desynced" : "donor"
@@ -172,7 +177,7 @@ extension HostDatabase {
         }
     }
 
-    /// For how many seconds a member may be away and still get only what changed meanwhile, at the present rate.
+    /// Estimates for how many seconds a member can be down and still catch up incrementally, at the current write rate.
     package func reach(cache bytes: Int) -> Int? {
         guard let live, live.seconds > 600, live.changedBytes > 0 else { return nil }
         return Int(Double(bytes) * Double(live.seconds) / Double(live.changedBytes))

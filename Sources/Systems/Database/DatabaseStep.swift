@@ -2,7 +2,7 @@ import Estate
 import FoundationEssentials
 package import Planning
 
-/// Brings the databases to what the estate says: their members as ``GaleraFormation`` has it, then what they hold.
+/// The step of `apply` that forms the database cluster with ``GaleraFormation``, then creates databases and accounts.
 package struct DatabaseStep: ClusterStep {
     package let goal: DatabaseGoal
 
@@ -39,14 +39,14 @@ package struct DatabaseStep: ClusterStep {
         return state
     }
 
-    /// MariaDB's unit, where it was a host's own before it became a member.
+    /// Keeps `apply` from removing MariaDB's unit when a standalone server becomes a Galera member.
     package func keeps(_ resource: ResourceID, on host: String) -> Bool {
         resource == ResourceID(kind: Unit.kind, name: DatabaseNames.unit)
             && goal.cluster.members.contains { $0.host == host }
     }
 }
 
-/// Speaks with the members and their hosts' agents.
+/// Queries and controls the database members, directly and through their hosts' agents.
 package struct DatabaseWork: Sendable {
     let goal: DatabaseGoal
     let hosts: any HostAccess
@@ -58,7 +58,7 @@ package struct DatabaseWork: Sendable {
         self.time = time
     }
 
-    /// Every member, and what one that answers holds.
+    /// Reads the state of every member, and the databases and accounts of the first synced member that responds.
     package func see() async -> DatabaseSeen {
         let hosts = hosts
         let members = hosts.reachable.filter { host in goal.cluster.members.contains { $0.host == host } }
@@ -74,7 +74,7 @@ package struct DatabaseWork: Sendable {
     }
 }
 
-/// How one action is performed.
+/// Performs the planned actions on members, databases and accounts.
 extension DatabaseWork {
     func perform(_ action: DatabaseAction, _ seen: DatabaseSeen) async throws {
         switch action {
@@ -82,37 +82,41 @@ extension DatabaseWork {
         case .member(.join(let host, let donors)):
             try await on(host, DatabaseCommands.join(donors: donors), "starting MariaDB failed")
         case .member(.restart(let host, _)):
-            // Where it cannot be moved the routers see the end of the writer, as ever.
+            // If the writer cannot be moved first, the routers fail over as usual when it stops.
             let donors = donors(for: host, seen.members, writer: try? await leave(host))
             try await on(host, DatabaseCommands.restart(donors: donors), "restarting MariaDB failed")
         case .member(.setAside(let host, _)):
-            try await on(host, DatabaseCommands.setAside(DatabaseCommands.stamp(.now)), "moving its data aside failed")
+            try await on(
+                host,
+                DatabaseCommands.setAside(DatabaseCommands.stamp(.now)),
+                "moving MariaDB's data aside failed"
+            )
         case .member(.leave(let host, _)): try await on(host, DatabaseCommands.leave, "stopping MariaDB failed")
         case .member(.stop(let host, _)): try await on(host, DatabaseCommands.stop, "stopping MariaDB failed")
         case .member(.recover(let host, let missing)), .member(.revive(let host, let missing)):
             try await recover(host, without: missing)
         case .content(let action):
             guard let host = goal.cluster.members.first(where: { seen.members.hosts[$0.host]?.isSynced == true }) else {
-                throw Failure(.unreachable, "no database can be written to", next: "trivet db status")
+                throw Failure(.unreachable, "no database member accepts writes", next: "trivet db status")
             }
             try await say(DatabaseStatements.make(action), on: host.host)
         }
     }
 
-    /// A joining member gets the data by an account of the donor's, so that is there first.
+    /// Bootstraps the cluster and creates the socket accounts at once, because a donor needs one for state transfers.
     private func bootstrap(_ host: String) async throws {
-        try await on(host, DatabaseCommands.bootstrap, "starting a cluster failed")
+        try await on(host, DatabaseCommands.bootstrap, "bootstrapping the Galera cluster failed")
         for account in goal.accounts where account.login == .socket {
             try await say(DatabaseStatements.make(.grant(account, reasons: [], resetsRights: false)), on: host)
         }
     }
 
-    /// The agent does it, as it does by itself: with the votes of those that are there.
+    /// Requests a recovery from the host's agent, which collects votes just as it does for an automatic recovery.
     private func recover(_ host: String, without missing: [String]) async throws {
         try await Self.recover(DatabaseOrder(without: missing, isForced: false, who: "apply"), host, of: hosts)
     }
 
-    /// Has a host's agent recover the cluster from its data.
+    /// Requests that a host's agent recover the cluster from that host's data.
     package static func recover(_ order: DatabaseOrder, _ host: String, of hosts: any HostAccess) async throws {
         let reply = try await hosts.ask(
             DatabaseAPI.recover,
@@ -146,12 +150,12 @@ extension DatabaseWork {
             reported = work
             try await time.sleep(.seconds(1))
         }
-        throw Failure(.interrupted, "stopped while the database was busy", next: "run `trivet apply` again")
+        throw Failure(.interrupted, "interrupted while the database was busy", next: "run `trivet apply` again")
     }
 
-    /// Has the routers write to another member before this one stops.
+    /// Moves the writer role to another member before this one stops.
     ///
-    /// - Returns: to which; nil where this one does not run, or while no router says.
+    /// - Returns: the new writer, or nil if this member is not running or no router has reported one.
     func makeWay(_ host: String, _ seen: GaleraSeen) async throws -> String? {
         guard goal.cluster.engine == .galera, seen.hosts[host]?.unit == .running else { return nil }
         return try await leave(host)
@@ -159,7 +163,7 @@ extension DatabaseWork {
 
     /// Starts or restarts one member, and waits until it is synced.
     ///
-    /// - Parameter writer: never asked for its data while another can give it.
+    /// - Parameter writer: the current writer, which is chosen as donor only if no other member can be.
     func start(_ host: String, _ seen: GaleraSeen, writer: String?) async throws {
         if goal.cluster.engine == .galera {
             let donors = donors(for: host, seen, writer: writer)
@@ -181,7 +185,7 @@ extension DatabaseWork {
         }
     }
 
-    /// - Returns: to whom the routers write now; nil while no router says.
+    /// Moves the writer role away from the host. Returns the new writer, or nil if no router has reported one.
     private func leave(_ host: String) async throws -> String? {
         let reply = try await hosts.ask(DatabaseAPI.leave, of: [host], within: 15)
         if let failure = reply.failure { throw failure }
@@ -194,7 +198,7 @@ extension DatabaseWork {
         return GaleraFormation(goal: goal.cluster, isApply: true).donors(for: host, seen)
     }
 
-    /// - Returns: the members as they are.
+    /// - Returns: the current state of all members.
     @discardableResult
     func refuseUnlessOthersAreSynced(_ host: String, _ what: String) async throws -> GaleraSeen {
         let seen = await see().members
@@ -202,7 +206,7 @@ extension DatabaseWork {
         guard behind.isEmpty else {
             throw Failure(
                 .refused,
-                "\(host) was not \(what), because \(behind.joined(separator: ", ")) \(behind.count == 1 ? "is" : "are") not synced",
+                "MariaDB on \(host) was not \(what), because \(behind.joined(separator: ", ")) \(behind.count == 1 ? "is" : "are") not synced",
                 next: "trivet db status"
             )
         }
@@ -210,7 +214,7 @@ extension DatabaseWork {
     }
 
     private func say(_ statements: Secret, on host: String) async throws {
-        try await on(host, DatabaseCommands.run(statements), "the server refused it")
+        try await on(host, DatabaseCommands.run(statements), "MariaDB rejected the statement")
     }
 
     @discardableResult

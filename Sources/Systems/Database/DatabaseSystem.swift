@@ -2,7 +2,8 @@ package import Estate
 import FoundationEssentials
 package import Planning
 
-/// MariaDB: Galera on three hosts and more, else one on the first host. What makes a cluster of them is ``GaleraFormation``.
+/// Installs MariaDB, as a Galera cluster on three or more hosts and otherwise as one server on the first host.
+/// ``GaleraFormation`` forms the cluster.
 package enum DatabaseSystem: System {
     package static let name = SystemName("database")
 
@@ -17,7 +18,8 @@ package enum DatabaseSystem: System {
         return engine(on: host, in: design, spec)
     }
 
-    /// Those that have the data: three, five from seven hosts on; the first of the file, so that the choice is stable.
+    /// Returns the hosts that run MariaDB. Galera uses three, or five if there are at least seven hosts. They are the
+    /// first hosts in the estate file, so that the choice is stable.
     package static func members(of estate: Estate, _ spec: DatabaseSpec) -> [Host] {
         switch spec.engine {
         case .mariadb: Array(estate.hosts.prefix(1))
@@ -32,7 +34,7 @@ package enum DatabaseSystem: System {
             spec: spec,
             memory: design.facts[host.name]?.memoryBytes ?? 0
         )
-        // The packages first: they make the group that may read the key, and the data of a new member.
+        // The packages come first, because they create the group that may read the key, and the initial data directory.
         var resources: [Resource] = [
             .packages(Packages("database", packages, held: held)),
             .directory(Directory(DatabaseNames.directory)),
@@ -54,8 +56,9 @@ package enum DatabaseSystem: System {
         return resources + [spec.engine == .galera ? stopTimeout : .unit(single)]
     }
 
-    /// After Debian's 15 minutes systemd would call a member stopped while it still writes its data. `member.sh` kills one that hangs.
-    /// The file is not among ``DatabaseNames/startFiles``, because it needs no restart.
+    /// Disables Debian's stop timeout of 15 minutes, after which systemd would report a member as stopped while it is
+    /// still writing. `member.sh` kills a server that hangs. The file is not among ``DatabaseNames/startFiles``,
+    /// because it needs no restart.
     private static let stopTimeout = Resource.file(
         File(
             "/etc/systemd/system/mariadb.service.d/trivet-stop.conf",
@@ -70,7 +73,7 @@ package enum DatabaseSystem: System {
         return [ScrapeTarget(name: name.rawValue, port: 9104, hosts: members(of: estate, spec), kept: kept)]
     }
 
-    /// Members know each other by it, and routers them.
+    /// Requests the certificate with which a member authenticates itself to other members and to routers.
     package static func certificate(for host: Host, in estate: Estate) -> CertificateRequest? {
         guard let spec = estate.database, members(of: estate, spec).contains(where: { $0.name == host.name }) else {
             return nil
@@ -85,10 +88,11 @@ package enum DatabaseSystem: System {
     }
 
     private static let renewalPath = "/etc/systemd/system/trivet-database-tls.service"
-    /// New certificates need no restart of the server. One that does not run reads them when it starts; one that is outside of its cluster
-    /// answers nothing else, and reads them all the same.
+    /// Returns the unit that makes MariaDB reload its certificates without a restart. A stopped server reads them when
+    /// it starts. The reload also works on a member that has left the cluster and rejects other statements.
     ///
-    /// On a new host Debian's server still runs without Trivet's settings. It then generates an RSA key, which can take many seconds.
+    /// On a new host, Debian's server is still running without Trivet's settings. It then generates an RSA key, which
+    /// can take many seconds.
     private static func renewal(factor: Int) -> String {
         let client = DatabaseCommands.client(within: 60, factor: factor)
         return """
@@ -107,8 +111,8 @@ package enum DatabaseSystem: System {
             """
     }
 
-    /// Only one of a cluster's own agents knows when it may start: a member that starts by itself may throw away what it
-    /// has and the others have not. Data comes as slowly as it must.
+    /// The systemd drop-in for a Galera member. Only the agent may start a member, because an automatic restart could
+    /// discard data that no other member has. There is no start timeout, because a state transfer can take very long.
     private static let member = """
         [Unit]
         StartLimitIntervalSec=0
@@ -139,7 +143,7 @@ package enum DatabaseSystem: System {
         DatabaseNames.unit,
         watches: DatabaseNames.startFiles,
         ready: Command("mariadb-admin", ["--no-defaults", "--socket=\(DatabaseNames.socket)", "ping"]),
-        caution: "the databases cannot be used for a moment"
+        caution: "the databases are briefly unavailable"
     )
 
     package static func cluster(of estate: Estate, _ spec: DatabaseSpec) -> DatabaseCluster {
@@ -149,11 +153,11 @@ package enum DatabaseSystem: System {
         )
     }
 
-    /// Any host's agent can be asked how the databases are.
+    /// Returns the file that lists the members. Every host gets it, so that any agent can report the database status.
     private static func config(of estate: Estate, _ spec: DatabaseSpec) -> Resource {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // Names and numbers always encode.
+        // Encoding strings and numbers cannot fail.
         let text = String(decoding: (try? encoder.encode(cluster(of: estate, spec))) ?? Data(), as: UTF8.self)
         return .file(File(DatabaseNames.config, SealedText(text + "\n")))
     }
@@ -179,7 +183,7 @@ package enum DatabaseSystem: System {
         )
     }
 
-    /// Accounts of Trivet's own: who hands the data to a joining member, and by whom the routers watch members.
+    /// Returns Trivet's own accounts, for state transfers, the routers' health checks and metrics.
     private static func own(_ design: Design) -> [DatabaseGoal.Account] {
         let transfer = [
             "BINLOG MONITOR", "CONNECTION ADMIN", "LOCK TABLES", "PROCESS", "RELOAD", "REPLICATION SLAVE ADMIN",
@@ -196,6 +200,6 @@ package enum DatabaseSystem: System {
 }
 
 extension Design {
-    /// Every secret was looked for when the estate was checked.
+    /// Returns the user's password. Validation of the estate has already ensured that the secret exists.
     func password(of user: DatabaseUser) -> Secret { passwords[user.password.name] ?? Secret("") }
 }

@@ -1,7 +1,7 @@
 package import Planning
 
 extension GaleraFormation.Action {
-    /// The host it happens on.
+    /// The host on which the action runs.
     package var host: String {
         switch self {
         case .bootstrap(let host), .recover(let host, _), .revive(let host, _), .join(let host, _),
@@ -11,7 +11,7 @@ extension GaleraFormation.Action {
         }
     }
 
-    /// Stable, for programs that read a plan.
+    /// A stable identifier for programs that read a plan.
     package var id: String {
         let verb =
             switch self {
@@ -27,27 +27,27 @@ extension GaleraFormation.Action {
         return "\(verb) \(host)"
     }
 
-    /// For the plan, in words.
+    /// The description of the action in a plan.
     package var change: Change {
         switch self {
         case .bootstrap: Change(.create, "bootstrap a Galera cluster")
-        case .recover(_, let missing): Self.resume("start the cluster again from its data", missing)
-        case .revive(_, let missing): Self.resume("let it write again", missing)
+        case .recover(_, let missing): Self.resume("restart the Galera cluster from this member's data", missing)
+        case .revive(_, let missing): Self.resume("let this database member accept writes again", missing)
         case .join(_, let donors):
             Change(
                 .create,
                 "join the Galera cluster",
-                details: donors.first.map { ["with the data of \($0), where it needs all of it"] } ?? []
+                details: donors.first.map { ["\($0) is the donor if a full state transfer is needed"] } ?? []
             )
         case .setAside(_, let reason):
             Change(
                 .change,
-                "move its data aside, to \(DatabaseNames.data).aside-…",
+                "move MariaDB's data aside, to \(DatabaseNames.data).aside-…",
                 details: [reason],
-                caution: "it gets the cluster's data instead; what only it has stays there until you remove it"
+                caution: "the member gets the cluster's data instead; its old data is kept until you remove it"
             )
         case .stop(_, let reason): Change(.change, "stop MariaDB", details: [reason])
-        case .leave(_, let reason): Change(.change, "take it out of the Galera cluster", details: [reason])
+        case .leave(_, let reason): Change(.change, "take this member out of the Galera cluster", details: [reason])
         case .restart(_, let files):
             Change(
                 .restart,
@@ -58,18 +58,18 @@ extension GaleraFormation.Action {
     }
 
     private static func resume(_ what: String, _ missing: [String]) -> Change {
-        guard !missing.isEmpty else { return Change(.create, what, details: ["it is the newest"]) }
+        guard !missing.isEmpty else { return Change(.create, what, details: ["it has the newest data"]) }
         let names = missing.joined(separator: ", ")
         return Change(
             .create,
             what,
             details: ["without \(names)"],
-            caution: "what only \(names) may have is set aside when it comes back"
+            caution: "any data that exists only on \(names) is set aside on rejoining"
         )
     }
 }
 
-/// What is to be done about the databases: members first, then what they hold.
+/// An action of `apply` on a database member, or on a database or account.
 package enum DatabaseAction: ClusterAction, Equatable {
     case member(GaleraFormation.Action)
     case content(DatabaseContents.Action)
@@ -96,6 +96,6 @@ package enum DatabaseAction: ClusterAction, Equatable {
         }
     }
 
-    /// Each is looked at again: members change what others may do.
+    /// Always true, so that the state is read again after each action. One member's state limits what others may do.
     package var changesCluster: Bool { true }
 }

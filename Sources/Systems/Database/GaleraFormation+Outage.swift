@@ -1,13 +1,13 @@
 import Planning
 
-/// Quorum is lost: who goes on, from which data.
+/// Decides which member restarts the cluster after the quorum was lost.
 extension GaleraFormation {
-    /// So long a member that waits for others may still find them by itself.
+    /// The seconds that a starting member gets to find the other members by itself.
     static let grace = 15
 
     func leaderless(_ seen: GaleraSeen) -> Decision {
         let known = goal.members.filter { seen.hosts[$0.host] != nil }
-        // Such a member may turn out to have the newest data.
+        // Wait for members in crash recovery, because one of them may have the newest data.
         let recovering = known.map(\.host).filter { seen.hosts[$0]?.isRecovering == true }
         if !recovering.isEmpty { return .wait("\(Self.list(recovering)) to recover from a crash") }
         let busy = known.filter { member in
@@ -17,10 +17,10 @@ extension GaleraFormation {
         if !busy.isEmpty { return .wait("\(Self.list(busy.map(\.host))) to start or stop") }
         let vain = known.filter { seen.hosts[$0.host]?.unit == .starting }.map(\.host)
         if !vain.isEmpty {
-            guard seen.leaderless >= Self.grace else { return .wait("\(Self.list(vain)) to find the others") }
+            guard seen.leaderless >= Self.grace else { return .wait("\(Self.list(vain)) to find the other members") }
             let idle = vain.filter { seen.hosts[$0]?.hasJustProgressed == false }
             guard !idle.isEmpty else { return .wait("\(Self.list(vain)) to start") }
-            return .act(idle.map { .stop(host: $0, reason: "it waits for members of which none can write") })
+            return .act(idle.map { .stop(host: $0, reason: "it is waiting to join a cluster that has no quorum") })
         }
         let holders = known.compactMap { member in
             seen.hosts[member.host]?.reached.map { Candidate(host: member.host, position: $0) }
@@ -34,12 +34,12 @@ extension GaleraFormation {
         var position: HostDatabase.Position
     }
 
-    /// No host that can be seen ever was in a cluster.
+    /// Plans the first cluster, when no reachable host has ever been a Galera member.
     private func bootstrap(_ seen: GaleraSeen) -> Decision {
         let unseen = goal.members.map(\.host).filter { seen.hosts[$0] == nil }
         guard isApply else { return .wait("`trivet apply`, which forms the cluster") }
         guard unseen.isEmpty else { return .decide(mayLive(on: unseen)) }
-        // What a single MariaDB holds becomes the cluster's.
+        // The data of an existing standalone server becomes the data of the cluster.
         let full = goal.members.map(\.host).filter { seen.hosts[$0]?.loose.isEmpty == false }
         guard full.count < 2 else { return .decide(twoSources(full, seen)) }
         guard let first = full.first ?? goal.members.first?.host else { return .act([]) }
@@ -47,32 +47,34 @@ extension GaleraFormation {
         return .act([.bootstrap(host: first)] + others.map { .join(host: $0, donors: [first]) })
     }
 
-    /// The newest goes on: when everybody is there, when it was the last to stop, or when those who are there were a majority.
+    /// Restarts the cluster from the member with the newest data. This is safe if all members are reachable, if that
+    /// member was the last to stop, or if the reachable members were a majority.
     private func recovery(_ seen: GaleraSeen, _ holders: [Candidate]) -> Decision {
         guard let newest = newest(holders, seen), let host = seen.hosts[newest.host] else { return .act([]) }
-        // All of it was stopped on purpose, or its host is about to go down.
+        // Agents leave a member alone that was stopped on purpose, or because its host is shutting down.
         guard isApply || !host.isHeld else { return .wait("`trivet apply`: MariaDB on \(newest.host) was stopped") }
         let missing = goal.members.map(\.host).filter { seen.hosts[$0] == nil }
         guard !missing.isEmpty else { return resume(newest.host, host, without: [], seen) }
         if host.wasLast { return resume(newest.host, host, without: missing, seen) }
         guard isMajority(holders.map(\.host), seen) else {
-            // After a start of all hosts they do not come at the same second.
+            // When all hosts boot together, some come up a little later than others.
             let isEarly = !isApply && seen.leaderless < Self.grace
             return isEarly ? .wait(Self.list(missing)) : .decide(tooFew(newest, holders, missing))
         }
         let left = goal.patience - seen.leaderless
         guard left <= 0 || isApply else {
             return .wait(
-                "\(Self.list(missing)); \(Self.list(holders.map(\.host))) were a majority and go on without in \(left) s"
+                "\(Self.list(missing)); \(Self.list(holders.map(\.host))) were a majority and will continue on their own in \(left) s"
             )
         }
-        return left <= 0 ? resume(newest.host, host, without: missing, seen) : .wait("the agents, which bring it back")
+        return left <= 0
+            ? resume(newest.host, host, without: missing, seen) : .wait("the agents to recover the cluster")
     }
 
     private func resume(_ name: String, _ host: HostDatabase, without missing: [String], _ seen: GaleraSeen) -> Decision
     {
         if host.unit == .running { return .act([.revive(host: name, without: missing)]) }
-        // Those that run and cannot write would not follow.
+        // Members that run without a quorum would not join the new cluster, so stop them first.
         let running = goal.members.map(\.host).filter { seen.hosts[$0]?.unit == .running }
         guard running.isEmpty else {
             return .act(running.map { .stop(host: $0, reason: "\(name) has newer data") })
@@ -80,7 +82,8 @@ extension GaleraFormation {
         return .act([.recover(host: name, without: missing)])
     }
 
-    /// Of several that are equally far: who runs already, who stopped last, the first of the estate.
+    /// Returns the member with the newest data. Ties go to a running member, then to the last one to stop, then to the
+    /// first in the estate file.
     private func newest(_ holders: [Candidate], _ seen: GaleraSeen) -> Candidate? {
         func rank(_ candidate: Candidate) -> (Int, Int, Int) {
             let host = seen.hosts[candidate.host]
@@ -92,11 +95,12 @@ extension GaleraFormation {
         }
     }
 
-    /// Whether more than half of the last view of those who are there are there. Nobody else can have written after that.
+    /// Whether these hosts are a majority of the last cluster membership that they recorded. If so, no other members
+    /// can have accepted writes since.
     func isMajority(_ hosts: [String], _ seen: GaleraSeen) -> Bool {
         let views = hosts.compactMap { seen.hosts[$0]?.view }
         guard let last = views.max(by: { $0.number < $1.number }), !last.members.isEmpty else { return false }
-        // Several views of one number would be of two clusters.
+        // Different membership views with the same number would belong to two clusters.
         guard views.allSatisfy({ $0.number < last.number || Set($0.members) == Set(last.members) }) else {
             return false
         }
@@ -107,7 +111,7 @@ extension GaleraFormation {
     static func list(_ names: [String]) -> String { names.joined(separator: ", ") }
 }
 
-/// What manual action is required.
+/// The situations that require manual action, and their error messages.
 extension GaleraFormation {
     func obstacle(_ seen: GaleraSeen) -> Failure? {
         let hosts = goal.members.compactMap { member in seen.hosts[member.host].map { (member.host, $0) } }
@@ -116,11 +120,12 @@ extension GaleraFormation {
         if clusters.count > 1 {
             return Failure(
                 .refused,
-                "two clusters take writes: \(Self.list(primaries.map { "\($0.0) is of \($0.1.live?.position.cluster ?? "")" }))",
-                next: "stop MariaDB on the hosts of the one that is not wanted; `trivet apply` sets its data aside"
+                "split brain: two database clusters accept writes: \(Self.list(primaries.map { "\($0.0) is in cluster \($0.1.live?.position.cluster ?? "")" }))",
+                next:
+                    "stop MariaDB on the hosts of the unwanted cluster, then run `trivet apply` to set their data aside"
             )
         }
-        // What a member tells may be a minute old, so only views without any common member prove it.
+        // A member's report may be a minute old, so only views without any common member prove a split brain.
         let views = primaries.compactMap { name, host in host.view.map { (name: name, members: Set($0.members)) } }
             .filter { !$0.members.isEmpty }
         for view in views {
@@ -128,40 +133,40 @@ extension GaleraFormation {
             guard !apart.isEmpty else { continue }
             return Failure(
                 .refused,
-                "two clusters take writes: one on \(view.name), another on \(Self.list(apart))",
+                "split brain: two database clusters accept writes: one on \(view.name), another on \(Self.list(apart))",
                 next:
-                    "on the hosts of the one that is not wanted, stop MariaDB and move the files of \(DatabaseNames.data) aside;"
-                    + " then `trivet apply`"
+                    "on the hosts of the unwanted cluster, stop MariaDB and move the files of \(DatabaseNames.data) aside;"
+                    + " then run `trivet apply`"
             )
         }
         guard primaries.isEmpty else { return nil }
         if let (name, host) = hosts.first(where: { $0.1.unreadable != nil }) {
             return Failure(
                 .refused,
-                "quorum lost, and how far its data goes cannot be told",
+                "quorum lost, and this member's Galera position cannot be read",
                 host: name,
                 words: host.unreadable,
-                next: "fix it, or recover the databases from another member's data: `trivet db recover HOST`"
+                next: "fix the error, or recover the databases from another member's data: `trivet db recover HOST`"
             )
         }
         let histories = Set(hosts.compactMap(\.1.reached?.cluster))
         guard histories.count > 1 else { return nil }
         let words = hosts.compactMap { name, host in
-            host.reached.map { "\(name): \($0.cluster), change \($0.change)" }
+            host.reached.map { "\(name): \($0.cluster), transaction \($0.change)" }
         }
         return Failure(
             .refused,
-            "quorum lost, and the members' data are of different clusters",
+            "quorum lost, and the members have data from different Galera clusters",
             words: words.joined(separator: "\n"),
-            next: "recover the databases from one member's data, the others' is set aside: `trivet db recover HOST`"
+            next: "run `trivet db recover HOST` to recover from one member's data and set the others' data aside"
         )
     }
 
     func mayLive(on unseen: [String]) -> Failure {
         Failure(
             .unreachable,
-            "a database may already live on \(Self.list(unseen)), which cannot be seen: no second one is made",
-            next: "bring \(Self.list(unseen)) back, or take it out of the estate file, then `trivet apply` again"
+            "cannot create the database cluster, because one may already exist on \(Self.list(unseen)), which cannot be reached",
+            next: "bring \(Self.list(unseen)) back, or remove it from the estate file, then run `trivet apply` again"
         )
     }
 
@@ -169,21 +174,21 @@ extension GaleraFormation {
         let words = hosts.map { "\($0): \(Self.list(seen.hosts[$0]?.loose ?? []))" }
         return Failure(
             .refused,
-            "several hosts hold databases, and only one host's can become the cluster's",
+            "several hosts hold databases, and the cluster can start from the data of only one",
             words: words.joined(separator: "\n"),
-            next: "move \(DatabaseNames.data) aside on all but one of them, then `trivet apply` again"
+            next: "move \(DatabaseNames.data) aside on all but one of them, then run `trivet apply` again"
         )
     }
 
     func tooFew(_ newest: Candidate, _ holders: [Candidate], _ missing: [String]) -> Failure {
-        let there = holders.map { "\($0.host) goes to change \($0.position.change)" }
+        let there = holders.map { "\($0.host) is at transaction \($0.position.change)" }
         return Failure(
             .refused,
-            "quorum lost: of the members only \(Self.list(holders.map(\.host))) can be seen, and those were no majority",
+            "quorum lost: the reachable database members (\(Self.list(holders.map(\.host)))) are not a majority",
             words: there.joined(separator: "\n"),
             next:
-                "start \(Self.list(missing)), or see that the cables are in; only when lost for good: `trivet db recover \(newest.host)`,"
-                + " which goes on without what only \(Self.list(missing)) may have"
+                "start \(Self.list(missing)), or check the network. Only if the loss is permanent, run `trivet db recover \(newest.host)`,"
+                + " which continues without any data that exists only on \(Self.list(missing))"
         )
     }
 }

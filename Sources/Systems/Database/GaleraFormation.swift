@@ -1,12 +1,12 @@
 package import Planning
 
-/// What was seen of the members, and who is looking.
+/// The state of the Galera members, as observed by an agent or by `apply`.
 package struct GaleraSeen: Sendable, Equatable {
-    /// A host that cannot be reached is absent.
+    /// The state of each member, by host name. Unreachable hosts are omitted.
     package var hosts: [String: HostDatabase]
-    /// Seconds for which whoever looks has seen nobody who can write.
+    /// The seconds for which no member has been seen to accept writes.
     package var leaderless: Int
-    /// The member that the routers write to, where that is known.
+    /// The member that the routers write to, if it is known.
     package var writer: String?
 
     package init(hosts: [String: HostDatabase], leaderless: Int = 0, writer: String? = nil) {
@@ -16,12 +16,13 @@ package struct GaleraSeen: Sendable, Equatable {
     }
 }
 
-/// Forms a Galera cluster, lets members join, and brings it back when all of it was down. Pure: what was seen goes in, what
-/// is left to do comes out. It looks at what is, never at what was done last time. `apply` and the agents ask it alike.
+/// Decides how to form a Galera cluster, join members to it and recover it after a full outage. The decision has no
+/// side effects and depends only on the observed state, never on earlier actions. Both `apply` and the agents use it.
 /// See docs/internals/database.md, "Recovery after an outage of all members".
 package struct GaleraFormation: Sendable {
     package var goal: DatabaseCluster
-    /// `apply` makes a cluster of hosts that never had one, starts what somebody stopped, and restarts what reads changed files.
+    /// Whether the caller is `apply` rather than an agent. Only `apply` creates the first cluster, starts members that
+    /// were stopped by hand, and restarts members whose configuration changed.
     package var isApply: Bool
 
     package init(goal: DatabaseCluster, isApply: Bool) {
@@ -30,25 +31,25 @@ package struct GaleraFormation: Sendable {
     }
 
     package enum Action: Sendable, Equatable {
-        /// A first cluster, of a host whose MariaDB is as Debian delivers it.
+        /// Creates the first cluster on a host that has never been a Galera member.
         case bootstrap(host: String)
         /// Recovers the cluster from this host's data.
         case recover(host: String, without: [String])
-        /// Lets a running member that lost its majority write again.
+        /// Makes a running member that lost its quorum accept writes again.
         case revive(host: String, without: [String])
-        /// - Parameter donors: whom to ask for all the data, first of all.
+        /// - Parameter donors: the preferred sources for a full state transfer.
         case join(host: String, donors: [String])
         /// Moves data aside that must not be overwritten.
         case setAside(host: String, reason: String)
         case stop(host: String, reason: String)
-        /// Takes a member out that holds up the others, at once.
+        /// Immediately removes a member that blocks the others.
         case leave(host: String, reason: String)
         case restart(host: String, files: [String])
     }
 
     package enum Decision: Sendable, Equatable {
         case act([Action])
-        /// Nothing can be done now, and nobody need do anything.
+        /// No action is possible or needed yet. The string names what the cluster is waiting for.
         case wait(String)
         /// Manual action is required.
         case decide(Failure)
@@ -70,7 +71,7 @@ package struct GaleraFormation: Sendable {
         return .act(actions)
     }
 
-    /// Notes of forks that are still of use: not of members that are synced again.
+    /// Returns the fork records that are still needed, dropping the members that are synced again.
     package func current(_ forks: [HostDatabase.Fork], _ seen: GaleraSeen) -> [HostDatabase.Fork] {
         forks.compactMap { fork in
             var fork = fork
@@ -79,10 +80,10 @@ package struct GaleraFormation: Sendable {
         }
     }
 
-    // MARK: - Somebody can write
+    // MARK: - Cluster with a quorum
 
-    /// All writes wait for a member that cannot go on. It leaves when the others are a majority of those that are there now,
-    /// and one at a time.
+    /// Removes a member that is frozen or out of disk space, because it blocks all writes. Members leave one at a time,
+    /// and only if the others remain a majority.
     private func leaves(_ seen: GaleraSeen) -> [Action] {
         let running = goal.members.map(\.host).filter { seen.hosts[$0]?.isPrimary == true }
         guard !isApply, let name = running.first(where: { mustLeave($0, seen) }),
@@ -94,29 +95,31 @@ package struct GaleraFormation: Sendable {
         ]
     }
 
-    /// Removing a member gains nothing while another one waits at the same change.
+    /// Whether the member is out of disk space or frozen. A frozen member stays while another one is stuck at the same
+    /// transaction, because removing it would not help.
     private func mustLeave(_ name: String, _ seen: GaleraSeen) -> Bool {
         guard let host = seen.hosts[name] else { return false }
         if host.lackOfRoom != nil { return true }
         return host.isFrozen && !seen.hosts.contains { $0.key != name && $0.value.waitsAtSameChange(as: host) }
     }
 
-    /// One that runs and cannot write while others can must be started again to join them, unless it finds them by itself: who
-    /// acts waits for that.
+    /// Stops members that run outside the working cluster, so that they rejoin on their next start. The agent delays
+    /// this action, because such a member often reconnects by itself.
     private func strays(_ seen: GaleraSeen) -> [Action] {
         guard !isApply else { return [] }
         return goal.members.map(\.host).compactMap { name in
             guard let host = seen.hosts[name], host.unit == .running, host.live?.isPrimary == false else { return nil }
             guard host.isCatchingUp else {
-                return .stop(host: name, reason: "it runs outside the cluster, and does not find its way back")
+                return .stop(host: name, reason: "it is running outside the cluster and has not rejoined")
             }
-            // It may be waiting for a donor that is busy with a long statement, or with another joining member.
+            // The member may be waiting for a donor that is busy with a long statement or with another joining member.
             if seen.hosts.values.contains(where: \.isBusy) { return nil }
             return .stop(host: name, reason: "it has stopped making progress while catching up")
         }
     }
 
-    /// One by one where a member needs all the data: each donor gives it once at a time, and is slower meanwhile.
+    /// Starts the members that are down. Those that need a full state transfer join one at a time, because a donor
+    /// serves only one transfer at once and is slower meanwhile.
     private func joins(_ seen: GaleraSeen, _ lead: HostDatabase.Live) -> [Action] {
         var isBusy = goal.members.contains { member in
             guard let host = seen.hosts[member.host] else { return false }
@@ -137,30 +140,34 @@ package struct GaleraFormation: Sendable {
         return actions
     }
 
-    /// What a member that was away has and the cluster has not; nil when all of it is the cluster's too.
+    /// Explains why a returning member may have data that the cluster lacks. Returns nil if it has no such data.
     private func surplus(_ host: HostDatabase, _ name: String, _ seen: GaleraSeen, _ lead: HostDatabase.Live) -> String?
     {
-        if let words = host.unreadable { return "how far it goes cannot be told: \(words)" }
+        if let words = host.unreadable { return "its Galera position cannot be read: \(words)" }
         guard let position = host.position else {
-            return host.loose.isEmpty ? nil : "it holds \(Self.list(host.loose)), which never was in the cluster"
+            return host.loose.isEmpty ? nil : "it holds \(Self.list(host.loose)), which the cluster never had"
         }
-        if position.cluster != lead.position.cluster { return "it is of another cluster, \(position.cluster)" }
+        if position.cluster != lead.position.cluster {
+            return "its data belongs to another cluster, \(position.cluster)"
+        }
         if let fork = forks(seen).first(where: { $0.without.contains(name) && $0.from.cluster == position.cluster }),
             position.change > fork.from.change
         {
-            return "it goes to change \(position.change), the others went on from \(fork.from.change) without it"
+            return
+                "it is at transaction \(position.change), but the other members continued from \(fork.from.change) without it"
         }
-        // What is still being written elsewhere will be there in a moment.
+        // The cluster may only seem to be behind, because it is still applying queued transactions.
         guard lead.queue == 0, position.change > lead.position.change else { return nil }
-        return "it goes to change \(position.change), the cluster only to \(lead.position.change)"
+        return "it is at transaction \(position.change), but the cluster is only at \(lead.position.change)"
     }
 
     private func forks(_ seen: GaleraSeen) -> [HostDatabase.Fork] {
         goal.members.compactMap { seen.hosts[$0.host] }.flatMap(\.forks)
     }
 
-    /// For an incremental transfer Galera ignores the order of the names, so the writer is named only when no other member is healthy.
-    /// A member that stalls the cluster would not respond. Galera may still choose any member if none of those named can serve.
+    /// Returns the preferred donors for a joining member. The writer is listed only if no other member is healthy,
+    /// because Galera ignores the order of the list for an incremental transfer. A member that stalls the cluster is
+    /// omitted, since it would not respond. If no listed donor is available, Galera may choose any member.
     package func donors(for joiner: String, _ seen: GaleraSeen) -> [String] {
         let synced = goal.members.map(\.host).filter { name in
             guard name != joiner, let host = seen.hosts[name] else { return false }
@@ -179,7 +186,7 @@ package struct GaleraFormation: Sendable {
         return names.isEmpty ? nil : "\(names.joined(separator: ", ")) to be synced with the others"
     }
 
-    /// Readers first, the writer last; each only when all members are synced.
+    /// Restarts members whose configuration changed, the writer last. Each restart requires all members to be synced.
     private func restarts(_ seen: GaleraSeen) -> [Action] {
         guard isApply else { return [] }
         let stale = goal.members.map(\.host).filter { !(seen.hosts[$0]?.stale.isEmpty ?? true) }

@@ -1,18 +1,18 @@
 import Estate
 
-/// MariaDB as one host sees its own. A host that cannot be reached has none.
+/// The state of one host's MariaDB, as reported by that host.
 package struct HostDatabase: Sendable, Equatable, Codable {
     package enum Unit: String, Sendable, Codable {
-        /// Not installed.
+        /// MariaDB is not installed.
         case absent
         case stopped, failed
-        /// Recovering, joining, or waiting for others.
+        /// The server is recovering, joining the cluster or waiting for other members.
         case starting
         case running
         case stopping
     }
 
-    /// How far a member's data goes: the cluster's identity, and the number of the last change.
+    /// A Galera position: the cluster's UUID and the sequence number of the last committed transaction.
     package struct Position: Sendable, Equatable, Hashable, Codable {
         package var cluster: String
         package var change: Int
@@ -23,13 +23,13 @@ package struct HostDatabase: Sendable, Equatable, Codable {
         }
     }
 
-    /// Who could write together the last time this member could: Galera's own note of it.
+    /// The cluster's membership when this member last had a quorum, as Galera saved it in `gvwstate.dat`.
     package struct View: Sendable, Equatable, Codable {
-        /// Later ones have a greater number.
+        /// The number of the membership view. Later views have higher numbers.
         package var number: Int
-        /// Identities of members, which are new ones after each clean start.
+        /// The UUIDs of the members. A member gets a new UUID at each clean start.
         package var members: [String]
-        /// This host's own.
+        /// The UUID of this host's member.
         package var own: String
 
         package init(number: Int, members: [String], own: String) {
@@ -39,22 +39,23 @@ package struct HostDatabase: Sendable, Equatable, Codable {
         }
     }
 
-    /// What a running server says of itself.
+    /// The status variables of a running server.
     package struct Live: Sendable, Equatable, Codable {
-        /// Part of a majority, so that it can write.
+        /// Whether the member has a quorum, and can therefore accept writes.
         package var isPrimary: Bool
-        /// Answers statements.
+        /// Whether the server accepts statements (`wsrep_ready`).
         package var isReady: Bool
-        /// Galera's: 1 joining, 2 giving data to another, 3 has joined, 4 synced.
+        /// Galera's `wsrep_local_state`: 1 is Joining, 2 is Donor, 3 is Joined and 4 is Synced.
         package var state: Int
         package var size: Int
         package var position: Position
-        /// Changes that wait to be written here.
+        /// The number of replicated transactions that this member has yet to apply.
         package var queue: Int
-        /// The oldest change it can hand on without handing on all its data.
+        /// The oldest transaction in Galera's cache. A joining member that needs older ones needs a full transfer.
         package var keptFrom: Int
-        /// Bytes of changes that came and went since it started, and for how many seconds it runs.
+        /// The replication bytes that the server has sent and received since it started.
         package var changedBytes: Int
+        /// The server's uptime.
         package var seconds: Int
         package var connections: Int
         package var version: String
@@ -91,8 +92,8 @@ package struct HostDatabase: Sendable, Equatable, Codable {
         package var isSynced: Bool { isPrimary && isReady && state == 4 }
     }
 
-    /// A place in history from which a majority, or the operator's choice, went on without some: whatever those have beyond
-    /// it is theirs alone.
+    /// The position from which a majority or the operator restarted the cluster without some members. Any later
+    /// transactions on those members are not part of the cluster's history.
     package struct Fork: Sendable, Equatable, Hashable, Codable {
         package var from: Position
         package var without: [String]
@@ -104,37 +105,37 @@ package struct HostDatabase: Sendable, Equatable, Codable {
     }
 
     package var unit: Unit
-    /// Stopped by somebody since the host started.
+    /// Whether the server was stopped by hand since the host booted.
     package var isHeld: Bool
-    /// Starts, or started, a cluster rather than joining one.
+    /// Whether the server was started to create a cluster rather than to join one.
     package var isBootstrapping: Bool { didSet { isFounding = isBootstrapping } }
-    /// The same, as agents of format 1 read it.
+    /// A copy of ``isBootstrapping`` under the key that older (format 1) agents read.
     private var isFounding: Bool?
-    /// Of the data of a server that does not run; nil where it never was in a cluster, or is not known.
+    /// The Galera position of a stopped server. It is nil if unknown, or if the server was never in a cluster.
     package var position: Position?
-    /// Why the position of data that was in a cluster cannot be told.
+    /// The error that prevented reading the Galera position from the member's data.
     package var unreadable: String?
-    /// It was the last to stop, and nobody went on after it.
+    /// Whether this member was the last of the cluster to stop (Galera's `safe_to_bootstrap`).
     package var wasLast: Bool
     package var view: View?
     package var live: Live?
-    /// Files younger than the server's start that it reads then.
+    /// The configuration files that have changed since the server started, and so require a restart.
     package var stale: [String]
     package var forks: [Fork]
-    /// Databases in data that never was in a cluster.
+    /// The databases in a data directory that has never been part of a cluster.
     package var loose: [String]
-    /// Its last words, where it failed.
+    /// The server's last log lines, if it has failed.
     package var words: String?
-    /// Bytes that are free where its data lies; nil when nobody looked.
+    /// The free bytes on the file system of the data directory, or nil if they were not measured.
     package var room: Int?
-    /// The others wait for it, and it writes nothing.
+    /// Whether the other members are waiting for this one while it commits nothing.
     package var holdsUp: Bool?
     package var statement: SlowStatement?
-    /// Whether InnoDB is recovering the data after a crash, which Trivet has it do before the unit starts.
+    /// Whether InnoDB's crash recovery is running. Trivet runs it before starting the unit.
     package var isRecovering: Bool?
     /// The counters from which the agent derives ``idleSeconds``.
     package var activity: MemberActivity?
-    /// For how long it has made no progress. It is nil without work to do, and where no agent has measured it.
+    /// How long the member has made no progress. It is nil if the member has no work or no agent has measured it.
     package var idleSeconds: Int?
 
     package init(
@@ -170,12 +171,13 @@ package struct HostDatabase: Sendable, Equatable, Codable {
         self.holdsUp = holdsUp
     }
 
-    /// Bytes without which a server soon stands still, and with which one that left comes back.
+    /// The free bytes below which a member leaves the cluster, because it would soon stall.
     package static let leastRoom = 64 << 20
+    /// The free bytes that a member needs to rejoin the cluster.
     package static let enoughRoom = 256 << 20
 
-    /// Why it cannot be part of the cluster now, though it could run; nil when it can.
-    package var trouble: String? { lackOfRoom ?? (isFrozen ? "the others wait for it, and it writes nothing" : nil) }
+    /// The reason why the member cannot be in the cluster now: it is out of disk space or frozen. Otherwise nil.
+    package var trouble: String? { lackOfRoom ?? (isFrozen ? "it is frozen and blocks the other members" : nil) }
 
     var lackOfRoom: String? {
         guard let room, room < (isDown ? Self.enoughRoom : Self.leastRoom) else { return nil }
@@ -184,14 +186,14 @@ package struct HostDatabase: Sendable, Equatable, Codable {
 
     var isFrozen: Bool { holdsUp == true && unit == .running && !hasJustProgressed }
 
-    /// A server that runs, and is in no cluster: as good as one that is down, since it must be restarted to join one.
+    /// Whether the server runs without Galera. It then counts as down, because it needs a restart to join a cluster.
     package var isLoose: Bool { isPrimary && live?.position.cluster.isEmpty == true }
 
     package var isPrimary: Bool { unit == .running && live?.isPrimary == true }
     package var isSynced: Bool { unit == .running && live?.isSynced == true }
     package var isDown: Bool { unit == .stopped || unit == .failed }
 
-    /// How far it is, running or not.
+    /// The member's Galera position, whether or not the server is running.
     package var reached: Position? {
         guard unit == .running else { return position }
         // A joining member may not know its cluster yet.

@@ -2,7 +2,7 @@ import Escaping
 import FoundationEssentials
 package import Planning
 
-/// A table without a primary key. To apply an `UPDATE` or a `DELETE`, the other members search it once for each changed row.
+/// A table without a primary key. To apply an `UPDATE` or a `DELETE`, other members scan it once per changed row.
 package struct KeylessTable: Sendable, Equatable, Codable {
     private struct Row: Decodable {
         var database: String
@@ -12,16 +12,16 @@ package struct KeylessTable: Sendable, Equatable, Codable {
         var columns: [String]
     }
 
-    /// From this size on, one statement can hold up all writes for ten seconds.
+    /// The row count from which one statement on a table without a primary key can block all writes for ten seconds.
     private static let largeRowCount = 10_000
 
     package static let list = DatabaseCommands.call("list_keyless", timeout: 150, queryTimeout: 120)
 
     package let database: String
     package let table: String
-    /// InnoDB's estimate.
+    /// InnoDB's estimate of the row count.
     package let rows: Int
-    /// The statements that add a key.
+    /// The SQL statements that add a primary key.
     package let remedy: String
 
     package var name: String { "\(database).\(table)" }
@@ -37,7 +37,7 @@ package struct KeylessTable: Sendable, Equatable, Codable {
         }
     }
 
-    /// A sentence for `trivet status`, if any of the tables is large.
+    /// Returns a warning for `trivet status` if any of the tables is large.
     package static func warning(about tables: [KeylessTable]) -> String? {
         let large = tables.filter { $0.rows >= largeRowCount }
         guard !large.isEmpty else { return nil }
@@ -49,8 +49,9 @@ package struct KeylessTable: Sendable, Equatable, Codable {
             + " `trivet db status` shows how to add a key."
     }
 
-    /// Each member numbers the rows itself, and may store them in another order than the others. Sorting gives a row the same number
-    /// everywhere. InnoDB ignores `ORDER BY` once there is a primary key, so that takes a second statement.
+    /// Returns the SQL that adds a primary key. Each member numbers the rows itself and may store them in a different
+    /// order, so the rows are sorted to get the same numbers everywhere. The key is added in a second statement,
+    /// because InnoDB ignores `ORDER BY` once there is a primary key.
     private static func remedy(for row: Row) -> String {
         let alter = "ALTER TABLE \(Quote.sqlName(row.database)).\(Quote.sqlName(row.table))"
         if let column = row.autoIncrement { return "\(alter) ADD PRIMARY KEY (\(Quote.sqlName(column)));" }

@@ -1,9 +1,9 @@
-/// Counters of the work that a member has done. Two readings tell a slow member from a frozen one.
+/// CPU and disk counters of a database member. Comparing two readings distinguishes a slow member from a frozen one.
 package struct MemberActivity: Sendable, Equatable, Codable {
     package enum Scope: String, Sendable, Codable {
-        /// The threads that apply changes. They use almost nothing while they are blocked.
+        /// The threads that apply replicated transactions. They use almost no CPU or disk while they are blocked.
         case appliers
-        /// The server and its child processes, which use a little even when they only wait.
+        /// The server and its child processes, which use some CPU and disk even when idle.
         case server
 
         /// Milliseconds of CPU time per second that count as work.
@@ -27,7 +27,7 @@ package struct MemberActivity: Sendable, Equatable, Codable {
         self.rowsToUndo = rowsToUndo
     }
 
-    /// The counters fall when a process ends, which is progress too.
+    /// Whether the counters changed enough to count as progress. A decrease counts too, since it means a process ended.
     func showsWork(since earlier: MemberActivity, over seconds: Int) -> Bool {
         let minimumCPU = max(Self.minimumMilliseconds, scope.minimumCPURate * seconds)
         return scope != earlier.scope || rowsToUndo != earlier.rowsToUndo
@@ -36,7 +36,7 @@ package struct MemberActivity: Sendable, Equatable, Codable {
     }
 }
 
-/// Measures for how long a member with work to do has made no progress. Pure.
+/// Measures how long a database member with pending work has made no progress. It performs no I/O.
 package struct MemberProgress: Sendable {
     private struct Reading {
         var time: Int
@@ -45,7 +45,7 @@ package struct MemberProgress: Sendable {
         var activity: MemberActivity?
     }
 
-    /// Slow work adds up over so many seconds. After a longer pause, the comparison begins anew.
+    /// The seconds over which small amounts of work are added up. After that, a new baseline is taken.
     private static let window = 10
 
     private var baseline: Reading?
@@ -53,8 +53,8 @@ package struct MemberProgress: Sendable {
 
     package init() {}
 
-    /// - Parameter now: seconds on a clock that only goes forward.
-    /// - Returns: the member with ``HostDatabase/idleSeconds`` in the place of its counters.
+    /// - Parameter now: the seconds on a monotonic clock.
+    /// - Returns: the member with ``HostDatabase/idleSeconds`` set and its activity counters removed.
     package mutating func measure(_ member: HostDatabase, now: Int) -> HostDatabase {
         var measured = member
         measured.activity = nil

@@ -4,8 +4,8 @@ package import Planning
 
 /// Compares the estate's database passwords with those that the routers accept.
 ///
-/// A router's settings keep every password that it has accepted until ``PasswordRetirement`` removes the old ones. They are the only
-/// record of a change under way, so an interrupted apply loses nothing.
+/// A router's settings keep every password that it has accepted until ``PasswordRetirement`` removes the old ones.
+/// These settings are the only record of a change in progress, so an interrupted apply loses nothing.
 package struct PasswordChange: Sendable {
     private let design: Design
 
@@ -13,7 +13,8 @@ package struct PasswordChange: Sendable {
 
     private var users: [DatabaseUser] { design.estate.database?.allUsers ?? [] }
 
-    /// A new host takes them from the other hosts, because old tasks may move there.
+    /// Returns the user's old passwords that the host's router must still accept. A new host takes them from the other
+    /// hosts, because tasks with an old password may move there.
     func previousPasswords(of user: DatabaseUser, on host: String) -> [Secret] {
         let all = design.routerPasswords
         let routers = all[host].map { [$0] } ?? all.sorted { $0.key < $1.key }.map(\.value)
@@ -22,7 +23,7 @@ package struct PasswordChange: Sendable {
         }
     }
 
-    /// The users of whom some router accepts an old password.
+    /// The users for which some router still accepts an old password.
     var changingUsers: [DatabaseUser] {
         users.filter { user in design.routerPasswords.keys.contains { !previousPasswords(of: user, on: $0).isEmpty } }
     }
@@ -56,7 +57,7 @@ package struct PasswordChange: Sendable {
 }
 
 extension PasswordChange {
-    /// The part of a router's settings that every release writes alike.
+    /// The part of a router's settings that has the same format in every release.
     private struct Settings: Decodable {
         struct User: Decodable {
             enum CodingKeys: String, CodingKey {
@@ -70,7 +71,7 @@ extension PasswordChange {
         var users: [User]
     }
 
-    /// Reads the value of ``Design/routerPasswords``.
+    /// Reads the passwords that each host's router accepts, for ``Design/routerPasswords``.
     package static func read(from hosts: any HostAccess, of estate: Estate) async -> [String: [String: [Secret]]] {
         guard estate.database != nil else { return [:] }
         return await hosts.each { host in

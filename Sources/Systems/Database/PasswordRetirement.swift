@@ -6,9 +6,9 @@ struct PasswordRetirement: CleanupStep {
     struct State: Sendable {
         /// The hosts whose routers accept an old password.
         var routers: [String]
-        /// The users whose new password the members are not known to have.
+        /// The users whose new password has not been confirmed in MariaDB yet.
         var unchangedAccounts: [String]
-        /// Nil if no manager answers.
+        /// The tasks that may still use an old password, or nil if no Swarm manager responds.
         var tasks: OutdatedTasks?
     }
 
@@ -33,7 +33,7 @@ struct PasswordRetirement: CleanupStep {
     private let spec: DatabaseSpec
     private let users: [DatabaseUser]
 
-    /// Nil unless a password is being changed.
+    /// Returns nil unless a password is being changed.
     init?(_ design: Design) {
         users = PasswordChange(design).changingUsers
         guard let spec = design.estate.database, !users.isEmpty else { return nil }
@@ -83,7 +83,7 @@ struct PasswordRetirement: CleanupStep {
         return Decision([Action(users: users.map(\.name))])
     }
 
-    /// If this is interrupted between the file and the reload, the next plan has the reload.
+    /// Rewrites and reloads each router's settings. If it is interrupted in between, the next plan includes the reload.
     func perform(_ action: Action, _ state: State, _ work: StepWork) async throws {
         var final = design
         final.routerPasswords = [:]

@@ -4,8 +4,9 @@ import FoundationEssentials
 package import Planning
 import RouterProtocol
 
-/// The way to the database on every host: a process without privileges behind sockets that stay while it restarts.
-/// A system of its own: a router that does not start keeps neither Docker nor the databases from being set up.
+/// Installs the database router on every host. It runs unprivileged, behind systemd sockets that stay open while it
+/// restarts. It is a separate system, so that a router that fails to start does not block the setup of Docker or
+/// MariaDB.
 package enum RouterSystem: System {
     package static let name = SystemName("router")
     private static let user = "trivet-router"
@@ -14,12 +15,13 @@ package enum RouterSystem: System {
     private static let authority = "\(directory)/ca.pem"
     private static let certificate = "\(directory)/router.pem"
     private static let key = "\(directory)/router.key"
-    /// The options with which root logs in at its own host's member as the router does. A socket has no name to verify.
+    /// The client options with which root logs in to the local member using the router's certificate. The server's
+    /// certificate is not verified, because a Unix socket has no host name.
     package static let certificateOptions = [
         "--ssl-cert=\(certificate)", "--ssl-key=\(key)", "--disable-ssl-verify-server-cert",
     ]
     static let socket = "/run/trivet-router/router.sock"
-    /// Where the router says what it does, to root and its own group.
+    /// The router's control socket, which only root and the router's group can use.
     package static let control = "/run/trivet-router/control.sock"
     package static let port = 3306
     private static let units = "/etc/systemd/system"
@@ -53,7 +55,7 @@ package enum RouterSystem: System {
         File(path, settings(for: host, in: design, spec), mode: "0640", group: user)
     }
 
-    /// By it routers log in to members, and prove themselves to clients that ask for TLS.
+    /// Requests the certificate that a router uses to log in to members and to serve TLS to clients.
     package static func certificate(for host: Host, in estate: Estate) -> CertificateRequest? {
         guard estate.database != nil else { return nil }
         return CertificateRequest(
@@ -65,7 +67,7 @@ package enum RouterSystem: System {
         )
     }
 
-    /// Files by which the shell logs in, readable by root alone.
+    /// Returns the option files with which `trivet db shell` logs in. Only root can read them.
     private static func clients(_ design: Design, _ spec: DatabaseSpec) -> [Resource] {
         [.directory(Directory(DatabaseNames.clients, mode: "0700"))]
             + spec.allUsers.map { user in
@@ -80,11 +82,11 @@ package enum RouterSystem: System {
 }
 
 extension RouterSystem {
-    /// JSON, in which only passwords are secret.
+    /// Returns the router's settings as JSON, with only the passwords marked as secret.
     static func settings(for host: Host, in design: Design, _ spec: DatabaseSpec) -> SealedText {
         let members = DatabaseSystem.members(of: design.estate, spec)
         let memory = members.compactMap { design.facts[$0.name]?.memoryBytes }.min() ?? 0
-        // Some connections are left for watching and for repairs.
+        // Reserve some connections for health checks and repairs.
         let share = (DatabaseSettings.connections(memory) - 30) / design.estate.hosts.count
         var passwords =
             [NamedPassword(name: "of the watch", value: design.certificates.watch)]
@@ -120,7 +122,7 @@ extension RouterSystem {
         own.policy = .init(rawValue: user.routing.rawValue) ?? .writer
         own.causal = .init(rawValue: (user.causality ?? spec.causality).rawValue) ?? .estate
         own.connections = user.connections ?? 0
-        // Its marks lie in a database in which it may do everything.
+        // The exactly-once commit markers are stored in a database on which the user has all privileges.
         own.exactlyOnce = user.isExactlyOnce ? user.writes.first : nil
         return own
     }
@@ -130,11 +132,12 @@ extension RouterSystem {
         var value: Secret
     }
 
-    /// Each password stands in the settings as its number between question marks, which no name has.
+    /// Encodes the settings and replaces placeholders such as `?1?` with the passwords. No name contains a question
+    /// mark.
     private static func sealed(_ settings: RouterSettings, _ passwords: [NamedPassword]) -> SealedText {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // Texts and numbers always encode.
+        // Encoding strings and numbers cannot fail.
         let text = String(decoding: (try? encoder.encode(settings)) ?? Data(), as: UTF8.self) + "\n"
         return SealedText(
             parts: text.split(separator: "?").map { part in
@@ -147,14 +150,15 @@ extension RouterSystem {
         )
     }
 
-    /// A text as JSON has it.
+    /// Returns the text as a JSON string literal.
     private static func quoted(_ text: String) -> String {
-        // A text always encodes.
+        // Encoding a string cannot fail.
         String(decoding: (try? JSONEncoder().encode(text)) ?? Data(), as: UTF8.self)
     }
 
-    /// Not after the unit that makes the service address: that comes after all sockets, so systemd would leave this one out when
-    /// the host starts. It can be bound to before it is there.
+    /// Returns the router's socket unit. It is not ordered after the unit that creates the service address, because
+    /// that unit starts after all sockets and systemd would skip this one at boot. `FreeBind` lets it bind the address
+    /// early.
     private static func socketUnit(_ estate: Estate) -> String {
         """
         [Unit]
@@ -175,9 +179,11 @@ extension RouterSystem {
         """
     }
 
-    /// The runtime directory stays when the service stops, because the socket unit's socket is in it.
-    /// Logins wait while it stops. A router asks for the time that its sessions need; that of `ad0f8b4` and before does not, and may
-    /// wait 20 s for a session that is gone.
+    /// The router's service unit. The runtime directory is preserved, because it contains the socket unit's socket.
+    ///
+    /// The stop timeout is short, because logins wait while the router stops. A router requests more time if its
+    /// sessions need it. Routers up to commit `ad0f8b4` do not, and could wait 20 s for a session that has already
+    /// ended.
     private static let serviceUnit = """
         [Unit]
         Description=Trivet router, the way to the database

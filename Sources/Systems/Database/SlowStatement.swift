@@ -1,20 +1,20 @@
 import Escaping
 import Estate
 
-/// A schema change or a replicated transaction that a member has worked on for a while. Galera commits in order, so later writes wait.
+/// A long-running schema change or replicated transaction. Galera commits in order, so later writes wait for it.
 package struct SlowStatement: Sendable, Equatable, Codable {
     /// Shorter statements are not reported.
     package static let minimumSeconds = 5
     private static let summaryLength = 160
 
-    /// The statement without its values.
+    /// The statement without its literal values.
     package var text: String
-    /// The default database of its session.
+    /// The default database of the statement's session.
     package var database: String?
-    /// The first table that it names.
+    /// The first table that the statement names.
     package var table: String?
     package var seconds: Int
-    /// MariaDB's name for its current step, such as `copy to tmp table`.
+    /// MariaDB's name for the statement's current step, such as `copy to tmp table`.
     package var stage: String
 
     package init(_ text: String, database: String? = nil, seconds: Int, stage: String = "") {
@@ -25,7 +25,7 @@ package struct SlowStatement: Sendable, Equatable, Codable {
         table = Self.table(in: text)
     }
 
-    /// Whether Galera runs it on all members at once while nothing else commits.
+    /// Whether the statement is DDL, which Galera runs on all members at once while nothing else commits.
     package var isSchemaChange: Bool {
         let words = text.split(separator: " ").prefix(5).map { $0.uppercased() }
         switch words.first {
@@ -37,7 +37,7 @@ package struct SlowStatement: Sendable, Equatable, Codable {
         }
     }
 
-    /// Whether it waits for a lock or for its turn.
+    /// Whether the statement is waiting for a lock or for its turn to commit.
     package var isWaiting: Bool { ["waiting", "acquiring"].contains { stage.lowercased().hasPrefix($0) } }
 
     /// The statement that the others are most likely waiting for: the oldest of those that do not wait themselves.

@@ -1,20 +1,20 @@
 package import RouterProtocol
 
-/// Decides which member all routers write to. Pure: what the routers say goes in, the assignment that should stand
-/// comes out. The agent of the Swarm's leader asks it.
+/// Decides which member all routers write to, from the routers' reports. It performs no I/O, and runs in the agent of
+/// the Swarm leader.
 ///
-/// Routers that lose the writer go on by themselves to the next in order, without waiting for anybody. So what most of them
-/// use counts for more than what they were told last: the leader's assignment confirms where they went.
+/// A router that loses its writer fails over to the next member by itself. The member that most routers use therefore
+/// takes precedence over the last assignment, and the leader's new assignment confirms their choice.
 /// See docs/internals/database.md, "One writer".
 package struct WriterAgreement: Sendable {
     package struct Seen: Sendable, Equatable {
         /// Members in the order in which they become writer.
         package var order: [String]
-        /// By the router's host; one that does not answer is absent.
+        /// The report of each router, by host. Routers that do not respond are omitted.
         package var routers: [String: RouterReport]
         /// Hosts that are drained or whose member is about to stop.
         package var leaving: Set<String>
-        /// The newest assignment there is.
+        /// The latest known writer assignment.
         package var standing: WriterAssignment?
 
         package init(
@@ -30,18 +30,18 @@ package struct WriterAgreement: Sendable {
         }
     }
 
-    /// For so many seconds a writer that some routers can use and others cannot is kept: most of that passes by itself.
+    /// The seconds for which a writer is kept when only some routers can use it. Most such problems are transient.
     package static let patience = 3
 
-    /// Since when some router cannot use the writer.
+    /// The time since which at least one router has been unable to use the writer.
     private var splitSince: Int?
 
     package init() {}
 
-    /// - Parameter now: seconds on a clock that only goes forward.
-    /// - Returns: what stood, when that is as it should be or nobody can tell.
+    /// - Parameter now: the seconds on a monotonic clock.
+    /// - Returns: the writer assignment. It is unchanged if it is still correct or no member is known to be usable.
     package mutating func next(_ seen: Seen, now: Int) -> WriterAssignment? {
-        // One that has just started knows nothing yet.
+        // Ignore routers that have just started and have not checked the members yet.
         let routers = seen.routers.filter { $0.value.isInformed }.sorted { $0.key < $1.key }.map(\.value)
         let usable = seen.order.filter { member in routers.contains { $0.canUse(member) } }
         guard !usable.isEmpty else { return seen.standing }
@@ -65,7 +65,7 @@ package struct WriterAgreement: Sendable {
         return assignment(writer, seen, routers)
     }
 
-    /// Whom most routers use; when as many use another, whom they were told.
+    /// Returns the writer that most routers use. A tie goes to the assigned writer.
     private func present(_ seen: Seen, _ routers: [RouterReport]) -> String? {
         let uses = Dictionary(grouping: routers.compactMap(\.writer)) { $0 }.mapValues(\.count)
         guard let most = uses.values.max() else { return seen.standing?.writer }
@@ -79,11 +79,11 @@ package struct WriterAgreement: Sendable {
         return (order[start...] + order[..<start]).first(where: isFit)
     }
 
-    /// The same writer is assigned again only when a router that has heard of it uses another though it need not, or
-    /// heard of another.
+    /// Returns an assignment for the writer. The current writer is reassigned only if an up-to-date router needlessly
+    /// uses another member, or has received a conflicting assignment.
     ///
-    /// Its epoch is above all that routers and agents have heard, so no leader has to remember one. Two leaders may give the same epoch to
-    /// two members for a moment; the next look finds that and gives a new one.
+    /// A new epoch is higher than any that routers and agents have seen, so no leader has to store it. Two leaders may
+    /// briefly give the same epoch to different members. The next check detects this and issues a new epoch.
     private func assignment(_ writer: String, _ seen: Seen, _ routers: [RouterReport]) -> WriterAssignment {
         if let standing = seen.standing, standing.writer == writer {
             let isIgnored = routers.contains { router in

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# Runs on a host, by bash, while SQL is read into a database. The input is watched: when it ends before its time, the client is ended before
-# it sees that, since it would run half a statement. Names in capitals are given by the caller.
+# Loads SQL into a database on a host. If the input is truncated, the MariaDB client is killed before it sees the end of
+# input, because it would otherwise run an incomplete statement. The caller sets the upper-case variables.
 
-# How it ends; others are the client's statuses. The program knows them as DatabaseLoad.Status.
+# The exit statuses of this script, which match DatabaseLoad.Status. Any other status comes from the MariaDB client.
 cut_off=90 no_source=91 damaged=92 no_program=98
 
-# load SOURCE CLIENT…: the client reads what the function SOURCE writes to descriptor 3.
+# load SOURCE CLIENT…: runs the client on the SQL that the function SOURCE writes to descriptor 3.
 load() {
     source=$1; shift
     set -o pipefail
@@ -26,9 +26,9 @@ load() {
     "$source"
 }
 
-# MariaDB keeps a view or a trigger after a column that it uses is gone, but refuses to create it again. That must not keep
-# a backup's tables from being restored. This reads the client's errors, each of which follows its statement between two rules.
-# It turns those about views and triggers into warnings, and fails at any other.
+# Reads the client's errors, turns those about views and triggers into warnings, and fails on any other. Each error
+# follows its statement, which is printed between two lines of dashes. MariaDB keeps a view or trigger after a column
+# that it uses is dropped, but refuses to create it again. That must not prevent restoring a backup's tables.
 skip_outdated_objects() {
     local line statement='' inside='' object
     local missing='^ERROR (1049|1054|1142|1143|1146|1305|1356|1370|1449|1630) '
@@ -64,7 +64,8 @@ whole() {
     exit $status
 }
 
-# One that has ended by itself says why better than the pipe that broke.
+# broken STATUS: kills the client and exits with STATUS. If the client had already failed, its own status is used,
+# because it explains more than the broken pipe.
 broken() {
     kill -KILL "$client" 2> /dev/null
     wait "$client" 2> /dev/null
@@ -74,13 +75,13 @@ broken() {
     exit $status
 }
 
-# Plain SQL, which ends with MARK.
+# Reads uncompressed SQL, which is complete only if it ends with MARK.
 plain() {
     kept=$(tee --output-error=exit /dev/fd/4 4>&1 >&3 2> /dev/null | tail -c "$(printf %s "$MARK" | wc -c)" | tr -d '\0')
     if [ "$kept" = "${MARK%$'\n'}" ]; then whole; else broken $cut_off; fi
 }
 
-# What is packed has an end of its own.
+# Compressed input needs no end marker, because the decompressor detects truncation.
 gz() { if gzip -dc >&3; then whole; else broken $damaged; fi; }
 
 zst() {
@@ -88,12 +89,12 @@ zst() {
     if zstd -dcq >&3; then whole; else broken $damaged; fi
 }
 
-# The dump of another server, made by DUMP. The first line of the input is the password there; the rest lasts for as long as somebody wants
-# it.
+# Reads the dump of another server from the command DUMP. The first line of standard input is the password for that
+# server. Closing standard input cancels the load.
 server() {
     IFS= read -r password
     exec 4<&0
-    # It must not keep the client's input open.
+    # The watcher closes descriptor 3, because it must not keep the client's input open.
     (cat <&4 > /dev/null; kill -KILL "$client") 2> /dev/null 3>&- &
     watch=$!
     (MYSQL_PWD=$password sh -c "exec $DUMP" | LC_ALL=C dd bs=1M iflag=fullblock status=progress >&3) &

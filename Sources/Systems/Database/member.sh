@@ -1,28 +1,29 @@
 # shellcheck shell=sh
-# What is done on a host for its MariaDB, as root. Each function may be cut off anywhere and run again. DatabaseNames explains the files.
+# Manages a host's MariaDB, as root. Every function can be interrupted and run again. DatabaseNames explains the files.
 : "${data:?}" "${socket:?}" "${forks:?}" "${position:?}" "${wanted:?}" "${new_cluster:?}" "${options:?}" "${recovering:?}" "${client:?}"
 
-# One at a time finds out how far the data goes, or starts the server.
+# The lock keeps crash recovery from running twice at once, and the server from starting during it.
 lock=/run/trivet/database.lock
 
 await_turn() { mkdir -p /run/trivet && flock $lock true; }
 
 unit_state() { systemctl is-active mariadb.service || true; }
 
-# process_tree PROCESS: prints its ID and those of its descendants.
+# process_tree PROCESS: prints the IDs of the process and its descendants.
 process_tree() {
     echo "$1"
     # shellcheck disable=SC2013 # the IDs are words
     for child in $(cat /proc/"$1"/task/*/children 2> /dev/null); do process_tree "$child"; done
 }
 
-# work_done PROCESS: prints the work of its tree so far. 100 ms of CPU time count as 100, and so do 128 KiB of disk I/O.
+# work_done PROCESS: prints a work score for the process tree. 100 ms of CPU time or 128 KiB of disk I/O score 100.
 work_done() {
     for process in $(process_tree "$1"); do cat "/proc/$process/stat" "/proc/$process/io" 2> /dev/null || true; done |
         awk '/^(read|write)_bytes:/ { work += $2 / 1311 } sub(/^[0-9]+ \(.*\) /, "") { work += ($12 + $13) * 10 } END { printf "%.0f\n", work }'
 }
 
-# await_job JOB SECONDS [PROCESS]: waits for a background job. Fails once PROCESS, by default the server, has done no work for SECONDS.
+# await_job JOB SECONDS [PROCESS]: waits for a background job. Fails once PROCESS, by default the server, has done no
+# work for SECONDS.
 await_job() {
     idle=0 before=0
     while [ $idle -lt "$2" ]; do
@@ -37,7 +38,7 @@ await_job() {
     return 1
 }
 
-# await_start JOB: only the waiting is given up. The server may be waiting for a donor.
+# await_start JOB: waits for the server to start. A timeout leaves it running, because it may be waiting for a donor.
 await_start() {
     await_job "$1" 900 || {
         kill "$1"
@@ -47,7 +48,8 @@ await_start() {
     wait "$1"
 }
 
-# stop_server SECONDS: a server finishes the change that it is applying first. It is killed after SECONDS without progress.
+# stop_server SECONDS: stops the server, which first finishes the transaction that it is applying. It is killed after
+# SECONDS without progress.
 stop_server() {
     systemctl stop mariadb.service &
     await_job $! "$1" && wait $! && return
@@ -61,7 +63,7 @@ restart_server() {
     await_start $!
 }
 
-# The agent and `apply` may both have seen the server down, and the other one was faster. A server without Galera does not count.
+# Succeeds if the member is starting or running with Galera. The agent and `apply` may race to start it.
 is_member_started() {
     case $(unit_state) in
         activating) true ;;
@@ -70,7 +72,7 @@ is_member_started() {
     esac
 }
 
-# The agent starts a member, when it knows from whom the member gets what it lacks.
+# Clears leftover start state and disables the unit. The agent starts a member once it knows which donor to use.
 calm() {
     mkdir -p /run/trivet
     rm -f "$new_cluster" "$position"
@@ -88,7 +90,7 @@ start_cluster() {
 
 name_donors() { printf 'MYSQLD_OPTS=%s\n' "${1:+--wsrep-sst-donor=$1,}" > "$options"; }
 
-# note_forks JSON
+# note_forks JSON: atomically writes the fork records, or removes the file if JSON is empty.
 note_forks() {
     if [ -n "$1" ]; then
         printf '%s\n' "$1" > "$forks.new"
@@ -105,7 +107,8 @@ bootstrap() {
     start_cluster
 }
 
-# recover FORKS UNTIL: once the votes have expired, the others may have gone on without this member.
+# recover FORKS UNTIL: bootstraps the cluster from this member's data. It fails once the votes expire at UNTIL, because
+# the other members may then have continued without this one.
 recover() {
     await_turn
     [ "$(date +%s)" -lt "$2" ] || { echo 'the vote is out of date' >&2; exit 1; }
@@ -116,9 +119,11 @@ recover() {
     start_cluster
 }
 
-# revive FORKS CHANGE UNTIL: only while the member is where it was at the vote, and before the votes expire. A host that stood still since
-# may have been in a cluster that now goes on without it, and each new cluster counts as a change. So the statement itself compares, and
-# the server refuses the other value. From MariaDB 11 on the provider's options are variables of their own.
+# revive FORKS CHANGE UNTIL: makes a running member without a quorum accept writes again. The member must still be at
+# transaction CHANGE, and the votes must not have expired. A host that was paused since the vote may have been in a
+# cluster that now continues without it, and every new membership advances the transaction number. The statement itself
+# checks both conditions, and otherwise sets a value that the server rejects. From MariaDB 11 on, the provider options
+# are separate variables.
 revive() {
     note_forks "$1"
     holds="UNIX_TIMESTAMP() < $3 AND (SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS
@@ -127,7 +132,7 @@ revive() {
     try pc_bootstrap ON || try options pc.bootstrap=1
 }
 
-# join_cluster DONORS
+# join_cluster DONORS: starts the member with these preferred donors, without waiting for it.
 join_cluster() {
     calm
     name_donors "$1"
@@ -135,7 +140,7 @@ join_cluster() {
     is_member_started || systemctl restart --no-block mariadb.service
 }
 
-# restart DONORS
+# restart DONORS: restarts the member with these preferred donors, and waits for it.
 restart() {
     calm
     name_donors "$1"
@@ -146,7 +151,7 @@ restart() {
 stop() {
     mkdir -p /run/trivet
     patience=30
-    # A server that waits for other members ignores the signal.
+    # A server that is waiting for other members ignores the stop signal, so kill it sooner.
     [ "$(unit_state)" != activating ] || patience=5
     stop_server $patience
     touch "$wanted"
@@ -159,19 +164,19 @@ leave() {
     systemctl stop mariadb.service
 }
 
-# end_connections ADDRESS
+# end_connections ADDRESS: kills all client connections from that address.
 end_connections() {
     $client -e "SELECT CONCAT('KILL HARD CONNECTION ', ID, ';')
         FROM information_schema.PROCESSLIST WHERE HOST LIKE '$1:%'" | $client --force
 }
 
-# set_aside STAMP
+# set_aside STAMP: renames the data directory, unless the member has been started meanwhile.
 set_aside() {
     await_turn
     if is_member_started; then return; fi
     stop_server 300
     touch "$wanted"
-    # The place itself goes and comes with the mode and the owner it had.
+    # Move the whole directory, then recreate it with its usual mode and owner.
     mv -T "$data" "$data.aside-$1"
     install -d -o mysql -g mysql -m 0755 "$data"
     rm -f "$position"
@@ -180,7 +185,7 @@ set_aside() {
 upgrade_tables() {
     [ -S "$socket" ] || exit 0
     upgrade() { mariadb-upgrade --no-defaults --user=root --socket="$socket" "$@"; }
-    # Debian does it in the background of each start.
+    # Debian upgrades the tables in the background at each start, so wait for that first.
     for _ in $(seq 60); do
         upgrade --check-if-upgrade-is-needed --silent || exit 0
         sleep 1
@@ -201,15 +206,15 @@ recover_data() {
     wait $!
 }
 
-# Prints CLUSTER:CHANGE of data whose server did not stop of its own will; nothing when a server has been started meanwhile.
-# Ends with status 75 while another process is at it.
+# Prints the Galera position (UUID:SEQNO) after an unclean shutdown, or nothing if the server has started meanwhile.
+# Exits with status 75 while another process is running the recovery.
 find_position() {
     umask 077
     mkdir -p /run/trivet
     exec 9> $lock
     flock -w 15 9 || exit 75
     case $(unit_state) in inactive | failed) ;; *) exit 0 ;; esac
-    # Recovering writes into both, running too.
+    # The modification times validate the cached position, because both recovery and a running server write these files.
     mark() { stat -c %.Y "$data/ib_logfile0" "$data/grastate.dat" | paste -sd ,; }
     if [ "$(cut -f 1 "$position" 2> /dev/null)" != "$(mark)" ]; then
         recover_data > "$position.new"
@@ -217,11 +222,11 @@ find_position() {
         printf '%s\t%s\n' "$(mark)" "$found" > "$position.new"
         mv "$position.new" "$position"
     fi
-    # Behind a comma stands the position in the binary log.
+    # Drop the binary log position, which follows the comma.
     sed 's/.*wsrep_start_position=//; s/,.*//' "$position"
 }
 
-# Prints tables whose engine Galera does not carry to the other members.
+# Prints the tables whose storage engine Galera does not replicate.
 list_unreplicated() {
     $client -e "SELECT CONCAT(table_schema, '.', table_name, ' (', engine, ')') FROM information_schema.tables
         WHERE engine NOT IN ('InnoDB', 'MyISAM', 'Aria')
