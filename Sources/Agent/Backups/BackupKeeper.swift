@@ -8,25 +8,25 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// A peer's backups. The answer is nil if the peer has not responded.
+/// A peer's backup report. `answer` is nil if the peer did not respond.
 struct PeerBackups {
     var name: String
     var answer: HostBackups?
 }
 
-/// Sees to it that all is saved. The agent beside the Swarm's leader decides by ``BackupSchedule`` what the hosts do next; a new
-/// leader goes on from what the repository has.
+/// Schedules backups. The agent on the Swarm leader assigns jobs to hosts with ``BackupSchedule``. A new leader
+/// continues from the contents of the repository.
 actor BackupKeeper: Service {
     struct Dependencies: Sendable {
         var leader: LeaderTask
         var isWriter: @Sendable () async -> Bool
 
-        /// How many services run in the Swarm; nil where the host's Docker cannot tell.
+        /// Returns the number of Swarm services, or nil if the host's Docker cannot report it.
         var services: @Sendable () async -> Int?
 
         var others: @Sendable () async -> [PeerBackups]
         var start: @Sendable (BackupJob, String) async -> Void
-        /// Asks every host to remove the locks of its dead processes.
+        /// Requests that every host remove the repository locks of its dead processes.
         var removeStaleLocks: @Sendable () async -> Void = {}
         var repository = RepositoryReader()
         var stores = AllStores.all
@@ -34,14 +34,14 @@ actor BackupKeeper: Service {
 
     nonisolated let problems = NewsBoard<[String]>([])
     nonisolated let warnings = NewsBoard<[String]>([])
-    /// The newest of all that is to be saved, for the metrics.
+    /// The time of each item's latest backup, for the metrics.
     nonisolated let times = NewsBoard<[BackupItem: Date]>([:])
     private let runner: BackupRunner
     private let dependencies: Dependencies
     private let wake = WakeSignal()
     private var wishes: [BackupItem: Date] = [:]
     private var shelf: HostBackups.Shelf?
-    /// The operator has asked for a backup, so a failed reading of the repository is not reported until it was repeated.
+    /// Whether to retry a failed read of the repository before reporting it, because the operator requested a backup.
     private var retriesReading = false
     /// The partial backups that hosts had reported when the repository was last read.
     private var knownPartials: [BackupRecord] = []
@@ -77,7 +77,7 @@ actor BackupKeeper: Service {
     }
 
     func wish(_ new: [HostBackups.Wish]) {
-        // With a time to come the item would be due again after each backup until then.
+        // Clamp future times, which would make the item due again after every backup until then.
         for wish in new { wishes[wish.item] = min(wish.since, Date()) }
         offers?.at = .now - .seconds(3600)
         if shelf?.problem != nil { retriesReading = true }
@@ -105,13 +105,15 @@ actor BackupKeeper: Service {
             if let answer = peer.answer {
                 hosts.append(answer)
             } else {
-                missing[peer.name] = "its agent does not answer"
+                missing[peer.name] = "its agent does not respond"
             }
         }
         return EstateBackups(hosts: hosts, missing: missing, settings: runner.settings())
     }
 
-    /// - Returns: whether something is under way, after which there may be more to do.
+    /// Starts the jobs that are due.
+    ///
+    /// - Returns: whether any job is running, in which case more work may follow soon.
     func pass() async -> Bool {
         guard let settings = runner.settings() else {
             forget()
@@ -139,12 +141,13 @@ actor BackupKeeper: Service {
         return !orders.isEmpty || estate.records.contains(where: \.isRunning)
     }
 
-    /// In between, hosts say what they have saved.
+    /// Whether the repository should be listed again. Between listings, the hosts report their new backups.
     private var isOld: Bool {
         shelf.map { Date().timeIntervalSince($0.at) > ($0.problem == nil ? 3600 : 120) } ?? true
     }
 
-    /// A report without this host's shelf would also count backups in an earlier repository.
+    /// Adds the backups that hosts have reported to the cached repository listing. A report that is not based on this
+    /// listing is ignored, because it could count backups in a previous repository.
     private func remember(_ estate: EstateBackups) {
         guard estate.shelf == shelf else { return }
         shelf?.savedSince = estate.reportedBackups
@@ -156,15 +159,15 @@ actor BackupKeeper: Service {
         await dependencies.removeStaleLocks()
     }
 
-    /// What runs is known to managers alone. Hosts that are new have no certificates yet, or few: these must not pass for the newest
-    /// of those that were lost.
+    /// Returns the items that only a Swarm manager backs up, since only managers know the services. Certificates are
+    /// skipped until a service runs, so that the incomplete set on new hosts does not become the latest backup.
     private func swarmOffered() async -> [BackupItem] {
         guard runner.settings() != nil, let services = await dependencies.services() else { return [] }
         let isServing = services > 0 && HostFile.exists(EdgeSystem.certificates)
         return [BackupItem(.estate)] + (isServing ? [BackupItem(.certificates)] : [])
     }
 
-    /// What there is to save changes seldom.
+    /// Returns the items that this host can back up. The list rarely changes, so it is cached for five minutes.
     private func offered() async -> [BackupItem] {
         guard let settings = runner.settings() else { return [] }
         if let offers, offers.age < .seconds(300) { return offers.value }

@@ -6,8 +6,8 @@ import Hosts
 import Planning
 import Systems
 
-/// The backups of this host: a unit of systemd beside the agent, which goes on when the agent restarts. One job at a time, and
-/// its log tells how it went.
+/// Runs this host's backup jobs one at a time, in a separate systemd unit that survives a restart of the agent. Each
+/// job's log records its outcome.
 struct BackupRunner: Sendable {
     let host: String
     let settings: @Sendable () -> BackupSettings?
@@ -16,7 +16,8 @@ struct BackupRunner: Sendable {
     /// Whether the estate has no other host.
     var isAlone = false
     var unit: any BackupUnit = SystemdBackupUnit()
-    /// A job has the lowest weight, so on a busy host it may need many seconds to write its first line. It counts as running meanwhile.
+    /// The most recently started job, which counts as running even before it has a log. Jobs have a low CPU weight, so
+    /// on a busy host the first line may take many seconds.
     private let newest = NewsBoard<Heading?>(nil)
 
     /// The first line of a job's log.
@@ -33,14 +34,14 @@ struct BackupRunner: Sendable {
 
     func start(_ job: BackupJob) async throws {
         guard let settings = settings() else {
-            throw Planning.Failure(.invalid, "the estate has no backups", next: "write `backup:` in the estate file")
+            throw Planning.Failure(.invalid, "the estate has no backups", next: "add `backup:` to the estate file")
         }
         let command = BackupCommands.guarded(try command(job, settings), for: job, settings: settings)
         try FileManager.default.createDirectory(atPath: logs, withIntermediateDirectories: true)
         var words = ""
-        // systemd knows the last job for a moment longer than it runs.
+        // Retry, because systemd keeps the previous job's unit loaded for a moment after it ends.
         for _ in 0..<20 {
-            if let current = await records().first(where: \.isRunning) { throw busy("runs: \(current.job)") }
+            if let current = await records().first(where: \.isRunning) { throw busy("is running: \(current.job)") }
             let heading = try Heading(job)
             let framed =
                 ["sh", "-c", Self.frame, "trivet-backup", heading.line, command.executable] + command.arguments
@@ -50,24 +51,25 @@ struct BackupRunner: Sendable {
             try await Task.sleep(for: .milliseconds(250))
         }
         guard await !unit.isAlive() else { throw busy("is starting or ending") }
-        // Whoever follows the jobs reads their logs, so the failure is written there too.
+        // Clients follow jobs through their logs, so the failure is written there too.
         let heading = try Heading(job)
         let record = "\(heading.line)\n\(words)\n\(BackupRecord.end) \(Int(Date().timeIntervalSince1970)) 1\n"
         try HostFile.write("\(logs)/\(heading.log)", Array(record.utf8))
         newest.put(nil)
-        throw Planning.Failure(.refused, "\(job) could not begin", host: host, words: words)
+        throw Planning.Failure(.refused, "\(job) could not be started", host: host, words: words)
     }
 
     private func busy(_ state: String) -> Planning.Failure {
         Planning.Failure(
             .locked,
-            "another job of the backups \(state)",
+            "another backup job \(state)",
             host: host,
-            next: "`trivet backup status` tells how far it is"
+            next: "run `trivet backup status` to see its progress"
         )
     }
 
-    /// The unit itself never fails: its log says more, also of a job that systemd ended. Only a host that died leaves no end.
+    /// The wrapper script that logs a job's start and exit status, even if systemd stops the job. The unit itself never
+    /// fails. The end line is missing only if the host crashed.
     private static let frame = """
         trap : TERM
         printf '%s\\n' "$1"
@@ -79,7 +81,7 @@ struct BackupRunner: Sendable {
         printf '\\n\(BackupRecord.end) %s %s\\n' "$(date +%s)" $status
         """
 
-    /// A log for each thing that is saved, and one for each other kind of job.
+    /// Returns the name of a job's log file. Backups and restore tests have one per item, and other jobs one per kind.
     private static func name(_ job: BackupJob) -> String {
         let name =
             switch job {
@@ -89,7 +91,7 @@ struct BackupRunner: Sendable {
             case .check: "check"
             case .restore: "restore"
             }
-        // By bytes: to Swift a slash with an accent is another character.
+        // Compare bytes, because Swift treats a slash with a combining accent as a different character.
         return String(decoding: name.utf8.map { $0 == UInt8(ascii: "/") ? UInt8(ascii: "@") : $0 }, as: UTF8.self)
     }
 
@@ -109,9 +111,9 @@ struct BackupRunner: Sendable {
             let isAlive = await unit.isAlive()
             let unfinished = known.filter(\.isRunning).map(\.began)
             known = read()
-            // One may have ended, and another begun, since the logs were read.
+            // One job may have ended and another started since the logs were read.
             guard known.filter(\.isRunning).map(\.began) == unfinished else { continue }
-            // Only the youngest can be the one that runs.
+            // Of the unfinished jobs, only the latest can still be running.
             let youngest = known.filter(\.isRunning).max { $0.began < $1.began }
             return known.map { record in
                 var record = record
@@ -124,7 +126,7 @@ struct BackupRunner: Sendable {
 
     func command(_ job: BackupJob, _ settings: BackupSettings) throws -> Command {
         if let fault = job.fault {
-            let next = "`trivet backup list` shows all backups; `trivet restore … --as NAME` gives one another name"
+            let next = "check the name with `trivet backup list`, or choose another with `trivet restore … --as NAME`"
             throw Planning.Failure(.invalid, fault, host: host, next: next)
         }
         switch job {
@@ -160,8 +162,8 @@ struct BackupRunner: Sendable {
         guard let store = item.store else {
             throw Planning.Failure(
                 .invalid,
-                "\(item) is not restored on a host",
-                next: "`trivet recover` restores a whole estate"
+                "\(item) cannot be restored on a host",
+                next: "run `trivet recover` to restore a whole estate"
             )
         }
         return store

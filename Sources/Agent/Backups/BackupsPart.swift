@@ -9,7 +9,7 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// Backups as this host makes them, and as the leader's agent has all hosts make them.
+/// The part of the agent that runs this host's backups and, on the Swarm leader, schedules those of all hosts.
 struct BackupsPart: AgentPart {
     let system = BackupsSystem.name
     let services: [any Service]
@@ -77,7 +77,7 @@ struct BackupsPart: AgentPart {
         router.serve(BackupsAPI.start) { call in
             do {
                 let job = try await call.body()
-                // Over the network the schedule alone gives orders, and it never restores in place.
+                // Only the scheduler sends jobs over the network, and it never requests a restore.
                 guard !isForPeers || !job.isRestore else { throw PeersOnly.refusal }
                 try await runner.start(job)
                 return BackupReply()
@@ -113,7 +113,7 @@ struct BackupsPart: AgentPart {
     func metrics(_ page: inout MetricsPage) async {
         let times = keeper.times.value.sorted { $0.key < $1.key }
         guard !times.isEmpty || !keeper.problems.value.isEmpty else { return }
-        page.family("trivet_backup_saved_timestamp_seconds", "gauge", "When the newest complete backup was begun.")
+        page.family("trivet_backup_saved_timestamp_seconds", "gauge", "When the newest complete backup started.")
         for (item, time) in times { page.sample([("what", "\(item)")], Int(time.timeIntervalSince1970)) }
         page.family("trivet_backup_problems", "gauge", "Backups that are late or fail.")
         page.sample([], keeper.problems.value.count)

@@ -8,7 +8,8 @@ import Systems
 struct RepositoryReader: Sendable {
     var run: @Sendable (Command) async throws -> CommandResult = { try await Shell.check($0) }
 
-    /// - Parameter previous: stays valid if the repository cannot be read, so that the last good backups are still known.
+    /// - Parameter previous: the last listing. It is kept if the repository cannot be read, so that the last good
+    ///   backups are still known.
     func read(_ settings: BackupSettings, records: [BackupRecord], previous: HostBackups.Shelf?) async
         -> HostBackups.Shelf
     {
@@ -29,7 +30,7 @@ struct RepositoryReader: Sendable {
         }
     }
 
-    /// Where an item's newest backup is partial, this goes back to its last complete one.
+    /// Lists each item's newest snapshot. If that one is partial, the list goes back to the last complete one.
     private func newestSnapshots(_ records: [BackupRecord]) async throws -> [Restic.Snapshot] {
         let newest = try await list(["--latest", "1"])
         let incomplete = BackupCatalog(newest, records: records).incompleteItems

@@ -5,7 +5,7 @@ import Systems
 
 /// Removes the repository's stale locks when a job on another host waits for one.
 ///
-/// Only the host of a lock can see that its process is dead. All others would wait for 30 minutes.
+/// Only the host that took a lock can see that its process is dead. Other hosts would wait for 30 minutes.
 struct StaleLockRemover: Service {
     let runner: BackupRunner
     let requests = WakeSignal()
@@ -15,7 +15,8 @@ struct StaleLockRemover: Service {
             while true {
                 await requests.raised()
                 guard !Task.isCancelled else { return }
-                // A job removes stale locks itself. Its own lock may have a PID of another namespace, and would look stale.
+                // A running job removes stale locks itself. Its own lock may have a PID from another namespace, and
+                // would look stale from here.
                 guard runner.settings() != nil, await !runner.unit.isAlive() else { continue }
                 await Logger.agent.run(BackupCommands.removeStaleLocks)
             }

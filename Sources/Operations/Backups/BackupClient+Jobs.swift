@@ -4,9 +4,9 @@ import Planning
 import Systems
 
 extension BackupClient {
-    /// Saves these databases and volumes now, or everything when none is named.
+    /// Backs up the named databases and volumes now, or everything if none is named.
     package func save(_ what: [String]) async throws {
-        // Has the hosts look again at what there is.
+        // An empty request makes the hosts refresh their lists of volumes and databases.
         _ = try await wish([])
         let known = try await report()
         let items = what.isEmpty ? known.items : try what.flatMap { try find($0, among: known.items) }
@@ -17,7 +17,7 @@ extension BackupClient {
         let failures =
             saved.records.compactMap { Self.failure(of: $0, before: known) }
             + saved.gone.map {
-                Failure(.refused, "no host can save \($0) now", next: "`trivet status` tells what is wrong")
+                Failure(.refused, "no host can back up \($0) now", next: "run `trivet status` to see what is wrong")
             }
         guard failures.isEmpty else { throw Failures(all: failures) }
         let read = saved.records.compactMap(\.read).reduce(0, +)
@@ -25,7 +25,7 @@ extension BackupClient {
         say("\(saved.records.count) saved: \(ByteCount.text(read)) read, \(ByteCount.text(added)) of it new")
     }
 
-    /// Runs the restore tests of these databases and volumes, or reads a part of the repository when none is named.
+    /// Runs restore tests of the named databases and volumes, or verifies a part of the repository if none is named.
     package func check(_ what: [String]) async throws {
         let backups = try await report()
         let known = backups.items.filter { $0.kind.isData }
@@ -37,7 +37,7 @@ extension BackupClient {
         }
         guard what.isEmpty else { return }
         try await perform(.check(part: Int.random(in: 0..<30))).check()
-        say("the repository is whole, as far as it was read")
+        say("no errors were found in the checked part of the repository")
     }
 
     private func sayWarnings(of record: BackupRecord) {

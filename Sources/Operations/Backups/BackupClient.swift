@@ -6,7 +6,7 @@ package import Systems
 import Trust
 import Workspace
 
-/// Backups as the agents see them, and orders to them.
+/// Queries the agents about backups, and sends them backup and restore requests.
 package struct BackupClient: Workflow {
     package let context: OperationContext
 
@@ -18,27 +18,27 @@ package struct BackupClient: Workflow {
         return report
     }
 
-    /// Why the hosts know of no backups.
+    /// Returns the error for hosts without backup settings: backups are either not configured or not set up yet.
     private func missing() throws -> Failure {
         guard try workspace.draft().backup == nil else { return EstateBackups.awaitsSetupFailure }
         return Failure(
             .invalid,
             "the estate has no backups",
-            next: "write `backup: sftp:box@backup.example:/trivet` in the estate file, then `\(EstateBackups.setup)`"
+            next: "add `backup: sftp:box@backup.example:/trivet` to the estate file, then run `\(EstateBackups.setup)`"
         )
     }
 
     package func find(_ text: String, among items: [BackupItem]) throws -> [BackupItem] {
         let found = BackupItem.named(text, among: items)
         guard found.isEmpty else { return found }
-        throw Failure(.invalid, "nothing called `\(text)` is saved", next: "`trivet backup` lists what is")
+        throw Failure(.invalid, "nothing called `\(text)` is backed up", next: "run `trivet backup` to list the names")
     }
 
     func wish(_ items: [BackupItem]) async throws -> [HostBackups.Wish] {
         try await agents.send(BackupsAPI.request, items, to: hosts(), within: 30)
     }
 
-    /// Has the hosts restore these, each on a host that can.
+    /// Runs each restore on a suitable host.
     ///
     /// - Parameter skipsPresent: whether data that already exists under the new name counts as restored.
     func restore(_ restores: [BackupRestore], skipsPresent: Bool) async throws {
@@ -49,16 +49,20 @@ package struct BackupClient: Workflow {
         }
     }
 
-    /// Has the host do it that has the least to do besides, and waits for its end.
+    /// Runs the job on the least loaded host and waits for it to finish.
     func perform(_ job: BackupJob) async throws -> BackupRecord {
         let able = try await report().hosts.filter { host in job.item.map(host.offers.contains) ?? true }
         guard let host = able.min(by: { $0.burden < $1.burden })?.host else {
-            throw Failure(.refused, "no host can do it now", next: "`trivet status` tells what is wrong")
+            throw Failure(
+                .refused,
+                "no host can run this backup job now",
+                next: "run `trivet status` to see what is wrong"
+            )
         }
         return try await follow([host]) { follower, _ in try await follower.perform(job, on: host) }
     }
 
-    /// Follows what these hosts do; Ctrl-C ends nothing but that.
+    /// Follows the backup jobs on these hosts. Ctrl-C stops the progress display, but not the jobs.
     func follow<Value: Sendable>(
         _ names: [String],
         _ body: @Sendable (BackupFollower, @escaping Reporter) async throws -> Value
@@ -91,19 +95,19 @@ package struct BackupClient: Workflow {
         do {
             return try Restic.Snapshot.list(try await run(BackupCommands.listSnapshots()).output)
         } catch let failure as Failure where failure.kind == .failed {
-            // restic is not there, with which the hosts would save.
+            // The restic wrapper is not installed on the hosts.
             throw try missing()
         }
     }
 
-    /// The repository opens with the operator's line from now on.
+    /// Adds the recovery sheet's key to the repository.
     func admit(_ line: RecoveryLine) async throws {
         var command = BackupCommands.addKey
         command.input = line.password.reveal()
         try await run(command)
     }
 
-    /// restic on any host.
+    /// Runs a restic command on any reachable host.
     @discardableResult
     func run(_ command: Command) async throws -> CommandResult {
         let target = try workspace.draft().backup.map { "\($0.target)" } ?? ""
@@ -112,10 +116,10 @@ package struct BackupClient: Workflow {
             guard !result.succeeded else { return result }
             throw Failure(
                 .refused,
-                "the repository \(target) refused it",
+                "restic failed on the repository \(target)",
                 host: session.name,
                 words: Restic.words(Failure.tail(result.errors.isEmpty ? result.output : result.errors, lines: 4)),
-                next: "`trivet backup init` makes the repository, and may be run again"
+                next: "run `trivet backup init` to create the repository; it is safe to run again"
             )
         }
     }

@@ -4,15 +4,15 @@ import FoundationEssentials
 package import Planning
 package import Systems
 
-/// Has hosts save and restore, and follows them to the end. They go on by themselves when nobody does.
+/// Starts backup and restore jobs on hosts and follows their progress. The jobs continue if the client disconnects.
 package struct BackupFollower: Sendable {
-    /// So long a host may be silent.
+    /// How long to wait for a host that does not respond.
     private static let patience = Duration.seconds(120)
 
     private let hosts: any HostAccess
     private let time: Stopwatch
     private let isStopping: @Sendable () -> Bool
-    /// Takes how far it is.
+    /// Receives progress messages.
     private let progress: @Sendable (String) -> Void
 
     package init(
@@ -27,7 +27,7 @@ package struct BackupFollower: Sendable {
         self.progress = progress
     }
 
-    /// Has a host do it, and waits for its end. One that is busy is waited for.
+    /// Runs the job on a host and waits for it to finish. If the host is running another job, it waits for that first.
     package func perform(_ job: BackupJob, on host: String) async throws -> BackupRecord {
         let before = try await record(of: job, on: host)?.began
         try await start(job, on: host, after: before)
@@ -41,12 +41,12 @@ package struct BackupFollower: Sendable {
         }
     }
 
-    /// - Parameter before: when the last job of its kind began.
+    /// - Parameter before: the start time of the previous run of the same job.
     private func start(_ job: BackupJob, on host: String, after before: Date?) async throws {
         var isAsked = false
         try await poll(every: .seconds(1), host) {
-            guard !isStopping() else { throw Failure(.interrupted, "stopped as you asked: \(job) was not begun") }
-            // Where the answer was lost it may have begun.
+            guard !isStopping() else { throw Failure(.interrupted, "interrupted before \(job)") }
+            // If the response to the last request was lost, the job may have started anyway.
             if isAsked, try await record(of: job, on: host)?.began != before { return .done(()) }
             isAsked = true
             let reply = try await hosts.ask(BackupsAPI.start, job, of: [host], within: 30)
@@ -58,13 +58,18 @@ package struct BackupFollower: Sendable {
         }
     }
 
-    /// A host that is silent for a while goes on all the same.
+    /// Polls a host and tolerates lost responses for a while, because its job keeps running regardless.
     private func poll<Value>(
         every pause: Duration,
         _ host: String,
         until look: () async throws -> PollResult<Value>
     ) async throws -> Value {
-        var loss = Failure(.timeout, "the host does not begin", host: host, next: "`trivet backup` tells how all is")
+        var loss = Failure(
+            .timeout,
+            "the host did not start the backup job",
+            host: host,
+            next: "run `trivet backup` to see the state of all backups"
+        )
         return try await time.poll(within: Self.patience, every: pause) {
             do { return try await look() } catch let failure as Failure where failure.isLostAnswer {
                 loss = failure
@@ -81,22 +86,26 @@ package struct BackupFollower: Sendable {
         return own.records.first { $0.job == job }
     }
 
-    /// The operator did not wait for the end.
+    /// Returns the error for an operator who pressed Ctrl-C while a job was still running.
     private static func left(_ what: String) -> Failure {
-        Failure(.interrupted, "you stopped watching \(what); it goes on", next: "`trivet backup` tells how far it is")
+        Failure(
+            .interrupted,
+            "you stopped watching \(what); the job continues",
+            next: "run `trivet backup` to see its progress"
+        )
     }
 }
 
-/// Backups that somebody wants now.
+/// Follows backups that were requested outside the schedule.
 extension BackupFollower {
-    /// How they went.
+    /// The results of the requested backups.
     package struct Saved: Sendable {
         package var records: [BackupRecord] = []
-        /// Removed since, or its host is away.
+        /// The items that were not backed up, because they have been removed or their host is down.
         package var gone: [BackupItem] = []
     }
 
-    /// Waits until the hosts have saved it all.
+    /// Waits until all requested backups have finished.
     package func follow(_ wishes: [HostBackups.Wish]) async throws -> Saved {
         guard let first = wishes.first else { return Saved() }
         return try await time.poll(within: .seconds(180), every: .seconds(1)) {
@@ -113,14 +122,14 @@ extension BackupFollower {
             let ended = begun.filter { !$0.isRunning }
             guard ended.count + gone.count < wishes.count else { return .done(Saved(records: ended, gone: gone)) }
             let running = now.records.filter(\.isRunning).map { "\($0.job) \($0.state)" }
-            progress((["\(ended.count) of \(wishes.count) are saved"] + running).joined(separator: ", "))
+            progress((["\(ended.count) of \(wishes.count) backups finished"] + running).joined(separator: ", "))
             // An earlier job may keep the hosts busy for hours.
             return .waiting(nil, isMoving: now.records.contains { $0.isRunning || $0.began >= first.since })
         } late: { _ in
             throw Failure(
                 .timeout,
-                "no host began within three minutes",
-                next: "`trivet status` tells what is wrong"
+                "no host started the backup within three minutes",
+                next: "run `trivet status` to see what is wrong"
             )
         }
     }
@@ -129,7 +138,7 @@ extension BackupFollower {
 extension EstateBackups {
     package static let awaitsSetupFailure = Failure(.invalid, "backups are not set up yet", next: setup)
 
-    /// Without a repository nothing would ever end.
+    /// The error if the repository cannot be read. Waiting for a backup would then never end.
     package var refusal: Failure? {
         guard let problem = shelf?.problem else { return nil }
         guard !awaitsSetup else { return Self.awaitsSetupFailure }
@@ -137,19 +146,19 @@ extension EstateBackups {
             .refused,
             "the backups at \(settings?.target ?? "") cannot be read",
             words: problem,
-            next: "`trivet backup init` makes the repository, and may be run again"
+            next: "run `trivet backup init` to create the repository; it is safe to run again"
         )
     }
 }
 
 extension BackupRecord {
-    /// How far it is.
+    /// The job's progress, such as `42 %`.
     package var percent: String { "\(Int(clamping: (share ?? 0) * 100)) %" }
 
-    /// The lock for which it waits, or else how far it is.
+    /// A description of the lock that the job is waiting for, or otherwise its progress.
     fileprivate var state: String { lockWait?.visible ?? percent }
 
-    /// - Throws: ``Failure`` where the job did not end well.
+    /// - Throws: ``Failure`` if the job failed.
     package func check(next: String? = nil) throws {
         guard let problem else { return }
         throw Failure(
@@ -158,8 +167,8 @@ extension BackupRecord {
             host: host,
             words: problem,
             next: status == BackupCommands.Status.noRoom
-                ? "make room on \(host): `trivet storage` and `trivet status` show how full all is"
-                : next ?? "`trivet backup` tells how all is"
+                ? "free up space on \(host); `trivet storage` and `trivet status` show the disk usage"
+                : next ?? "run `trivet backup` to see the state of all backups"
         )
     }
 }

@@ -6,13 +6,13 @@ package import Planning
 import Synchronization
 package import Systems
 
-/// Restores side by side: each host takes the next that it can do.
+/// Runs restores in parallel. Each host takes the next restore that it can perform.
 package struct Restorer: Sendable {
     private let follower: BackupFollower
     private let isAll: Bool
     private let report: Reporter
 
-    /// - Parameter isAll: whether what is there already needs no restoring.
+    /// - Parameter isAll: whether to skip items that already exist instead of failing.
     package init(_ follower: BackupFollower, isAll: Bool, report: @escaping Reporter) {
         self.follower = follower
         self.isAll = isAll
@@ -20,8 +20,8 @@ package struct Restorer: Sendable {
     }
 
     /// - Parameters:
-    ///   - hosts: those that can do it.
-    ///   - first: the estate's first host, which keeps what is there once.
+    ///   - hosts: the hosts that are available for restores.
+    ///   - first: the estate's first host, which restores the registry and the certificates.
     package func run(_ restores: [BackupRestore], on hosts: [HostBackups], first: String?) async throws {
         let queue = RestoreQueue(restores, hosts: Set(hosts.map(\.host)))
         let failures = await withTaskGroup(of: [Failure].self) { group in
@@ -43,11 +43,11 @@ package struct Restorer: Sendable {
         if let left = failures.first(where: { $0.kind == .interrupted }) {
             let rest = queue.rest.map { "\($0.item)" }
             guard !rest.isEmpty else { throw left }
-            await report("not begun: \(rest.joined(separator: ", ")); the same command restores what is not there yet")
+            await report("not started: \(rest.joined(separator: ", ")); run the same command to restore the rest")
             throw left
         }
         let rest = queue.rest.map {
-            Failure(.refused, "no host can restore \($0.item) now", next: "`trivet status` tells what is wrong")
+            Failure(.refused, "no host can restore \($0.item) now", next: "run `trivet status` to see what is wrong")
         }
         guard failures.isEmpty, rest.isEmpty else { throw Failures(all: failures + rest) }
     }
@@ -55,15 +55,15 @@ package struct Restorer: Sendable {
     private func perform(_ restore: BackupRestore, on host: String) async throws {
         let record = try await follower.perform(.restore(restore), on: host)
         if isAll, record.status == BackupCommands.Status.present {
-            return await report("\(restore.item) is there: left as it is")
+            return await report("\(restore.item) already exists and was skipped")
         }
         if record.status == BackupCommands.Status.present { throw Self.taken(restore, on: record.host) }
-        // What stands in the way may be a change, and not the backup.
-        let plain = "--at with a backup's own time, as `trivet backup list` has it, adds no changes to it"
+        // A point-in-time restore may have failed on a replayed transaction rather than on the backup.
+        let plain = "pass --at the backup's exact time from `trivet backup list` to skip replaying the binary log"
         try record.check(next: restore.until == nil ? nil : plain)
         let time = record.ended.map { " in \(Age.text(Int($0.timeIntervalSince(record.began))))" } ?? ""
         let what = [restore.table, restore.path].compactMap { $0.map { "\($0) of " } }.joined() + "\(restore.item)"
-        let place = restore.isInPlace == true ? " in its place; what was there is" : " as"
+        let place = restore.isInPlace == true ? " in place, with the previous version kept as" : " as"
         await report("\(what) is restored\(restore.into.isEmpty ? "" : "\(place) \(restore.into)")\(time)")
         guard let warnings = record.warnings else { return }
         for warning in warnings { await report("warning: \(restore.item): \(warning)".visible) }
@@ -80,15 +80,15 @@ package struct Restorer: Sendable {
         let replace = "`trivet \(verb) replace \(restore.item.volume) \(restore.into)\(table)` puts it into place"
         return Failure(
             .refused,
-            "there is something called \(restore.into) already",
+            "\(restore.into) already exists",
             host: host,
-            next: "--as NAME gives it another name"
+            next: "choose another name with --as NAME"
                 + (restore.path == nil && restore.into != restore.item.volume ? "; \(replace)" : "")
         )
     }
 }
 
-/// What is still to be restored.
+/// The restores that no host has started yet.
 private final class RestoreQueue: Sendable {
     private let all: Mutex<[BackupRestore]>
     private let hosts: Set<String>
@@ -100,7 +100,7 @@ private final class RestoreQueue: Sendable {
 
     var rest: [BackupRestore] { all.withLock { $0 } }
 
-    /// The first that the host can do.
+    /// Removes and returns the first restore that the host can perform.
     func next(for host: HostBackups, isFirst: Bool) -> BackupRestore? {
         all.withLock { all in
             let index = all.firstIndex { restore in

@@ -6,7 +6,7 @@ import Systems
 import Trust
 import Workspace
 
-/// Gives the hosts and the recovery sheet their logins at the backup server, and creates the repository.
+/// Authorises the SSH keys of the hosts and of the recovery sheet on the backup server, and creates the repository.
 package struct BackupSetup: Workflow {
     package let context: OperationContext
 
@@ -17,8 +17,8 @@ package struct BackupSetup: Workflow {
         guard let target = known.backup?.target else {
             throw Failure(
                 .invalid,
-                "the estate file says of no place for backups",
-                next: "write `backup: sftp:box@backup.example:/trivet` there"
+                "the estate file does not name a backup repository",
+                next: "add `backup: sftp:box@backup.example:/trivet` to the estate file"
             )
         }
         let logins = try await logins(of: known)
@@ -29,26 +29,26 @@ package struct BackupSetup: Workflow {
         } catch let failure as Failure where refusal != nil {
             throw Failure(
                 .refused,
-                "the hosts cannot save at \(target)",
+                "the hosts cannot back up to \(target)",
                 host: failure.host,
                 words: [refusal, failure.words].compactMap(\.self).joined(separator: "\n"),
-                next: "put these lines into `authorized_keys` there, then run the same command again:\n"
+                next: "add these lines to `authorized_keys` on the backup server, then run the same command again:\n"
                     + logins.map { "      \($0)" }.joined(separator: "\n")
             )
         }
         if known.storesOwnBackups { say("warning: \(BackupTarget.insideWarning("\(target)"))") }
         say(
-            "The hosts save at \(target) from now on. Next: `trivet backup run`, then print `trivet backup sheet`."
+            "The hosts now back up to \(target). Next: `trivet backup run`, then print `trivet backup sheet`."
         )
     }
 
-    /// Lines of `authorized_keys`: that of the hosts, and that of the recovery sheet.
+    /// Returns two `authorized_keys` lines, one for the hosts and one for the recovery sheet.
     func logins(of estate: Estate) async throws -> [String] {
         let authority = try Authority(directory: workspace.directory, secrets: try await workspace.store.load())
         let files = #"restrict,command="internal-sftp" "#
         var hosts = files
         if case .sftp(_, let path) = estate.backup?.target, estate.backup?.appendOnly == true {
-            // A colon would make a name of its own storages of what stands before it.
+            // Prefix a relative path with `./`, or rclone would treat the text before a colon as the name of a remote.
             let place = Paths.isAbsolute(path) ? path : "./\(path)"
             hosts = "restrict,command=\"rclone serve restic --stdio --append-only \(Quote.shellAlways(place))\" "
         }
@@ -58,9 +58,9 @@ package struct BackupSetup: Workflow {
         ]
     }
 
-    /// With the operator's own login, where that leads to a shell.
+    /// Adds the lines to `authorized_keys` on the backup server, which requires that the operator has shell access.
     ///
-    /// - Returns: why it could not be done.
+    /// - Returns: the error message if that failed.
     func authorise(_ logins: [String], _ target: BackupTarget) async throws
         -> String?
     {
@@ -73,8 +73,8 @@ package struct BackupSetup: Workflow {
             mkdir -p .ssh && touch .ssh/authorized_keys || exit
             while IFS= read -r line; do
                 grep -qxF "$line" .ssh/authorized_keys && continue
-                case $line in *rclone*) command -v rclone > /dev/null || { echo 'rclone is missing there' >&2; exit 1; } ;; esac
-                # A key that may do something else until now.
+                case $line in *rclone*) command -v rclone > /dev/null || { echo 'rclone is missing on the backup server' >&2; exit 1; } ;; esac
+                # Replace any existing line for this key, which may have other restrictions.
                 { grep -vF "${line##*\\" }" .ssh/authorized_keys; echo "$line"; } > .ssh/authorized_keys.new &&
                     mv .ssh/authorized_keys.new .ssh/authorized_keys || exit
             done
@@ -83,6 +83,6 @@ package struct BackupSetup: Workflow {
         command.input = logins.map { "\($0)\n" }.joined()
         let result = try await programs.run(command)
         return result.succeeded
-            ? nil : Failure.tail(result.errors.isEmpty ? "no shell at \(server)" : result.errors, lines: 2)
+            ? nil : Failure.tail(result.errors.isEmpty ? "no shell access to \(server)" : result.errors, lines: 2)
     }
 }

@@ -5,7 +5,7 @@ import Systems
 import Trust
 import Workspace
 
-/// Removes expired backups. Where hosts may only add, it does so from this machine with the recovery sheet's key.
+/// Removes expired backups. An append-only repository is pruned from this machine, with the recovery sheet's key.
 package struct BackupTidying: Workflow {
     package let context: OperationContext
     /// The IDs of further backups to remove.
@@ -24,8 +24,8 @@ package struct BackupTidying: Workflow {
             if case .rest = spec.target {
                 throw Failure(
                     .refused,
-                    "a server that only adds removes nothing for anybody",
-                    next: "on its own machine: restic -r DIRECTORY forget --prune --keep-within 30d"
+                    "an append-only REST server does not let any client remove backups",
+                    next: "run this on the backup server: restic -r DIRECTORY forget --prune --keep-within 30d"
                 )
             }
             let source = try await RecoverySource(spec, context)
@@ -35,24 +35,28 @@ package struct BackupTidying: Workflow {
         } else if !chosen.isEmpty {
             try await client.run(Command(BackupsSystem.program, ["forget"] + chosen, timeout: 300).whileProgressing)
         }
-        // Where hosts may not remove anything they see for themselves that nothing is left.
+        // With an append-only repository, this job only confirms that no expired backups remain.
         try await client.perform(.tidy).check()
         say("done")
     }
 
-    /// Their whole IDs, once somebody has agreed.
+    /// Resolves the given ID prefixes to full backup IDs, and asks the operator to confirm their removal.
     private func choose(_ client: BackupClient) async throws -> [String] {
         guard !ids.isEmpty else { return [] }
         let all = try await client.catalog().backups
         let chosen = try ids.map { id in
             guard id.count >= 8, let one = all.first(where: { $0.id.hasPrefix(id) }) else {
-                throw Failure(.invalid, "there is no backup `\(id)`", next: "`trivet backup list` shows all")
+                throw Failure(
+                    .invalid,
+                    "there is no backup `\(id)`",
+                    next: "run `trivet backup list` to see all backups"
+                )
             }
             return one
         }
-        for one in chosen { say("  - \(one.tags.joined(separator: " ")) of \(LocalTime.text(one.time))") }
-        guard dialogue.assumeYes || dialogue.isInteractive && dialogue.confirm("Remove it for good?") else {
-            throw Failure(.declined, "nothing was removed", next: "add --yes where nobody can be asked")
+        for one in chosen { say("  - \(one.tags.joined(separator: " ")) from \(LocalTime.text(one.time))") }
+        guard dialogue.assumeYes || dialogue.isInteractive && dialogue.confirm("Remove permanently?") else {
+            throw Failure(.declined, "nothing was removed", next: "add --yes to skip the confirmation")
         }
         return chosen.map(\.id)
     }

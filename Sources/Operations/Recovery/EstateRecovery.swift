@@ -4,7 +4,7 @@ import Hosts
 package import Trust
 import Workspace
 
-/// Writes an estate's directory and the operator's key from the backups.
+/// Recreates an estate's directory and the operator's key from the backups and the recovery sheet.
 package struct EstateRecovery {
     let source: RecoverySource
     /// The directory to create.
@@ -24,22 +24,22 @@ package struct EstateRecovery {
         for warning in estate.warnings { dialogue.say(warning) }
         if estate.files[Workspace.lastImages] == nil {
             dialogue.say(
-                "The backup does not say what ran: services will begin with what their images' tags lead to now."
+                "The backup does not list the images that were running. Services will start with the images that their tags point to now."
             )
         }
         try save(line, at: "\(into)/age.key")
         await replaceHosts(line)
         let key = OperatorKey()
         if key.exists {
-            dialogue.say("\(key.path) is left as it is; the sheet's key lies in \(into)/age.key")
+            dialogue.say("\(key.path) was left unchanged; the recovery sheet's key is in \(into)/age.key")
         } else {
             try HostFile.makeDirectory(HostFile.parent(of: key.path))
             try FileManager.default.moveItem(atPath: "\(into)/age.key", toPath: key.path)
         }
         dialogue.say(
             """
-            \(into) holds the estate as it was applied last. Now, there:
-              1. write the new servers under `hosts:` in trivet.yaml
+            \(into) holds the estate as it was last applied. Next, in that directory:
+              1. list the new servers under `hosts:` in trivet.yaml
               2. trivet trust --replace
               3. trivet apply --skip stacks
               4. trivet restore --all
@@ -48,23 +48,26 @@ package struct EstateRecovery {
         )
     }
 
-    /// Who only tries the sheet must not take the backups from hosts that live.
+    /// Revokes the old hosts' access after a confirmation. Merely testing the recovery sheet must not lock running
+    /// hosts out of the backups.
     private func replaceHosts(_ line: RecoveryLine) async {
         guard
             dialogue.assumeYes
                 || dialogue.isInteractive
                     && dialogue.confirm(
-                        "Are the old hosts given up? They get no visitors then, and save nothing any more."
+                        "Retire the old hosts? They will no longer receive traffic or make backups."
                     )
-        else { return dialogue.say("The old hosts can go on as before: start none of them beside the new ones.") }
+        else { return dialogue.say("The old hosts keep their access. Do not run them alongside the new hosts.") }
         let store = SecretStore(directory: into, key: OperatorKey(environment: ["TRIVET_KEY": "\(into)/age.key"]))
         do {
             try await Authority.replaceHosts(store, by: 1)
             try await source.admit(try Authority(directory: into, secrets: try await store.load()).backupPassword, line)
         } catch {
-            // The old password opens it as before, and nothing else is in the way of a recovery.
+            // The old password still opens the repository, so the recovery can continue.
             try? await Authority.replaceHosts(store, by: -1)
-            dialogue.say("\(error)\nThe old hosts could still save there: start none of them beside the new ones.")
+            dialogue.say(
+                "\(error)\nThe old hosts can still write to the repository. Do not run them alongside the new hosts."
+            )
         }
     }
 

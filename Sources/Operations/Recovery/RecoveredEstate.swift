@@ -1,13 +1,14 @@
 import Escaping
 import Trust
 
-/// The operator's directory as a backup holds it.
+/// The estate's directory, as read from a backup.
 struct RecoveredEstate: Sendable {
-    /// Texts by their paths in the directory.
+    /// The file contents, by relative path.
     var files: [String: String] = [:]
-    /// Whether they are as an operator applied them. Otherwise root on a host may have changed them.
+    /// Whether the files are verified to be as an operator applied them. If not, root on a host may have changed them.
     let isSealed: Bool
-    /// Those that programs here would obey. They lie beside their places until somebody has read them.
+    /// The unverified files that could control local programs. They get the suffix `.from-backup` until they are
+    /// reviewed.
     private(set) var aside: [String] = []
 
     init(_ saved: [String: String], seal: EstateSeal) {
@@ -22,22 +23,23 @@ struct RecoveredEstate: Sendable {
         }
     }
 
-    /// What the operator must know before going on.
+    /// The warnings to show the operator if the files could not be verified.
     var warnings: [String] {
         guard !isSealed else { return [] }
         return [
             """
-            Nothing proves that these files are as you applied them: an older Trivet or another operator applied them, or \
+            Trivet cannot verify that these files are as you applied them. An older Trivet or another operator applied them, or \
             somebody changed them on a host. Compare them with your version control before `trivet apply`.
             """
         ]
             + aside.map {
-                "\($0) could run commands here: it lies there as \($0).from-backup. Read it, then rename it."
+                "\($0) could run commands on this machine, so it was saved as \($0).from-backup. Read it, then rename it."
             }
     }
 
-    /// ssh runs what `ssh_config` says, git what the settings of a repository say, and it takes any directory with a `HEAD` for
-    /// one. For whom `recipients.txt` names secrets are encrypted.
+    /// Whether a file could control programs on this machine. ssh runs commands from `ssh_config`. git runs commands
+    /// from a repository's settings, and treats any directory with a `HEAD` as a repository. `recipients.txt`
+    /// determines who can decrypt secrets.
     private static func isObeyed(_ parts: [String]) -> Bool {
         ["ssh_config", "recipients.txt", "HEAD", ".git"].contains(parts.last)
             || parts.dropLast().contains { $0.hasBytePrefix(".") }

@@ -7,7 +7,7 @@ import Workspace
 
 /// The printed page from which an estate can be recovered.
 package struct RecoverySheet: Workflow {
-    package static let question = "The line of the recovery sheet: "
+    package static let question = "Enter the key from the recovery sheet: "
 
     package let context: OperationContext
     private let estate: Estate
@@ -17,34 +17,34 @@ package struct RecoverySheet: Workflow {
         self.context = context
         estate = try context.workspace.estate()
         guard let spec = estate.backup else {
-            throw Failure(.invalid, "the estate has no backups", next: "write `backup:` in the estate file")
+            throw Failure(.invalid, "the estate has no backups", next: "add `backup:` to the estate file")
         }
         self.spec = spec
     }
 
-    /// Reads the estate from the backups with the line of a printed sheet.
+    /// Tests the key on a printed recovery sheet by reading the estate from the backups.
     package func check(_ line: RecoveryLine) async throws {
         let estate = try await RecoverySource(spec, context).estate(line)
         say(
-            "The line opens the backups at \(spec.target): \(estate.files.count) files of the estate, "
+            "The recovery key opens the backups at \(spec.target): \(estate.files.count) files of the estate, "
                 + (estate.isSealed
                     ? "as they were applied."
-                    : "without the seal that `trivet apply` makes for this line: a host could have changed them.")
+                    : "which `trivet apply` has not signed for this key, so a host could have changed them.")
         )
     }
 
-    /// Lets the line open the backups, and returns the sheet's text.
+    /// Gives the recovery key access to the backups, and returns the text of the sheet.
     package func issue(_ line: RecoveryLine) async throws -> String {
         try await BackupClient(context).admit(line)
         if workspace.store.isShared, try await EstateSeal.share(line, in: workspace.store) {
             say(
-                "Run `trivet apply`, and keep secrets.yaml.age in your version control: it knows this sheet now."
+                "Run `trivet apply`, and commit secrets.yaml.age to version control, because it now records this recovery sheet."
             )
         }
         let logins = try await BackupSetup(context).logins(of: estate)
         if let refusal = try await BackupSetup(context).authorise(logins, spec.target) {
-            say("`authorized_keys` there could not be looked at: \(refusal)")
-            say("It must hold this line, or the sheet opens nothing: \(logins.last ?? "")")
+            say("`authorized_keys` on the backup server could not be checked: \(refusal)")
+            say("The recovery sheet works only if that file contains this line: \(logins.last ?? "")")
         }
         return try await text(line)
     }
@@ -56,24 +56,25 @@ package struct RecoverySheet: Workflow {
             let prints = try await pins.pinned(
                 beside: try await pins.scanBackupServer(Host(name: "", ssh: server, address: ""))
             )
-            more = "The machine there shows one of these keys:\n\n" + prints.map { "    \($0)\n" }.joined() + "\n"
+            more =
+                "The backup server presents one of these host keys:\n\n" + prints.map { "    \($0)\n" }.joined() + "\n"
         } else if let login = try await RecoverySource(spec, context).login {
             more = "Then it asks for a password:\n\n    \(login.password.reveal())\n\n"
         }
         return """
             RECOVERY SHEET OF \(estate.name.uppercased()), \(Date().ISO8601Format().prefix(10))
 
-            When every server and every computer of yours is gone, this page brings the estate back.
+            If you lose all your servers and computers, this page lets you recover the estate.
             On any Debian machine with Trivet:
 
                 trivet recover \(spec.target)\(spec.user.map { " --user \($0)" } ?? "")
 
-            It asks for this line:
+            It asks for this key:
 
                 \(line.line.reveal())
 
-            \(more)Who has this page can read and change everything. Keep it as you keep a passport, and a second one
-            in another building. `trivet backup sheet --check` tries it.
+            \(more)Anyone with this page can read and change everything. Keep it as safe as a passport, and keep a copy
+            in another building. Test it with `trivet backup sheet --check`.
             """
     }
 }

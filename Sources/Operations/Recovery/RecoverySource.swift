@@ -6,7 +6,7 @@ package import Systems
 import Trust
 import Workspace
 
-/// Backups as somebody reaches them who has nothing but the recovery sheet.
+/// Accesses the backup repository from this machine, using only the information on the recovery sheet.
 package struct RecoverySource: Sendable {
     private struct Key: Decodable {
         var current: Bool
@@ -15,9 +15,9 @@ package struct RecoverySource: Sendable {
     }
 
     let target: BackupTarget
-    /// Of a REST server or S3.
+    /// The credentials for a REST or S3 repository.
     var login: ResticAccess.Login?
-    /// SSH keys of servers that are known already.
+    /// The SSH host keys that are already trusted, in `known_hosts` format.
     var knownHosts = ""
     let dialogue: any Dialogue
 
@@ -31,11 +31,11 @@ package struct RecoverySource: Sendable {
         self.dialogue = dialogue
     }
 
-    /// As an estate that lives reaches its own.
+    /// Takes the repository, its credentials and the trusted host keys from an existing estate.
     init(_ spec: BackupSpec, _ context: OperationContext) async throws {
         let workspace = context.workspace
         var dialogue = context.dialogue
-        // `--yes` is about the change, and does not vouch for an unknown host key.
+        // `--yes` confirms the change, but must not accept an unknown host key.
         dialogue.assumeYes = false
         self.init(target: spec.target, dialogue: dialogue)
         knownHosts = HostFile.text("\(workspace.directory)/known_hosts") ?? ""
@@ -48,7 +48,7 @@ package struct RecoverySource: Sendable {
         }
     }
 
-    /// The estate's files as they were applied last.
+    /// Reads the estate's files, as last applied, from the latest backup.
     func estate(_ line: RecoveryLine) async throws -> RecoveredEstate {
         let results = try await open(line) { restic in
             var results: [CommandResult] = []
@@ -65,22 +65,23 @@ package struct RecoverySource: Sendable {
                 .refused,
                 "the estate could not be read from \(target)",
                 words: Failure.tail(results[0].errors, lines: 4),
-                next: "compare the line and the place with the sheet; restic must be installed: apt-get install restic"
+                next:
+                    "compare the key and the repository with the recovery sheet, and check that restic is installed: apt-get install restic"
             )
         }
-        // An estate comes back without it too.
+        // The list of running images is optional for a recovery.
         var estate = RecoveredEstate(files, seal: EstateSeal(line))
         estate.files[Workspace.lastImages] = results[1].succeeded ? results[1].output : nil
         return estate
     }
 
-    /// The new hosts' password opens the repository from now on; those of hosts before them do not any more.
+    /// Adds the new hosts' password to the repository, and removes the passwords of the previous hosts.
     func admit(_ password: Secret, _ line: RecoveryLine) async throws {
         let failure = try await open(line) { command -> CommandResult? in
             func restic(_ words: [String]) async throws -> CommandResult { try await Shell.run(command(words)) }
             let file = HostFile.parent(of: command([]).executable) + "/new-password"
             try Self.write(password.reveal(), to: file, mode: 0o600)
-            // Hosts that died while they saved have left their locks.
+            // Remove the locks of hosts that died during a backup.
             _ = try await restic(["unlock", "--remove-all"])
             let list = ["--password-file", file, "key", "list", "--json"]
             if try await !restic(list).succeeded {
@@ -93,9 +94,11 @@ package struct RecoverySource: Sendable {
             }
             for key in keys where !key.current && key.userName != BackupCommands.sheetUser {
                 let removed = try await restic(["--password-file", file, "key", "remove", key.id])
-                // Both passwords open it then: nothing is in the way of the new hosts.
+                // If the removal fails, both passwords stay valid, which does not hinder the new hosts.
                 if !removed.succeeded {
-                    dialogue.say("The old hosts could still save there: \(Failure.tail(removed.errors, lines: 2))")
+                    dialogue.say(
+                        "The old hosts can still write to the repository: \(Failure.tail(removed.errors, lines: 2))"
+                    )
                 }
             }
             return nil
@@ -103,15 +106,15 @@ package struct RecoverySource: Sendable {
         guard let failure else { return }
         throw Failure(
             .refused,
-            "the new hosts' password could not be brought to \(target)",
+            "the new hosts' password could not be added to \(target)",
             words: Failure.tail(failure.errors, lines: 4),
-            next: "the line must be allowed to write there"
+            next: "give the recovery sheet's login write access to the repository"
         )
     }
 
-    /// Removes backups that have had their time, where hosts may not.
+    /// Removes expired backups from a repository that is append-only for the hosts.
     ///
-    /// - Parameter ids: of backups that go whatever their time.
+    /// - Parameter ids: additional backups to remove regardless of their age.
     func tidy(_ settings: BackupSettings, removing ids: [String], _ line: RecoveryLine) async throws {
         var settings = settings
         settings.appendOnly = false
@@ -121,12 +124,12 @@ package struct RecoverySource: Sendable {
             command.environment = restic([]).environment
             return try await Shell.follow(command) { dialogue.say($0) }
         }
-        // The hosts say what else there may be.
+        // A backup dated in the future is not an error here, because the hosts report it afterwards.
         guard ![0, BackupCommands.Status.ahead].contains(Int(status)) else { return }
-        throw Failure(.refused, "the backups at \(target) could not be tidied", next: "what restic says stands above")
+        throw Failure(.refused, "the backups at \(target) could not be pruned", next: "see restic's output above")
     }
 
-    /// Has restic there for as long as `body` runs.
+    /// Sets up a temporary restic wrapper with credentials, which exists only while `body` runs.
     private func open<Value: Sendable>(
         _ line: RecoveryLine,
         _ body: (_ restic: @Sendable ([String]) -> Command) async throws -> Value
@@ -141,7 +144,7 @@ package struct RecoverySource: Sendable {
             try Self.write(try line.login().privateText.reveal(), to: access.key, mode: 0o600)
             try Self.write(knownHosts, to: access.knownHosts, mode: 0o600)
             let pins = KnownHosts(directory: directory)
-            let offer = try await pins.scanBackupServer(Host(name: "the server of the sheet", ssh: server, address: ""))
+            let offer = try await pins.scanBackupServer(Host(name: "the backup server", ssh: server, address: ""))
             try pins.pin(offer, asking: dialogue)
         }
         let program = "\(directory)/restic"
@@ -152,7 +155,7 @@ package struct RecoverySource: Sendable {
         }
     }
 
-    /// Others of this machine see nothing of what is in it, not for a moment.
+    /// Creates a directory with mode 0700 from the start, so that other users can never read its contents.
     static func makePrivateDirectory(_ path: String) throws {
         try FileManager.default.createDirectory(
             atPath: path,

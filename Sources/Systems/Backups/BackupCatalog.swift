@@ -9,12 +9,12 @@ package struct BackupCatalog: Sendable {
     private static let markPrefix = "partial-"
     private static let shortIDLength = 8
 
-    /// The newest first, without the marks.
+    /// The backups, newest first, without the marker snapshots.
     package let backups: [Restic.Snapshot]
     private let markTags: Set<String>
     private let partialRuns: [BackupRecord]
 
-    /// - Parameter records: the hosts' last jobs, which reveal a partial backup whose mark could not be written.
+    /// - Parameter records: the hosts' last jobs, which reveal a partial backup whose marker could not be written.
     package init(_ snapshots: [Restic.Snapshot], records: [BackupRecord] = []) {
         backups = snapshots.filter { !Self.isMark($0) }.sorted { $0.time > $1.time }
         markTags = Set(snapshots.filter(Self.isMark).flatMap(\.tags))
@@ -54,7 +54,7 @@ package struct BackupCatalog: Sendable {
         return items.filter { !recentPartials(of: $0).isEmpty }.sorted()
     }
 
-    /// Tells the operator that a restore uses a partial backup, and how to get a complete one. Nil if it is complete.
+    /// Returns a warning if the restore uses a partial backup, with advice on how to get a complete one.
     package func warning(for restore: BackupRestore) -> String? {
         guard isPartial(restore.snapshot) else { return nil }
         let earlier = backups(of: restore.item).first { $0.time < restore.snapshot.time && !isPartial($0) }

@@ -3,14 +3,15 @@ import Escaping
 import FoundationEssentials
 package import Planning
 
-/// Databases of the past. Wherever one is read but to stay, a server of its own takes it, which nobody reaches.
+/// Commands that restore and test database backups. Intermediate data goes into a temporary server without networking.
 extension BackupCommands {
-    /// Makes a database of a backup. One with tables is left alone, but for what an earlier try left.
+    /// Creates a database from a backup. An existing database with tables is never overwritten, unless it is left over
+    /// from an unfinished restore.
     package static func restoreDatabase(_ restore: BackupRestore) -> Command {
         let name = Quote.sqlName(restore.into)
         let text = Quote.sqlString(restore.into)
         let origin = restore.item.name
-        // With a table what belongs to that alone.
+        // Routines and events belong to the whole database, so skip them when restoring one table.
         let dumping = DatabaseLoad.dumping.filter { restore.table == nil || !["--routines", "--events"].contains($0) }
         let pattern = Escape.sqlPattern(origin)
         return call(
@@ -47,9 +48,9 @@ extension BackupCommands {
         )
     }
 
-    /// A backup is as good as its last restore.
+    /// Tests the latest backup of a database by restoring it into a temporary server.
     ///
-    /// - Parameter rows: those of the last time; half of them must be there again.
+    /// - Parameter rows: the row count of the previous test. The test fails if fewer than half as many are restored.
     package static func prove(database name: String, rows: Int?) -> Command {
         call(
             "prove_database",
@@ -70,7 +71,7 @@ extension BackupCommands {
         )
     }
 
-    /// The login of the server aside.
+    /// The client options for logging in to the temporary server.
     private static let aside = ["--user=root", "--socket=/var/lib/trivet/proof/socket"]
 
     private static func load(_ name: String, _ login: [String]) -> String {

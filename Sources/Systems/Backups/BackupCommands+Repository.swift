@@ -1,11 +1,12 @@
 import Estate
 package import Planning
 
-/// Commands about the repository itself: its locks, its snapshots and its place.
+/// Commands for the restic repository's locks, snapshots and location.
 extension BackupCommands {
-    /// Makes a job remove stale locks and wait for live ones first. A backup that turns out partial is marked afterwards.
+    /// Wraps a job so that it first removes stale locks and waits for live ones. A partial backup is marked afterwards.
     ///
-    /// This surrounds the job because some jobs have their own PID namespace, in which every other process looks dead to restic.
+    /// The wrapper runs outside the job, because some jobs have their own PID namespace, in which every other process
+    /// looks dead to restic.
     package static func guarded(
         _ command: Command,
         for job: BackupJob,
@@ -22,7 +23,7 @@ extension BackupCommands {
         return Command("bash", ["-c", call + #" "$@""#, "trivet-backup", command.executable] + command.arguments)
     }
 
-    /// Removes the locks of this host's dead processes, and those that nobody has renewed for 30 minutes.
+    /// Removes the locks of this host's dead processes, and locks that have not been renewed for 30 minutes.
     package static let removeStaleLocks = Command(restic, ["unlock", "--quiet"])
 
     /// Prints snapshots as JSON. A host with an empty cache fetches each of them first.
@@ -30,7 +31,8 @@ extension BackupCommands {
         Command(restic, ["snapshots", "--json", "--no-lock"] + filter, timeout: 120).whileProgressing
     }
 
-    /// Succeeds if a directory is on the file system of the volumes or of the host itself, also through links and bind mounts.
+    /// Succeeds if a directory is on the host's root file system or that of the volumes, even through links and bind
+    /// mounts.
     package static func isOnOwnDisks(_ directory: String) -> Command {
         let script = #"device=$(stat -L -c %d -- "$0") && stat -L -c %d / "$1" 2> /dev/null | grep -qx "$device""#
         return Command("sh", ["-c", script, directory, VolumeConfig.root], timeout: 10)

@@ -3,26 +3,26 @@ import Escaping
 package import Estate
 package import Planning
 
-/// What a host does for backups, but with volumes: calls of the functions in `backups.sh`.
+/// The backup commands for everything except volumes. Most of them call a function in `backups.sh`.
 package enum BackupCommands {
-    /// The functions' own statuses; others are those of restic.
+    /// The exit statuses of the backup scripts. Any other status comes from restic.
     package enum Status {
         package static let missing = 84
         package static let present = 85
-        /// A dump did not come to its end, and nothing was saved.
+        /// The dump was incomplete, so nothing was saved.
         package static let brokenOff = 90
-        /// The member of the database is not synced.
+        /// The host's database member is not synced.
         package static let behind = 91
         package static let noRoom = 92
-        /// What a backup holds is not what it is of.
+        /// A restore test found that the restored data does not match the original.
         package static let differs = 93
-        /// The host's changes do not go back to the backup.
+        /// The host's binary logs do not reach back to the backup.
         package static let noChanges = 94
-        /// Backups have had their time, and hosts may not remove them.
+        /// There are expired backups, but the repository is append-only for hosts.
         package static let untidy = 95
-        /// A backup is of a time to come.
+        /// A backup is dated in the future.
         package static let ahead = 96
-        /// What was to be tried could not be read at all.
+        /// The repository could not be read for a restore or a restore test.
         package static let away = 97
     }
 
@@ -37,20 +37,20 @@ package enum BackupCommands {
         values: KeyValuePairs<String, String> = [:]
     ) -> Command { file.call(function, arguments, values: values, shell: ["bash"]) }
 
-    /// Makes the repository where there is none.
+    /// Creates the repository if it does not exist.
     package static func prepare(_ target: BackupTarget) -> Command {
         if case .directory(let path) = target { call("prepare", [path]) } else { call("prepare", [""]) }
     }
 
-    /// In the repository: whose the password on paper is.
+    /// The user name of the restic key that belongs to the recovery sheet.
     package static let sheetUser = "sheet"
 
-    /// A password, given by standard input, opens the repository from now on.
+    /// Adds the password on standard input as a key of the repository.
     package static let addKey = call("add_key", [sheetUser])
 
-    /// Old backups are kept for a month whatever else says.
+    /// Removes expired backups. The last 30 days are always kept, regardless of the retention settings.
     ///
-    /// - Parameter restic: the program, where it is not a host's.
+    /// - Parameter restic: the path of the restic wrapper, for callers that do not run on a host.
     package static func tidy(_ settings: BackupSettings, restic: String = restic) -> Command {
         let keep = settings.keep
         return call(
@@ -65,7 +65,7 @@ package enum BackupCommands {
 
     package static func check(part: Int) -> Command { call("check", ["\(part + 1)/30"]) }
 
-    /// The operator's directory, and each service's image with its digest.
+    /// Backs up the estate's directory and a list of each service's image and digest.
     package static func saveEstate(_ estate: String) -> Command {
         let entry = "{{json .Spec.Name}}: {{json .Spec.TaskTemplate.ContainerSpec.Image}}"
         let format =
@@ -84,8 +84,8 @@ package enum BackupCommands {
         call("restore_certificates", [restore.snapshot.id, EdgeSystem.home, EdgeSystem.user])
     }
 
-    /// Those with tables, but for MariaDB's own. An empty one has nothing to lose, and must not pass for the newest of one that
-    /// was lost.
+    /// Lists the databases to back up, without MariaDB's system databases. Empty databases are skipped, so that an
+    /// empty dump does not become the latest backup of a database that was lost.
     package static let databases = call(
         "list_databases",
         [
@@ -99,7 +99,7 @@ package enum BackupCommands {
 
     static let ownDatabases = DatabaseNames.ownDatabases.sorted().map(Quote.sqlString).joined(separator: ", ")
 
-    /// When the oldest log of changes was begun, in seconds.
+    /// Prints the Unix time at which the oldest binary log starts.
     package static let changes = call("first_change")
 
     private static let dump = [
@@ -107,7 +107,7 @@ package enum BackupCommands {
     ]
 
     package static func saveDatabase(_ name: String, estate: String) -> Command {
-        // With its place among the changes, from which it can be carried forward.
+        // Record the binary log position, from which a point-in-time restore replays changes.
         let arguments = DatabaseDump.arguments(name, options: ["--skip-dump-date", "--master-data=2", "--gtid"])
         return saveDump(BackupItem(.database, name), estate, [DatabaseDump.function] + arguments, by: "save_database")
     }
@@ -122,7 +122,7 @@ package enum BackupCommands {
         _ dump: [String],
         by function: String = "save_dump"
     ) -> Command {
-        // restic takes what has the same path for the same thing.
+        // Give each item its own file name, because restic groups snapshots by path.
         call(function, [estate, "\(item)", "\(item.name.isEmpty ? item.kind.rawValue : item.name).sql"] + dump)
     }
 }

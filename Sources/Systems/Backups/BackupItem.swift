@@ -1,25 +1,25 @@
 import Escaping
 
-/// One thing that is saved by itself. Its snapshots carry its name as their tag: `volume/site_pages`.
+/// A unit of backup, such as one volume or database. Its snapshots are tagged with its name, like `volume/site_pages`.
 package struct BackupItem: Sendable, Hashable, Codable, RawRepresentable {
     package enum Kind: String, Sendable, CaseIterable {
-        /// The operator's directory, and what runs.
+        /// The estate's directory and the list of running images.
         case estate
-        /// Users of the databases, with their rights.
+        /// The database accounts and their privileges.
         case users
         case database = "db"
         case volume
         /// The images of the estate's own registry.
         case registry
-        /// Those that hosts have ordered.
+        /// The TLS certificates that the hosts have obtained.
         case certificates
 
-        /// Whether it is an application's data, which a data store saves, tests and restores.
+        /// Whether the item is application data, which a data store backs up, tests and restores.
         package var isData: Bool { ![.estate, .users, .registry, .certificates].contains(self) }
     }
 
     package var kind: Kind
-    /// Empty where there is one of its kind.
+    /// The name of the volume or database. It is empty for kinds that have only one item.
     package var name: String
 
     package init(_ kind: Kind, _ name: String = "") {
@@ -35,15 +35,15 @@ package struct BackupItem: Sendable, Hashable, Codable, RawRepresentable {
 
     package var rawValue: String { name.isEmpty ? kind.rawValue : "\(kind.rawValue)/\(name)" }
 
-    /// Of a volume its name as Docker calls it; where each host has volumes of its own, the host's stands behind it.
+    /// The volume's name in Docker, without the `@host` suffix of a host-local volume.
     package var volume: String { name.split(separator: "@").first.map(String.init) ?? name }
 
-    /// Whose volume it is, where each host has its own.
+    /// The host of a host-local volume, taken from the `@host` suffix of the name.
     package var host: String? {
         name.firstIndex(of: "@").map { String(name[name.index(after: $0)...]) }
     }
 
-    /// Those that somebody means who types a name, with or without its kind.
+    /// Returns the items that match a name typed by the operator, with or without a kind prefix such as `db/`.
     package static func named(_ text: String, among items: [BackupItem]) -> [BackupItem] {
         let exact = items.filter { $0.rawValue == text }
         return exact.isEmpty ? items.filter { $0.name == text || $0.kind.rawValue == text } : exact

@@ -1,17 +1,17 @@
 package import EngineTypes
 package import FoundationEssentials
 
-/// What a host does of backups, one at a time.
+/// A backup, restore or maintenance job. Each host runs one at a time.
 package enum BackupJob: Sendable, Equatable, Codable {
     case save(BackupItem)
-    /// Forgets snapshots that have had their time, and frees their room.
+    /// Forgets expired snapshots and frees their space.
     case tidy
-    /// Reads one of thirty parts of the repository.
+    /// Verifies one thirtieth of the repository's data.
     case check(part: Int)
     case restore(BackupRestore)
-    /// Restores the newest backup aside, compares it with what is there, and removes it.
+    /// Tests the latest backup by restoring a temporary copy and checking it.
     ///
-    /// - Parameter rows: those that a database had when it was tried last.
+    /// - Parameter rows: the row count of a database in its previous test.
     case prove(BackupItem, rows: Int? = nil)
 
     package var item: BackupItem? {
@@ -29,28 +29,28 @@ package enum BackupJob: Sendable, Equatable, Codable {
 extension BackupJob: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .save(let item): "saving \(item)"
-        case .tidy: "tidying the repository"
+        case .save(let item): "backing up \(item)"
+        case .tidy: "pruning the repository"
         case .check: "checking the repository"
-        case .prove(let item, _): "restoring \(item) to try it"
+        case .prove(let item, _): "testing the backup of \(item)"
         case .restore(let restore): "restoring \(restore.item) as \(restore.into)"
         }
     }
 }
 
-/// Something of the past that is wanted again.
+/// A request to restore an item, or a part of it, from a snapshot.
 package struct BackupRestore: Sendable, Equatable, Codable {
     package var item: BackupItem
     package var snapshot: Restic.Snapshot
-    /// The volume or the database that is made of it; of a single path the name that it gets in its volume.
+    /// The name of the volume or database to create. For a single path, it is the new file name within the volume.
     package var into: String
-    /// Below a volume; nil for all of it.
+    /// The path to restore within a volume, or nil for the whole volume.
     package var path: String?
-    /// Of a database; nil for all.
+    /// The table to restore, or nil for the whole database.
     package var table: String?
-    /// A path gets its own place again, and what is there the name that ``into`` says, beside it.
+    /// Whether a path is restored to its original location. The existing file is then renamed to ``into``.
     package var isInPlace: Bool?
-    /// A database is carried on to this moment by the changes that its members have written down.
+    /// The time up to which the binary log is replayed, for a point-in-time restore of a database.
     package var until: Date?
 
     package init(
@@ -72,26 +72,26 @@ package struct BackupRestore: Sendable, Equatable, Codable {
     }
 }
 
-/// How a job went, as its log tells.
+/// The progress or outcome of a backup job, parsed from its log.
 package struct BackupRecord: Sendable, Equatable, Codable {
     package var host: String
     package var job: BackupJob
     package var began: Date
-    /// Nil while it runs, and of one that was cut off.
+    /// The end time, or nil if the job is still running or was interrupted.
     package var ended: Date?
     package var status: Int?
     package var isRunning: Bool
-    /// How far it is, from 0 to 1.
+    /// The job's progress, from 0 to 1.
     package var share: Double?
     /// Bytes that were read.
     package var read: Int?
     /// Bytes that the repository did not have yet.
     package var added: Int?
-    /// The last lines of the programs.
+    /// The last lines of the job's output.
     package var words: String
     /// Things that the job left out without failing, such as a broken view.
     package var warnings: [String]?
-    /// Set while the job waits for a lock of the repository: "waiting for lock 7308b3b5 of process 19250 on merlin, …".
+    /// Set while the job waits for a repository lock, as in "waiting for lock 7308b3b5 of process 19250 on merlin, …".
     package var lockWait: String?
 
     /// The number of rows in a database that was restored as a test.
@@ -102,14 +102,14 @@ package struct BackupRecord: Sendable, Equatable, Codable {
 
     package static let begin = "JOB"
     package static let end = "END"
-    /// Follows the row count in a log. It is part of the log's format: `backups.sh` writes it, and stored logs and
-    /// records from other agents have no other field for the count.
+    /// The text that follows the row count in a log. `backups.sh` writes it. It must not change, because stored logs
+    /// and records from other agents have no other field for the count.
     private static let rowCountMarker = " rows restored"
     private static let warningPrefix = "warning: "
     private static let lockPrefix = "lock: "
     private static let mostWarnings = 20
 
-    /// - Parameter isAlive: whether a job runs on the host now; a log without an end is of that one, or was cut off.
+    /// - Parameter isAlive: whether a job is running on the host. If not, a log without an end line was interrupted.
     package init?(log: String, host: String, isAlive: Bool) {
         let lines = log.split(whereSeparator: \.isNewline)
         let head = lines.first?.split(separator: " ", maxSplits: 2) ?? []
@@ -132,7 +132,7 @@ package struct BackupRecord: Sendable, Equatable, Codable {
         }
         let output = lines.dropFirst().filter { !$0.hasPrefix(Self.warningPrefix) && !$0.hasPrefix(Self.lockPrefix) }
         var said: [String] = []
-        // Those before tell of earlier moments.
+        // Read only the last lines, because earlier ones report outdated progress.
         for line in output.suffix(12) where !line.hasPrefix("\(Self.end) ") {
             guard let message = Restic.Message(line) else {
                 said.append(String(line))
@@ -154,32 +154,32 @@ package struct BackupRecord: Sendable, Equatable, Codable {
 
     var wasInterrupted: Bool { !isRunning && status == nil }
 
-    /// What went wrong, in the engine's own words; nil while it runs and when all went well.
+    /// The error, including the engine's own message. It is nil if the job is running or has succeeded.
     package var problem: String? {
         guard !isRunning, status != 0 else { return nil }
-        // Files that go while others are read are no news; restic 0.14 tells of them.
+        // restic 0.14 reports files that were deleted during the backup, which is harmless.
         if status == Self.partialStatus, !words.isEmpty,
             words.split(separator: "\n").allSatisfy({ $0.hasSuffix("no such file or directory") })
         {
             return nil
         }
-        guard let status else { return "it was interrupted" }
+        guard let status else { return "the job was interrupted" }
         let own =
             switch status {
-            case BackupCommands.Status.missing: "it is not there"
-            case BackupCommands.Status.present: "there is something of that name already"
-            case BackupCommands.Status.brokenOff: "the dump broke off, and nothing was saved"
-            case BackupCommands.Status.noRoom: "there is no room for it: it would fill the disk"
-            case BackupCommands.Status.differs: "what was restored is not what it was"
-            case BackupCommands.Status.noChanges: "the host does not have all changes since the backup"
-            case BackupCommands.Status.away: "the place of the backups did not answer"
+            case BackupCommands.Status.missing: "the requested data does not exist"
+            case BackupCommands.Status.present: "the target name is already in use"
+            case BackupCommands.Status.brokenOff: "the dump was incomplete, so nothing was saved"
+            case BackupCommands.Status.noRoom: "there is not enough free disk space"
+            case BackupCommands.Status.differs: "the restored data does not match the original"
+            case BackupCommands.Status.noChanges: "the host's binary logs do not have all changes since the backup"
+            case BackupCommands.Status.away: "the backup repository did not respond"
             case BackupCommands.Status.untidy:
-                "hosts may only add there: `trivet backup tidy` removes what has had its time"
+                "the repository is append-only for hosts; run `trivet backup tidy` to remove expired backups"
             case BackupCommands.Status.ahead:
-                "a backup there is of a time to come, and beside it all others would count as old: `trivet backup list` shows it, `trivet backup tidy ID` removes it"
-            case BackupCommands.Status.behind: "the host's member of the database is not synced"
+                "a backup is dated in the future, which would make all others expire. Find it with `trivet backup list`, and remove it with `trivet backup tidy ID`"
+            case BackupCommands.Status.behind: "the host's database member is not synced"
             case Self.partialStatus: "some files could not be read"
-            default: words.isEmpty ? "it ended with status \(status)" : ""
+            default: words.isEmpty ? "the job exited with status \(status)" : ""
             }
         return [own, words].filter { !$0.isEmpty }.joined(separator: "\n")
     }

@@ -2,10 +2,10 @@ import Escaping
 import FoundationEssentials
 
 extension BackupRecord {
-    /// restic has made a snapshot, but could not read some files.
+    /// restic's exit status when it made a snapshot but could not read some files.
     static let partialStatus = 3
     private static let longestCause = 500
-    /// restic prints these lines next to the cause of a failure.
+    /// The prefixes of lines that restic prints with an error but that do not explain its cause.
     private static let asides = [
         "Is there a repository at", "storage ID ", "the `unlock` command", "Warning: at least one source file",
     ]
@@ -14,17 +14,17 @@ extension BackupRecord {
     var isCheck: Bool { if case .check = job { true } else { false } }
     private var isSave: Bool { if case .save = job { true } else { false } }
 
-    /// Whether it is a backup that saved everything.
+    /// Whether the job is a backup that saved everything.
     var isComplete: Bool { isSave && !isRunning && problem == nil }
     package var isPartial: Bool { isSave && status == Self.partialStatus && problem != nil }
 
-    /// Its end, or its start if the end is unknown.
+    /// The job's end time, or its start time if the end is unknown.
     var lastMoment: Date { ended ?? began }
 
-    /// The problem in one line, in the engine's words where there are any.
+    /// The problem in one line, preferring the engine's own message.
     var cause: String? { problem.map { Self.oneLine(words.isEmpty || isPartial ? $0 : words) } }
 
-    /// Joins an engine's lines, because the last one is often only a consequence of the first.
+    /// Joins all lines of an error message, because the last one is often only a consequence of the first.
     static func oneLine(_ text: String) -> String {
         let lines = text.splitBytes(at: "\n").filter { line in !asides.contains { line.hasBytePrefix($0) } }
         let joined = lines.joined(separator: "; ")

@@ -1,6 +1,6 @@
 package import Planning
 
-/// How an agent answers an order about backups.
+/// An agent's response to a request to start a backup job.
 package struct BackupReply: Sendable, Equatable, Codable {
     package var failure: Failure?
 

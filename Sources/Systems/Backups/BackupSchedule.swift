@@ -1,6 +1,6 @@
 package import FoundationEssentials
 
-/// Decides what is saved next, and by which host. Pure: it looks at what the repository has and at what runs.
+/// Decides which host backs up what next, from the repository's contents and the running jobs. It performs no I/O.
 /// See docs/internals/backups.md, "What is saved next".
 package struct BackupSchedule: Sendable {
     package struct Order: Sendable, Equatable {
@@ -14,7 +14,7 @@ package struct BackupSchedule: Sendable {
     }
 
     package var settings: BackupSettings
-    /// Seconds east of Greenwich, by the hosts' clocks.
+    /// The UTC offset of the hosts' time zone, in seconds.
     package var zone: Int
 
     package init(settings: BackupSettings, zone: Int = 0) {
@@ -22,21 +22,22 @@ package struct BackupSchedule: Sendable {
         self.zone = zone
     }
 
-    /// A day's first backups begin at half past two at night.
+    /// The time of the day's first backups (02:30), in seconds after midnight.
     private static let begin = 2.5 * 3600
-    /// After a failure, so that a target that is away is not asked all the time.
+    /// The seconds before a failed backup is retried, so that an unreachable repository is not contacted constantly.
     private static let pause = 900.0
-    /// After a failure, if another host has not tried yet. It is short enough to succeed before the alert is sent.
+    /// The seconds before another host retries a failed backup. It is short enough to succeed before an alert is sent.
     private static let handOverPause = 120.0
-    /// A file may stay unreadable, and each partial backup reads the whole volume again. The pause doubles so many times.
+    /// The maximum number of times that the retry delay doubles after partial backups. A file may stay unreadable, and
+    /// each attempt reads the whole volume again.
     private static let mostDoublings = 5
-    /// After a host that died in the middle: sooner than anybody's phone tells of it.
+    /// The seconds before maintenance is retried after a host crash. It is short enough to come before an alert.
     private static let rest = 240.0
-    /// New hosts restore before they do anything else with a repository that may be large.
+    /// The seconds before the first maintenance, so that new hosts can restore from a large repository first.
     private static let start = 6 * 3600.0
     private static let day = 86400.0
 
-    /// The last moment at which one was to begin.
+    /// Returns the most recent time at which a backup of the item was scheduled.
     package func slot(_ item: BackupItem, now: Date) -> Date {
         let every = Double(settings.every(item))
         let shift = Self.begin - Double(zone)
@@ -55,7 +56,7 @@ package struct BackupSchedule: Sendable {
         return saved.map { $0 < slot(item, now: now) } ?? true
     }
 
-    /// When a failed or partial backup is tried again. The pause starts at its end, which leaves time for maintenance.
+    /// Returns when to retry a failed or partial backup. The delay counts from its end, to leave time for maintenance.
     private func retryTime(of item: BackupItem, in estate: EstateBackups) -> Date? {
         let failures = estate.failures(of: item)
         let partials = estate.partials(of: item)
@@ -68,7 +69,7 @@ package struct BackupSchedule: Sendable {
         return last + min(Self.pause * Double(1 << doublings), Double(settings.every(item)))
     }
 
-    /// The hosts with the least to do among those that have not failed at the item. If all have, they take turns.
+    /// Returns the least loaded hosts that have not failed to back up the item. If all have failed, they take turns.
     private func preferredHosts(for item: BackupItem, in estate: EstateBackups) -> [String] {
         let able = estate.hosts.filter { $0.offers.contains(item) }
         let failed = estate.failures(of: item).map(\.host)
@@ -79,17 +80,17 @@ package struct BackupSchedule: Sendable {
         return untried.filter { $0.burden == least }.map(\.host)
     }
 
-    /// Nobody is late who is not two hours behind.
+    /// Whether the item's backup is more than two hours overdue.
     package func isLate(_ item: BackupItem, in estate: EstateBackups, now: Date) -> Bool {
         guard let saved = estate.saved(item) else { return false }
         return now.timeIntervalSince(saved) > Double(settings.every(item)) + 7200
     }
 
-    /// What hosts should begin now. Those with the least to do besides are asked, and waited for.
+    /// Returns the jobs to start now. Each job goes to a least loaded host, and waits if that host is running another.
     package func next(_ estate: EstateBackups, now: Date) -> [Order] {
-        // What cannot be read cannot be written either.
+        // A repository that cannot be read cannot be written either.
         guard let shelf = estate.shelf, shelf.problem == nil,
-            // What is no one thing's has the repository for itself.
+            // Pruning and checking need exclusive access to the repository.
             !estate.records.contains(where: { $0.isRunning && $0.job.item == nil })
         else { return [] }
         var busy = Set(estate.records.filter(\.isRunning).map(\.host))
@@ -109,7 +110,7 @@ package struct BackupSchedule: Sendable {
         return able.min { $0.burden < $1.burden }.map { [Order(host: $0.host, job: job)] } ?? []
     }
 
-    /// What needs the repository for itself, when nothing else is to be done.
+    /// Returns the maintenance job that is due while no backup runs: pruning, a repository check or a restore test.
     private func chore(_ estate: EstateBackups, now: Date) -> BackupJob? {
         guard !estate.items.isEmpty else { return nil }
         let first = estate.records.map(\.began).min() ?? now
@@ -123,15 +124,15 @@ package struct BackupSchedule: Sendable {
         if isDue(7 * Self.day, { $0 == .tidy }) { return .tidy }
         if isDue(Self.day, { if case .check = $0 { true } else { false } }) {
             let last = estate.records.filter(\.isCheck).max { $0.began < $1.began }
-            // What was damaged is looked at until it is repaired.
+            // Keep checking a damaged part until it is repaired.
             if let last, last.problem != nil { return last.job }
             return .check(part: Int(now.timeIntervalSince1970 / Self.day) % 30)
         }
         return proof(estate, now: now)
     }
 
-    /// Each thing is restored now and then to try it, and the day after it failed; one an hour, what never was first. It is tried
-    /// again within the hour when the place of the backups did not answer.
+    /// Returns the next restore test. At most one runs per hour, and untested items come first. A failed test is
+    /// repeated after a day, or after an hour if the repository did not respond.
     private func proof(_ estate: EstateBackups, now: Date) -> BackupJob? {
         guard let every = settings.drill.map(Double.init) else { return nil }
         let items = estate.items.filter { $0.kind.isData && estate.saved($0) != nil }

@@ -1,7 +1,7 @@
 package import Estate
 import FoundationEssentials
 
-/// What agents are told of backups: `/etc/trivet/backup/settings.json`.
+/// The backup settings that agents read from `/etc/trivet/backup/settings.json`.
 package struct BackupSettings: Sendable, Equatable, Codable {
     package var estate: String
     package var target: String
@@ -26,7 +26,7 @@ package struct BackupSettings: Sendable, Equatable, Codable {
         drill = spec.drill
     }
 
-    /// Nil where it is none.
+    /// Parses the settings from JSON. Returns nil if the text is not valid.
     package init?(text: String) {
         guard let settings = try? JSONDecoder().decode(BackupSettings.self, from: Data(text.utf8)) else { return nil }
         self = settings
@@ -40,7 +40,7 @@ package struct BackupSettings: Sendable, Equatable, Codable {
     var text: String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // A value of strings and numbers always encodes.
+        // Encoding strings and numbers cannot fail.
         return String(decoding: (try? encoder.encode(self)) ?? Data(), as: UTF8.self) + "\n"
     }
 }

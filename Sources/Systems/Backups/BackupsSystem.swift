@@ -2,14 +2,14 @@ package import Estate
 import FoundationEssentials
 package import Planning
 
-/// restic on every host, with the estate's repository and all that it needs to get there.
+/// Installs restic on every host, with the address and credentials of the estate's repository.
 package enum BackupsSystem: System {
     package static let name = SystemName("backups")
     package static let directory = "/etc/trivet/backup"
     package static let settings = "\(directory)/settings.json"
-    /// restic with the estate's repository; people may call it too.
+    /// A wrapper script that runs restic on the estate's repository. Operators may call it too.
     package static let program = "\(directory)/restic"
-    /// The operator's directory as it was applied last: texts by their paths.
+    /// A JSON copy of the estate's directory as last applied, which maps paths to file contents.
     package static let estate = "\(directory)/estate.json"
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {
@@ -35,7 +35,7 @@ package enum BackupsSystem: System {
                 File(access.knownHosts, SealedText(design.directory["known_hosts"] ?? "")),
             ]
         }
-        // What lies beside the estate may hold what nobody should read in a plan.
+        // Hide the estate's files from plans, because they may contain sensitive data.
         files.append(
             File(estate, SealedText(secret: "the estate's files", Secret(text(design.directory))), mode: "0600")
         )
@@ -58,7 +58,7 @@ package enum BackupsSystem: System {
     private static func text(_ files: [String: String]) -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // Texts always encode.
+        // Encoding strings cannot fail.
         return String(decoding: (try? encoder.encode(files)) ?? Data(), as: UTF8.self) + "\n"
     }
 }

@@ -1,26 +1,26 @@
 package import EngineTypes
 
-/// What lies between a backup and a moment in the logs of changes, which are added one after the other. Pure.
+/// Finds the range of the binary logs to replay between a backup and a point in time. Add the logs in order.
 package struct ChangeSpan: Sendable, Equatable {
     package struct Place: Sendable, Equatable {
         package var log: String
         package var position: Int
     }
 
-    /// Whose numbers are the same on all members.
+    /// The GTID domain whose sequence numbers are the same on all members.
     private let domain: Int
-    /// The last change that the backup holds.
+    /// The sequence number of the last transaction in the backup.
     private let backup: Int
-    /// Seconds since 1970.
+    /// The time to restore to, in seconds since 1970.
     private let moment: Int
     private var last: Int
     private var isOver = false
 
-    /// The first change that the backup does not hold; nil where there is none.
+    /// The position of the first transaction after the backup, or nil if there is none.
     package private(set) var first: Place?
-    /// The first change of the moment or later, or the end of the logs.
+    /// The position of the first transaction at or after the target time, or the end of the logs.
     package private(set) var end: Place?
-    /// A log begins behind the end of the one before: the member got its data from another one in between.
+    /// Whether transactions are missing between two logs, because the member received a state transfer in between.
     package private(set) var hasGap = false
 
     package init(domain: Int, after backup: Int, until moment: Int) {

@@ -2,12 +2,12 @@ import EngineTypes
 import Estate
 package import FoundationEssentials
 
-/// The sentences about backups in `trivet backup`, `trivet status` and the console.
+/// The messages about backups in `trivet backup`, `trivet status` and the console.
 extension EstateBackups {
-    /// Failed, partial and late backups, and failed maintenance. They make the estate not well.
+    /// Describes failed, partial and late backups, and failed maintenance. Any of these makes the estate unhealthy.
     package func problems(now: Date) -> [String] {
         guard let settings else { return [] }
-        if awaitsSetup { return ["backups are not set up yet: `\(Self.setup)` does it"] }
+        if awaitsSetup { return ["backups are not set up yet: run `\(Self.setup)`"] }
         if let problem = shelf?.problem {
             let cause = BackupRecord.oneLine(problem)
             return ["the backups at \(settings.target) cannot be read, see `trivet backup init`: \(cause)"]
@@ -28,7 +28,7 @@ extension EstateBackups {
         return place + items.flatMap(warnings(of:)) + waits
     }
 
-    /// Nil unless the repository would be lost together with the estate.
+    /// A warning if the repository would be lost together with the estate, and nil otherwise.
     package var placeWarning: String? {
         guard let settings, shelf?.isOnOwnDisks == true || settings.isInsideEstate == true else { return nil }
         return BackupTarget.insideWarning(settings.target)
@@ -42,7 +42,7 @@ extension EstateBackups {
         return ofBackup.map { "backup of \(item): \($0)" } + ofTest.map { "restore test of \(item): \($0)" }
     }
 
-    /// Says how old the item's last complete backup is.
+    /// Describes the age of the item's last complete backup.
     package func lastGoodBackup(of item: BackupItem, now: Date) -> String {
         guard let time = saved(item) else { return "there is no good backup of it" }
         return "the last good backup is from \(Age.text(max(0, Int(now.timeIntervalSince(time))))) ago"
@@ -51,7 +51,7 @@ extension EstateBackups {
     private func problem(of item: BackupItem, _ schedule: BackupSchedule, now: Date) -> String? {
         if running(item) == nil {
             if let failure = failure(of: item), let cause = failure.cause {
-                return "saving \(item) failed on \(failure.host): \(cause); \(lastGoodBackup(of: item, now: now))"
+                return "backing up \(item) failed on \(failure.host): \(cause); \(lastGoodBackup(of: item, now: now))"
             }
             if !partials(of: item).isEmpty {
                 return "the newest backup of \(item) is partial; \(lastGoodBackup(of: item, now: now))"
@@ -60,6 +60,6 @@ extension EstateBackups {
         if let cause = proof(of: item)?.cause { return "the backup of \(item) could not be restored: \(cause)" }
         guard schedule.isLate(item, in: self, now: now), let time = saved(item) else { return nil }
         let hours = Int(now.timeIntervalSince(time) / 3600)
-        return "\(item) was last saved \(hours < 72 ? "\(hours) h" : "\(hours / 24) days") ago"
+        return "\(item) was last backed up \(hours < 72 ? "\(hours) h" : "\(hours / 24) days") ago"
     }
 }

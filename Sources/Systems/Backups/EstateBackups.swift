@@ -1,17 +1,17 @@
 package import EngineTypes
 package import FoundationEssentials
 
-/// What one host says of backups.
+/// One host's report on its backup jobs and the items that it can back up.
 package struct HostBackups: Sendable, Equatable, Codable {
-    /// What the repository has, as the leading agent saw it last.
+    /// The repository's contents, as the Swarm leader's agent last listed them.
     package struct Shelf: Sendable, Equatable, Codable {
         package var at: Date
-        /// The newest of each item back to its last complete one, and the marks of partial backups.
+        /// Each item's snapshots back to its last complete one, and the marker snapshots of partial backups.
         package var snapshots: [Restic.Snapshot]
-        /// Why it could not be read.
+        /// The error, if the repository could not be read.
         package var problem: String?
-        /// Item → the start of a complete backup that a host has reported since. A host's record is replaced by its next
-        /// attempt, and is unavailable while the host is down.
+        /// The start times of complete backups that hosts have reported since the listing, by item. They are kept here
+        /// because a host's record is replaced by its next attempt, and is unavailable while the host is down.
         package var savedSince: [String: Date]?
         /// True if the repository is a directory on the file system of the volumes or of the host.
         package var isOnOwnDisks: Bool?
@@ -23,7 +23,7 @@ package struct HostBackups: Sendable, Equatable, Codable {
         }
     }
 
-    /// Somebody wants it saved now.
+    /// A request to back up an item now.
     package struct Wish: Sendable, Equatable, Codable {
         package var item: BackupItem
         package var since: Date
@@ -35,15 +35,15 @@ package struct HostBackups: Sendable, Equatable, Codable {
     }
 
     package var host: String
-    /// What it can save.
+    /// The items that the host can back up.
     package var offers: [BackupItem]
-    /// What else it has to do: 1 leads the Swarm, 2 is the writer of the databases.
+    /// A score for the host's other duties: 1 for being the Swarm leader, plus 2 for being the database writer.
     package var burden: Int
     /// The last job of each kind.
     package var records: [BackupRecord]
     package var wishes: [Wish]
     package var shelf: Shelf?
-    /// Since when its member of the databases keeps their changes.
+    /// The start time of the oldest binary log on the host's database member.
     package var changes: Date?
 
     package init(
@@ -67,11 +67,11 @@ package struct HostBackups: Sendable, Equatable, Codable {
     package func hasChanges(since time: Date) -> Bool { changes.map { $0 <= time } ?? false }
 }
 
-/// What all hosts say of backups.
+/// The combined backup reports of all hosts.
 package struct EstateBackups: Sendable, Equatable, Codable {
-    /// In the order of their names.
+    /// The reports, sorted by host name.
     package var hosts: [HostBackups]
-    /// Host → why it did not say.
+    /// The error for each host that did not respond, by host name.
     package var missing: [String: String]
     package var settings: BackupSettings?
 
@@ -84,14 +84,14 @@ package struct EstateBackups: Sendable, Equatable, Codable {
     package var records: [BackupRecord] { hosts.flatMap(\.records) }
     package var shelf: HostBackups.Shelf? { hosts.compactMap(\.shelf).max { $0.at < $1.at } }
 
-    /// All that is to be saved, by whichever host.
+    /// All items that at least one host can back up.
     package var items: [BackupItem] { Set(hosts.flatMap(\.offers)).sorted() }
 
     package var wanted: [BackupItem: Date] {
         Dictionary(hosts.flatMap(\.wishes).map { ($0.item, $0.since) }) { max($0, $1) }
     }
 
-    /// Nobody has made the repository yet, as far as hosts can tell: it cannot be read, and nothing was ever saved or tried.
+    /// Whether the repository seems not to exist yet, because it cannot be read and no job has ever run.
     package var awaitsSetup: Bool { shelf?.problem != nil && records.isEmpty }
 
     package static let setup = "trivet backup init"
@@ -110,14 +110,15 @@ package struct EstateBackups: Sendable, Equatable, Codable {
         [reported(item), catalog(of: item).lastComplete(of: item)?.time].compactMap(\.self).max()
     }
 
-    /// The hosts' reports count until the repository is read again, because they may be about an earlier repository.
+    /// Returns the start of the item's last complete backup according to the hosts. Their reports count only until the
+    /// repository is listed again, because they may refer to a previous repository.
     private func reported(_ item: BackupItem) -> Date? {
         let read = (shelf?.problem == nil ? shelf?.at.addingTimeInterval(-1) : nil) ?? .distantPast
         let own = attempts(at: item).last { $0.isComplete && $0.lastMoment >= read }
         return [own?.began, shelf?.savedSince?[item.rawValue]].compactMap(\.self).max()
     }
 
-    /// The next value of the shelf's `savedSince`.
+    /// The latest backup time that hosts have reported for each item, to be stored in the listing's `savedSince`.
     package var reportedBackups: [String: Date] {
         items.reduce(into: shelf?.savedSince ?? [:]) { $0[$1.rawValue] = reported($1) }
     }
@@ -130,7 +131,7 @@ package struct EstateBackups: Sendable, Equatable, Codable {
         return attempts.filter { $0.problem != nil && ($0.began >= good || $0.lastMoment > good) }
     }
 
-    /// The last attempt, unless a complete backup followed it.
+    /// Returns the item's last failed attempt, unless a complete backup followed it.
     package func failure(of item: BackupItem) -> BackupRecord? { failures(of: item).last }
 
     /// The times of the partial backups in the repository since the item's last complete one, the newest first.
@@ -138,7 +139,7 @@ package struct EstateBackups: Sendable, Equatable, Codable {
         catalog(of: item).recentPartials(of: item).map(\.time).filter { $0 > reported(item) ?? .distantPast }
     }
 
-    /// The last time that it was restored to try it.
+    /// Returns the item's last finished restore test.
     package func proof(of item: BackupItem) -> BackupRecord? {
         records.filter { $0.isProof && $0.job.item == item && !$0.isRunning }.max { $0.began < $1.began }
     }

@@ -2,11 +2,11 @@ import Escaping
 package import Estate
 import Planning
 
-/// How restic comes to a repository: files in one directory, and a script that names them.
+/// Describes restic's access to a repository: a directory of credential files, and a wrapper script that uses them.
 package struct ResticAccess: Sendable {
     package var directory: String
     package var target: BackupTarget
-    /// By rclone on the server, which the login there is bound to; SFTP knows no right to add alone.
+    /// Whether the SSH login is restricted to an append-only rclone server. SFTP has no append-only permission.
     package var appendOnly: Bool
 
     package init(directory: String, target: BackupTarget, appendOnly: Bool = false) {
@@ -32,7 +32,9 @@ package struct ResticAccess: Sendable {
         }
     }
 
-    /// - Parameter login: of a REST server, or an S3 key's number and text.
+    /// Returns the wrapper script that runs restic on the repository.
+    ///
+    /// - Parameter login: the user and password for a REST server, or the key ID and secret key for S3.
     package func script(login: Login? = nil) -> SealedText {
         let environment = """
             #!/bin/sh
@@ -54,7 +56,7 @@ package struct ResticAccess: Sendable {
         return SealedText(parts: [.text(environment)] + repository(login) + [.text(call)])
     }
 
-    /// The host's shell expands a leading tilde, and existing backups lie at the path that results.
+    /// Quotes a path for the shell, unless it starts with a tilde. Existing backups are stored at the expanded path.
     private static func word(for path: String) -> String { path.hasBytePrefix("~") ? path : Quote.shell(path) }
 
     private func repository(_ login: Login?) -> [SealedText.Part] {
@@ -70,7 +72,7 @@ package struct ResticAccess: Sendable {
                 .secret(name: login.secretName, Secret(Quote.shell(login.password.reveal()))),
             ]
         case (.rest(let place), let login?):
-            // Older versions know a login only as a part of the address.
+            // Older versions of restic accept REST credentials only in the URL.
             [
                 .text("export RESTIC_REPOSITORY=rest:\(place.bytes(before: "/"))//\(Escape.url(login.user)):"),
                 .secret(name: login.secretName, Secret(Escape.url(login.password.reveal()))),
@@ -84,7 +86,8 @@ package struct ResticAccess: Sendable {
     /// output open a little longer. It has no double quotes, because restic reads its options as CSV.
     private static let lingerOnFailure = "sh -fc '$@ || { sleep 0.2; exit 255; }' sh"
 
-    /// OpenSSH with what lies here, and with nothing of the person's who runs it.
+    /// The `ssh` command for an SFTP repository. It uses only this directory's keys, and ignores the user's SSH
+    /// settings.
     private var secureShell: String? {
         guard case .sftp(.remote(let user, let host, let port), _) = target else { return nil }
         let settings = [

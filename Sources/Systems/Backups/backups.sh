@@ -1,47 +1,47 @@
 # shellcheck shell=bash
-# What a host does for backups, but with volumes, by bash as root. Each function may be cut off anywhere and run again.
-# Names in capitals are given by the caller. The functions of repository.sh and dump.sh are defined before these.
+# Backs up and restores everything except volumes, as root on a host. Every function can be interrupted and run again.
+# The caller sets the upper-case variables. The functions of repository.sh and dump.sh are defined before these.
 : "${restic:?}"
 
 factor=${TRIVET_TIMEOUT_FACTOR:-1}
 data=/var/lib/mysql
-# The logs of changes: trivet.000001, and trivet.index, which lists them.
+# The base name of the binary logs (trivet.000001) and of their index (trivet.index).
 changes=trivet
-# A server for what does not stay, which nobody reaches.
+# The directory of the temporary MariaDB server, which has no networking.
 aside=/var/lib/trivet/proof
 server_log=/run/trivet-proof.log
 login=(--no-defaults --user=root "--socket=$aside/socket")
 
-# How functions end; others are statuses of restic. The program knows them as BackupCommands.Status.
+# The exit statuses of these functions, which match BackupCommands.Status. Any other status comes from restic.
 missing=84 present=85 broken_off=90 behind=91 no_room=92 differs=93 no_changes=94 untidy=95 ahead=96 away=97
 
-# sql STATEMENT [SECONDS]: runs as the server's root, on its socket.
+# sql STATEMENT [SECONDS]: runs a statement on the host's MariaDB, as root on its socket.
 sql() {
     timeout $((${2:-10} * factor)) mariadb --no-defaults --batch --raw --skip-column-names --connect-timeout=$((3 * factor)) \
         --user=root --socket=/run/mysqld/mysqld.sock -e "$1"
 }
 
-# The same without a time limit. Dropping a large database takes long, and every change waits for a running ALTER TABLE.
+# Runs SQL without a timeout. Dropping a large database is slow, and every write waits for a running ALTER TABLE.
 slow_sql() { sql "$1" 0; }
 
-# In MariaDB's directories its user may have put links that lead anywhere.
+# Runs a command as the mysql user, because that user could have put arbitrary symlinks in MariaDB's directories.
 own() { setpriv --reuid=mysql --regid=mysql --clear-groups "$@"; }
 
 # ---- The repository
 
-# prepare DIRECTORY: makes the repository where there is none; DIRECTORY is empty for one on another machine.
+# prepare DIRECTORY: creates the repository if it does not exist. DIRECTORY is empty for a remote repository.
 prepare() {
-    if "$restic" cat config --no-lock > /dev/null 2>&1; then echo 'the repository is there already'; exit 0; fi
+    if "$restic" cat config --no-lock > /dev/null 2>&1; then echo 'the repository already exists'; exit 0; fi
     place=$1
     while [ -n "$place" ] && [ ! -e "$place" ]; do place=${place%/*}; done
     if [ -n "$1" ] && [ "$(stat -c %d "${place:-/}")" = "$(stat -c %d /)" ]; then
-        echo "$1 lies on the host's own disk: mount there what is to keep the backups" >&2
+        echo "$1 is on the host's own disk: mount the backup storage there" >&2
         exit 1
     fi
     exec "$restic" init
 }
 
-# add_key USER: a password, given by standard input, opens the repository from now on.
+# add_key USER: adds the password on standard input as a key of the repository.
 add_key() {
     umask 077
     file=$(mktemp /run/trivet-key.XXXXXX) || exit
@@ -51,14 +51,16 @@ add_key() {
         "$restic" key add --user "$1" --new-password-file "$file"
 }
 
-# Waits until nobody else uses the repository. No backup starts meanwhile, so the wait ends once a dead host's lock must have expired.
+# Waits until the repository has no locks. No backup starts meanwhile, so the wait ends once the lock of a dead host
+# must have expired.
 wait_for_others() { wait_for_locks any 2400 || exit; }
 
-# tidy ARGUMENTS…: of `restic forget`. Old backups are kept for a month whatever else says: somebody who may only add could push them out
-# by false dates. Hosts that may remove nothing (ADD_ONLY) say when it has not been done for a month.
+# tidy ARGUMENTS…: runs `restic forget` with these arguments. The last 30 days are always kept, because an attacker with
+# append-only access could otherwise expire real backups by adding ones with false dates. With ADD_ONLY, nothing is
+# removed, and the function fails if pruning is a month overdue.
 tidy() {
     wait_for_others
-    # Days count from the newest: beside one of the future all others would be old.
+    # Retention counts from the newest snapshot, so one dated in the future would expire all others.
     set -o pipefail
     all=$("$restic" snapshots --json --no-lock) || exit
     newest=$(tr , '\n' <<< "$all" | sed -nE 's/.*"time":"([^"]*).*/\1/p' | sort | tail -n 1) || exit
@@ -69,7 +71,7 @@ tidy() {
     case $old in *'"remove":[{'*) exit $untidy ;; esac
 }
 
-# check PART: reads that part of what is there, such as 3/30.
+# check PART: verifies that part of the repository's data, such as 3/30.
 check() {
     wait_for_others
     exec "$restic" check --read-data-subset="$1"
@@ -77,8 +79,8 @@ check() {
 
 # ---- The estate and its certificates
 
-# save_estate ESTATE TAG FILE FORMAT: the operator's directory, and each service's image with its digest, in Docker's FORMAT. Where nothing
-# runs, as on new hosts before all is restored, what ran last is still what counts.
+# save_estate ESTATE TAG FILE FORMAT: backs up the estate's directory and each service's image digest, in Docker's
+# FORMAT. If no service exists, as on new hosts before a restore, the previous list of images is kept.
 save_estate() {
     umask 077
     trap 'rm -rf /run/trivet/backup' EXIT
@@ -96,8 +98,8 @@ save_estate() {
     "$restic" backup --json --host "$1" --tag "$2" estate
 }
 
-# restore_certificates SNAPSHOT HOME USER: names are served at once then, also when they lead here only later. What was ordered meanwhile
-# stays.
+# restore_certificates SNAPSHOT HOME USER: restores the TLS certificates, so that HTTPS works even before DNS points to
+# this host. Certificates that were obtained in the meantime are kept.
 restore_certificates() {
     set -o pipefail
     unpacked=$(mktemp -d /run/trivet-certificates.XXXXXX) || exit
@@ -108,32 +110,32 @@ restore_certificates() {
 
 # ---- Databases
 
-# A member that is not synced has no backup to give.
+# Exits if the member is not synced, because its data may be out of date.
 refuse_behind() {
     state=$(sql "SHOW STATUS LIKE 'wsrep_local_state'" | cut -f 2) || exit
     [ "${state:-4}" = 4 ] || exit $behind
 }
 
-# list_databases QUESTION
+# list_databases QUERY: runs the query that lists the databases, if the member is synced.
 list_databases() {
     refuse_behind
     sql "$1"
 }
 
-# When a log of changes was begun, in seconds.
+# Prints the Unix time at which a binary log starts.
 begin_of() { od -An -tu4 -j4 -N4 "$1"; }
 
-# When the oldest log of changes was begun.
+# Prints the Unix time at which the oldest binary log starts.
 first_change() { cd "$data" && IFS= read -r log < $changes.index && begin_of "$log"; }
 
-# save_database ESTATE TAG FILE COMMAND…
+# save_database ESTATE TAG FILE COMMAND…: calls save_dump if the member is synced.
 save_database() {
     refuse_behind
     save_dump "$@"
 }
 
-# save_dump ESTATE TAG FILE COMMAND…: what a command prints. restic takes a dump that breaks off for a whole one: it must end before it sees
-# the end of what came.
+# save_dump ESTATE TAG FILE COMMAND…: backs up the output of a dump command. restic would accept a truncated dump as
+# complete, so after a failure it is stopped before it sees the end of its input.
 save_dump() {
     set -o pipefail
     estate=$1 tag=$2 file=$3; shift 3
@@ -165,13 +167,13 @@ save_dump() {
 # Prints $FILE of the backup ${snapshot[@]}, and writes the lines that name its broken views to the file $skipped_views.
 saved() { "$restic" dump "${snapshot[@]}" "/${FILE:?}" | LC_ALL=C sed -E "/^-- Broken view ([0-9A-F]{2})+$/w ${skipped_views:-/dev/null}"; }
 
-# need_room TIMES DIRECTORY: the backup's size must be free so many times. A server without room stops, and with it all databases.
+# need_room TIMES DIRECTORY: exits unless TIMES the backup's size is free. A full disk would stop all databases.
 need_room() {
     size=$("$restic" stats --json --mode restore-size "${snapshot[@]}" | grep -o '"total_size":[0-9]*' | cut -d : -f 2) || exit $away
     [ $((size * $1 + ${more:-0})) -lt "$(df --output=avail -B1 "$2" | tail -n 1)" ] || exit $no_room
 }
 
-# make_aside TIMES: an empty directory for a server, with room for so many times the backup's size.
+# make_aside TIMES: initialises the temporary server's data directory, if TIMES the backup's size is free.
 make_aside() {
     rm -rf "$aside" && install -d -o mysql -g mysql -m 0700 "$aside" || exit 1
     trap 'rm -rf "$aside"' EXIT
@@ -180,7 +182,7 @@ make_aside() {
         --skip-test-db > /dev/null || exit
 }
 
-# serve OPTIONS…: without events: a restored job must not send mails.
+# serve OPTIONS…: starts the temporary server. The event scheduler is off, because a restored job must not send mail.
 serve() {
     mariadbd --no-defaults --user=mysql --datadir="$aside/data" --socket="$aside/socket" --pid-file="$aside/pid" \
         --skip-networking --skip-log-bin --event-scheduler=OFF --innodb-flush-log-at-trx-commit=0 \
@@ -193,17 +195,20 @@ serve() {
     done
 }
 
-# ask STATEMENT [OPTIONS…]: answers as the server aside.
+# ask STATEMENT [OPTIONS…]: runs a statement on the temporary server.
 ask() { mariadb "${login[@]}" --binary-mode --batch --raw --skip-column-names "${@:2}" -e "$1"; }
 
-# restore_database OPTIONS…: makes a database of a backup. One with tables is left alone, but for what an earlier try left.
+# restore_database OPTIONS…: creates a database from a backup. An existing database with tables is never overwritten,
+# unless it is left over from an unfinished restore. With UNTIL or TABLE, the backup is first loaded into the temporary
+# server, and mariadb-dump reads it from there with OPTIONS.
 #
-# SNAPSHOT, FILE  the backup
-# COUNT           asks for the tables that are there; DROP, CREATE, FINISH: statements for the new database
-# LOAD, MARK      the program that reads SQL into it, and what ends that
-# UNTIL, SINCE    a moment to carry it on to, and that of the backup, in seconds; TABLE: its one table that is wanted
-# ORIGIN, FILL    for these two it goes into a server aside first: the statement that makes it there, and the program that fills it;
-#                 OPTIONS are those of mariadb-dump, which reads it from there; NAME is its name there
+# SNAPSHOT, FILE        the backup
+# COUNT                 the query that counts the existing tables
+# DROP, CREATE, FINISH  the statements that drop a leftover, create the new database and mark it as complete
+# LOAD, MARK            the script that loads SQL into the new database, and the marker that ends its input
+# UNTIL, SINCE          the Unix time to restore to, and that of the backup
+# TABLE                 the only table to restore
+# NAME, ORIGIN, FILL    the database on the temporary server, the statement that creates it and the script that loads it
 restore_database() {
     set -o pipefail
     snapshot=("$SNAPSHOT") skipped_views=/run/trivet-skipped-views
@@ -236,15 +241,16 @@ wanted_dump() {
     fi
 }
 
-# Gives the server aside the estate's accounts, locked. Without its definer a view may not load, and MariaDB dumps it in a
-# form that does not load under another database name.
+# Creates the estate's accounts, locked, on the temporary server. Without its definer a view may not load, and MariaDB
+# dumps it in a form that does not load under another database name.
 create_definers() {
     slow_sql "SELECT CONCAT('CREATE USER IF NOT EXISTS ', account, ' ACCOUNT LOCK; GRANT SELECT, EXECUTE ON *.* TO ', account, ';')
         FROM (SELECT CONCAT(QUOTE(user), '@', QUOTE(host)) AS account FROM mysql.user WHERE is_role = 'N') AS accounts" |
         mariadb "${login[@]}" --binary-mode
 }
 
-# Later changes may alter, rename or drop a view that the backup left out. Each gets a stand-in that is broken as well.
+# Creates a broken placeholder for each view that the backup skipped, because the binary log may alter, rename or drop
+# it.
 create_skipped_views() {
     while read -r _ _ _ view; do
         ask "CREATE TABLE mysql.trivet_missing (id INT);
@@ -254,25 +260,26 @@ create_skipped_views() {
     done < "$skipped_views"
 }
 
-# To cut a table out of a backup's text would trust what others wrote into that.
+# Exits unless TABLE exists on the temporary server. Cutting a table out of the dump's text instead would mean trusting
+# data that applications wrote.
 expect_table() {
     [ -z "$(ask "$TABLE_QUESTION")" ] || return 0
-    printf 'there was no table %s\n' "$TABLE" >&2
+    printf 'the backup has no table %s\n' "$TABLE" >&2
     exit $missing
 }
 
-# remake OPTIONS…: the backup in a server aside, which has its place among the changes.
+# remake OPTIONS…: starts the temporary server and loads the backup into it, including its GTID position.
 remake() {
     serve "$@"
     ask "$ORIGIN" && create_definers || exit
-    # That is a comment, for servers that take it as it is.
+    # Uncomment the GTID position. The dump has it as a comment, so that a normal load ignores it.
     { saved | LC_ALL=C sed 's/^-- \(SET GLOBAL gtid_slave_pos=\)/\1/' && printf '%s' "$MARK"; } | sh -c "$FILL" || exit
 }
 
-# A backup goes into a server aside, and on it what this member has written down since, up to a moment. The server reads that as if it
-# followed another one: so it knows which changes are of the database (ONLY), whatever way they were written.
+# Loads the backup into the temporary server and replays this member's binary logs up to UNTIL. The server reads them as
+# a replica, so that its replication filter (ONLY) selects the database's changes however they were written.
 carry_on() {
-    # The last one is written to.
+    # Rotate the binary logs, because the last one is still being written.
     slow_sql 'FLUSH LOCAL BINARY LOGS' && cd "$data" || exit
     logs=()
     while IFS= read -r log; do
@@ -286,7 +293,8 @@ carry_on() {
     make_aside 4
     own cp -- "${logs[@]}" "$aside/data/" && cd "$aside/data" || exit
     printf './%s\n' "${logs[@]}" | own tee $changes.index > /dev/null || exit
-    # These errors are about users, events and routines of other databases, which pass the filter, and about views and triggers that did not load.
+    # The skipped errors concern users, events and routines of other databases, which pass the filter, and views and
+    # triggers that did not load.
     remake --relay-log=$changes --server-id=2 --skip-slave-start "--replicate-wild-do-table=$ONLY" \
         --slave-skip-errors=1049,1133,1141,1269,1304,1305,1360,1396,1410,1537,1539,4092
     create_skipped_views
@@ -304,8 +312,8 @@ carry_on() {
     [ -z "$words" ] || { printf '%s\n' "$words" >&2; exit 1; }
 }
 
-# prove_database TAG ROWS: a backup is as good as its last restore. Half of the rows of the last time must be there again. COUNT asks for
-# them, LOAD reads SQL into the database.
+# prove_database TAG ROWS: tests the latest backup by restoring it into the temporary server. At least half of ROWS, the
+# previous count, must be restored. COUNT is the query that counts rows, and LOAD is the script that loads SQL.
 prove_database() {
     set -o pipefail
     snapshot=(--tag "$1" latest)
@@ -315,6 +323,6 @@ prove_database() {
     # A view may need a user or another database that is not here, which says nothing about the backup.
     { saved && printf '%s' "$MARK"; } | sh -c "$LOAD" 2>&1 | sed '/^warning: the view /d' >&2 || exit 1
     rows=$(ask "$COUNT") || exit
-    echo "$rows rows restored${2:+, $2 the time before}"
+    echo "$rows rows restored${2:+, $2 in the previous test}"
     [ $((rows * 2)) -ge "${2:-0}" ] || exit $differs
 }

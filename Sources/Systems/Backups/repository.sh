@@ -1,14 +1,14 @@
 # shellcheck shell=bash
-# Surrounds every backup job: waits for the repository's locks, and marks partial backups.
+# Wraps every backup job to wait for the repository's locks and to mark partial backups.
 # BackupRecord reads the lines that start with "lock: " and "warning: ".
 
 restic=${RESTIC:-/etc/trivet/backup/restic}
 
-# json_field NAME: a plain value of the JSON on standard input.
+# json_field NAME: prints a scalar field of the JSON on standard input.
 json_field() { sed -nE "s/.*\"$1\": *\"?([^\",}]*).*/\\1/p" | head -n 1; }
 
 # blocking_lock KIND: removes stale locks, and describes one that remains. KIND is "exclusive" or "any".
-# restic considers a lock stale when its process on this host is gone, or when nobody has renewed it for 30 minutes.
+# restic considers a lock stale when its process on this host is gone, or when it has not been renewed for 30 minutes.
 blocking_lock() {
     local ids id lock
     ids=$("$restic" list locks --no-lock --quiet) || return
@@ -25,7 +25,8 @@ blocking_lock() {
     done
 }
 
-# wait_for_locks KIND [SECONDS]: a lock that is still renewed belongs to a live process, so there is no limit by default.
+# wait_for_locks KIND [SECONDS]: waits until no such lock remains. There is no timeout by default, because a lock that
+# is still renewed belongs to a live process.
 wait_for_locks() {
     local lock shown='' began=$SECONDS status
     while lock=$(blocking_lock "$1"); status=$?; [ -n "$lock" ]; do
@@ -38,14 +39,14 @@ wait_for_locks() {
     return $status
 }
 
-# run_reading STATUS COMMAND…: runs a restore or a restore test. It ends with STATUS if the repository cannot be reached.
+# run_reading STATUS COMMAND…: runs a restore or a restore test. It exits with STATUS if the repository is unreachable.
 run_reading() {
     wait_for_locks exclusive || exit "$1"
     exec "${@:2}"
 }
 
-# Passes a backup's output on, and sets $snapshot_id, $vanished and $unreadable. The first errors are printed last, because
-# only the end of a log is shown. restic 0.14 also reports files that were deleted while it ran.
+# Forwards a backup's output, and sets $snapshot_id, $vanished and $unreadable. The first errors are printed last,
+# because only the end of a log is shown. restic 0.14 also reports files that were deleted while it ran.
 read_backup_output() {
     local line errors=()
     snapshot_id='' vanished=0 unreadable=0
@@ -64,8 +65,8 @@ read_backup_output() {
     [ $unreadable = 0 ] || printf '%s\n' "${errors[@]}"
 }
 
-# run_saving ESTATE ROOT DIRECTORY COMMAND…: runs a backup. ROOT holds the volumes. DIRECTORY is the repository, or empty
-# if that is on a server. The command finds it in TRIVET_REPOSITORY, relative to ROOT if it lies there.
+# run_saving ESTATE ROOT DIRECTORY COMMAND…: runs a backup. ROOT holds the volumes. DIRECTORY is the repository, or
+# empty for a remote one. The command receives it in TRIVET_REPOSITORY, as a relative path if it is below ROOT.
 run_saving() {
     local status mark partial=3
     [ -z "$3" ] || TRIVET_REPOSITORY=$(realpath -m --relative-base="$2" -- "$3")
@@ -76,14 +77,15 @@ run_saving() {
     status=${PIPESTATUS[0]}
     [ "$status" = $partial ] && [ -n "$snapshot_id" ] || exit "$status"
     [ $unreadable != 0 ] || [ $vanished = 0 ] || exit 0
-    # A snapshot does not record its errors, and `restic tag` needs the right to delete. The mark is a snapshot of its own.
+    # Mark the backup as partial with a separate snapshot, because a snapshot does not record its errors and `restic
+    # tag` needs permission to delete.
     mark=partial-${snapshot_id:0:8}
     echo "$unreadable files could not be read" |
         "$restic" backup --quiet --host "$1" --tag "$mark" --stdin --stdin-filename "$mark" > /dev/null
     exit $partial
 }
 
-# forget_unused_marks SNAPSHOTS: removes the marks of partial backups that are not in this JSON list any more.
+# forget_unused_marks SNAPSHOTS: removes the markers of partial backups that are no longer in this JSON list.
 forget_unused_marks() {
     local id unused=()
     while read -r id; do
