@@ -1,11 +1,12 @@
 import Systems
 
 package enum AllStores {
-    /// A rollback exchanges data in this order. Databases come first, because they may refuse, and then nothing has changed yet.
+    /// All data stores, in the order of a rollback. Databases come first, so that nothing has changed yet if they
+    /// refuse.
     package static let all: [any DataStore] = [MariaDBStore(), VolumeStore()]
 }
 
 extension BackupItem {
-    /// Nil for the items that belong to Trivet itself, such as the registry.
+    /// The item's data store, or nil for Trivet's own items, such as the registry.
     package var store: (any DataStore)? { AllStores.all.first { $0.kind == kind } }
 }

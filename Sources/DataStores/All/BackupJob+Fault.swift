@@ -2,13 +2,13 @@ import Engines
 import Escaping
 import Systems
 
-/// Names and paths of a job become arguments of programs that root runs. People type them, peers send them, and each host can write
-/// them into the repository, from which `trivet restore --all` takes them.
+/// Validates a job's names and paths, which become arguments of programs that run as root. They are untrusted: they
+/// come from operators, from peers, or through `trivet restore --all` from a repository that every host can write to.
 extension BackupJob {
-    /// Says which of them leads out of its directory; nil when all are in order.
+    /// The validation error for a name or path that could escape its directory, or nil if the job is valid.
     package var fault: String? {
         if let item, let store = item.store, !store.isValid(item) {
-            return "`\(item.name)` cannot name a \(store.noun)"
+            return "`\(item.name)` is not a valid \(store.noun) name"
         }
         return switch self {
         case .check(let part) where !(0..<30).contains(part): "the repository is checked in parts 0 to 29, not \(part)"
@@ -21,13 +21,13 @@ extension BackupJob {
 extension BackupRestore {
     fileprivate var fault: String? {
         guard !snapshot.id.isEmpty, snapshot.id.allSatisfy({ $0.isASCII && $0.isHexDigit }) else {
-            return "`\(snapshot.id)` cannot be a backup's ID"
+            return "`\(snapshot.id)` is not a valid backup ID"
         }
         guard Self.components(of: snapshot.folder)?.count == 1 else {
-            return "`\(snapshot.folder)` cannot be a backup's folder"
+            return "`\(snapshot.folder)` is not a valid backup folder"
         }
-        if let path, Self.components(of: path) == nil { return "`\(path)` is no path on a volume" }
+        if let path, Self.components(of: path) == nil { return "`\(path)` is not a valid path in a volume" }
         let isNamed = item.store?.isValidTarget(of: self) ?? true
-        return isNamed ? nil : "`\(into)` cannot be the name of what is restored"
+        return isNamed ? nil : "`\(into)` is not a valid name for the restored data"
     }
 }

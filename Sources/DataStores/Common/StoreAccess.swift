@@ -18,14 +18,14 @@ package struct StoreHost: Sendable {
     }
 }
 
-/// The volumes as one host has them mounted.
+/// Access to the volumes that are mounted on the local host.
 package protocol LocalVolumes: Sendable {
     func config() throws -> VolumeConfig
     func list(within seconds: Double) async throws -> [String]
     func makeSnapshot(_ snapshot: String, of name: String) async throws
 }
 
-/// The estate as a ``DataStore`` reaches it from the operator's machine.
+/// The connections and callbacks that a ``DataStore`` uses when it runs on the operator's machine.
 package struct StoreAccess: Sendable {
     package let estate: Estate
     package let hosts: any HostAccess
@@ -62,8 +62,8 @@ package struct StoreAccess: Sendable {
         guard isStopping() else { return }
         throw Failure(
             .interrupted,
-            "stopped as you asked: \(replacement.name) was not replaced",
-            next: "the same command begins again"
+            "interrupted: \(replacement.name) was not replaced",
+            next: "run the same command to start again"
         )
     }
 

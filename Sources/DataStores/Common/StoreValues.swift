@@ -3,14 +3,14 @@ package import FoundationEssentials
 package import Planning
 package import Systems
 
-/// Puts the data called `other` in the place of `name`. The present data stays under the name `aside`.
+/// A request to replace the volume or database `name` with `other`. The current data is kept under the name `aside`.
 package struct Replacement: Sendable, Equatable {
     package var name: String
     package var other: String
     package var aside: String
-    /// Limits it to one table of a database.
+    /// The only table to replace, or nil for the whole database.
     package var table: String?
-    /// Chooses among hosts that each have their own data of that name.
+    /// The host to use if several hosts have local data of that name.
     package var host: String?
 
     package init(name: String, other: String, aside: String, table: String? = nil, host: String? = nil) {
@@ -26,7 +26,7 @@ package struct Replacement: Sendable, Equatable {
 package struct ItemRollback: Sendable, Equatable {
     package enum Source: Sendable, Equatable {
         case backup
-        /// This command copies a snapshot, on any host.
+        /// The data comes from a snapshot. The command copies it, and can run on any host.
         case snapshot(Command)
         /// An interrupted run has made the copy already.
         case copy
@@ -43,7 +43,7 @@ package struct SnapshotExpired: Error {}
 
 package struct StoreInventory: Sendable {
     package var items: [BackupItem]
-    /// The start of the host's log of changes.
+    /// The time at which the host's oldest change log, such as a binary log, starts.
     package var changesSince: Date?
 }
 

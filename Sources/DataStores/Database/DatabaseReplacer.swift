@@ -1,7 +1,7 @@
 package import Planning
 package import Systems
 
-/// Puts the tables of another database in the place of one's.
+/// Replaces the tables of one database with those of another.
 package struct DatabaseReplacer: Sendable {
     private let replacement: DatabaseReplacement
     private let members: [String]
@@ -9,7 +9,7 @@ package struct DatabaseReplacer: Sendable {
     private let time: Stopwatch
     private let report: Reporter
 
-    /// - Parameter members: the hosts of the databases; the first does it, and any of them tells what became of it.
+    /// - Parameter members: the database hosts. The first runs the replacement, and any of them can confirm the result.
     package init(
         _ replacement: DatabaseReplacement,
         on members: [String],
@@ -29,13 +29,13 @@ package struct DatabaseReplacer: Sendable {
         return "`trivet db replace \(replacement.database) \(replacement.aside)\(table)` undoes it"
     }
 
-    /// - Parameter save: called once tables may have been exchanged: changes that were written down before know nothing of
-    ///   those that came.
-    /// - Returns: what is true afterwards.
+    /// - Parameter save: requests a new backup. It is called whenever tables may have been swapped, because earlier
+    ///   backups and binary logs of the database do not contain the new tables.
+    /// - Returns: a message for the operator that describes the result.
     package func run(thenSaving save: () async -> Void) async throws -> String {
         let database = replacement.database
         let other = replacement.other
-        await report("exchanging the tables, after the statements that use them now")
+        await report("swapping the tables once the statements that use them have finished")
         let result = try await exchange()
         let isRefused = result.errors.contains("(\(DatabaseReplacement.refusal))")
         if !isRefused { await save() }
@@ -43,26 +43,28 @@ package struct DatabaseReplacer: Sendable {
             return "\(database) is replaced" + (result.lines.last == "1" ? "; \(undo)" : "")
         }
         let copying =
-            "copy what you miss: `trivet db shell \(database) --root`, INSERT INTO … SELECT * FROM \(other).…;"
+            "copy the rows that you need: `trivet db shell \(database) --root`, INSERT INTO … SELECT * FROM \(other).…;"
             + " or replace table by table: trivet db dump \(other) | trivet db load \(database) --root"
         throw Failure(
             .refused,
-            "the tables of \(other) cannot take the place of those of \(database)",
+            "the tables of \(other) cannot replace those of \(database)",
             host: members.first,
             words: Failure.tail(result.errors, lines: 1),
             next: isRefused ? copying : next
         )
     }
 
-    private var next: String { "run the same command again; if there are no such tables now, it was done, and \(undo)" }
+    private var next: String {
+        "run the same command again. If it finds no tables, the replacement has already succeeded, and \(undo)"
+    }
 
-    /// A lost answer is made up for by a look.
+    /// Swaps the tables. If the response is lost, it polls the members to learn whether the swap happened.
     private func exchange() async throws -> CommandResult {
         do { return try await hosts.run(replacement.command, on: members.first ?? "") } catch var failure as Failure
             where failure.isLostAnswer
         {
-            await report("\(failure.what): looking whether the tables were exchanged")
-            // They may wait for so long for statements that use them.
+            await report("\(failure.what): checking whether the tables were swapped")
+            // The swap can wait up to a minute for statements that use the tables.
             return try await time.poll(within: .seconds(75), every: .seconds(1)) {
                 for member in members {
                     guard let seen = try? await hosts.run(replacement.look, on: member) else { continue }

@@ -10,7 +10,7 @@ extension MariaDBStore {
             throw Failure(
                 .invalid,
                 "the estate has no databases",
-                next: "write `database:` in the estate file, see docs/reference/estate-file.md"
+                next: "add `database:` to the estate file; see docs/guides/databases.md"
             )
         }
         return spec
@@ -18,7 +18,7 @@ extension MariaDBStore {
 
     package static func status(in estate: EstateStatus) throws -> DatabaseStatus {
         guard let database = estate.database else {
-            throw Failure(.failed, "the hosts do not know of a database yet", next: "trivet apply")
+            throw Failure(.failed, "the database is not set up on the hosts yet", next: "trivet apply")
         }
         return database
     }
@@ -27,7 +27,7 @@ extension MariaDBStore {
     package static func server(_ status: DatabaseStatus, of estate: Estate, isReader: Bool = false) throws -> Host {
         let synced = status.members.filter { $0.state?.isSynced == true }
         guard let member = isReader ? synced.last : synced.first, let host = estate.host(named: member.host) else {
-            throw Failure(.refused, "no member of the database can be used now", next: "trivet db status")
+            throw Failure(.refused, "no database member is available", next: "trivet db status")
         }
         return host
     }

@@ -10,7 +10,7 @@ extension MariaDBStore {
         let known = try Self.spec(of: estate).databases.map(\.name)
         guard known.contains(name) else { throw Failure.unknown("the estate has no database", [name], among: known) }
         guard name != other, !DatabaseNames.ownDatabases.contains(other) else {
-            throw Failure(.invalid, "\(other) cannot take the place of \(name)", next: "trivet db status")
+            throw Failure(.invalid, "the database \(other) cannot replace \(name)", next: "trivet db status")
         }
         guard !known.contains(other) else {
             throw Failure(
@@ -23,12 +23,14 @@ extension MariaDBStore {
 
     package func plan(of replacement: Replacement) -> String {
         let change =
-            replacement.table.map { "its table \($0) makes way for that of \(replacement.other), and stays" }
-            ?? "its tables make way for those of \(replacement.other), and stay"
+            replacement.table.map {
+                "replace the table \($0) with that of \(replacement.other), and keep the old table"
+            }
+            ?? "replace its tables with those of \(replacement.other), and keep the old tables"
         return "\(replacement.name): \(change) in \(replacement.aside)"
     }
 
-    /// A database of another day may have fewer tables.
+    /// Describes the tables that the replacement lacks. An older backup may have fewer tables.
     package func losses(of replacement: Replacement, via access: StoreAccess) async throws -> String? {
         guard replacement.table == nil else { return nil }
         let other = replacement.other
@@ -37,7 +39,7 @@ extension MariaDBStore {
         guard result.succeeded else {
             throw Failure(
                 .refused,
-                "MariaDB does not tell the tables of \(other)",
+                "MariaDB could not list the tables of \(other)",
                 host: server,
                 words: Failure.tail(result.errors, lines: 1),
                 next: "trivet db replace \(replacement.name) \(other)"
@@ -46,7 +48,7 @@ extension MariaDBStore {
         guard !result.lines.isEmpty else { return nil }
         let names = result.lines.joined(separator: ", ")
         return
-            "\(replacement.name) is then without \(names), which \(other) does not have; views of them no longer work"
+            "\(replacement.name) will lose \(names), which \(other) does not have; views on those tables will stop working"
     }
 
     package func prepare(_ replacement: Replacement, via access: StoreAccess) async throws -> any DataExchange {

@@ -6,7 +6,7 @@ import Hosts
 package import Planning
 package import Systems
 
-/// The databases of MariaDB. A backup is a dump, and the binary log leads from there to any later second.
+/// The data store for MariaDB. A backup is a dump, and replaying the binary log restores any later second.
 package struct MariaDBStore: DataStore {
     private static let longestName = 64
 
@@ -50,15 +50,20 @@ package struct MariaDBStore: DataStore {
 
     package func check(_ restore: BackupRestore) throws {
         guard restore.into.utf8.count > Self.longestName else { return }
-        throw Failure(.invalid, "`\(restore.into)` is longer than a database's name may be", next: "--as NAME")
+        throw Failure(
+            .invalid,
+            "`\(restore.into)` is too long for a database name",
+            next: "choose a shorter name with --as NAME"
+        )
     }
 
-    /// MariaDB's client would take a leading dash for an option.
+    /// Rejects empty names and names with a leading dash, which the MariaDB client would parse as an option.
     package func isValidTarget(of restore: BackupRestore) -> Bool {
         !restore.into.isEmpty && !restore.into.hasBytePrefix("-")
     }
 
-    /// Only a host with a member offers the users for backup.
+    /// Requires a database member, which is a host that can back up the database accounts. A point-in-time restore also
+    /// requires the binary logs since the backup.
     package func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: Set<String>) -> Bool {
         host.offers.contains(BackupItem(.users))
             && (restore.until == nil || host.hasChanges(since: restore.snapshot.time))
@@ -69,11 +74,12 @@ package struct MariaDBStore: DataStore {
     }
 }
 
-/// Restore points.
+/// Restore points, which let an update be rolled back together with its databases.
 extension MariaDBStore {
     package func snapshotItems(on host: StoreHost) -> [BackupItem] { [] }
 
-    /// The binary log counts in whole seconds, so this waits until the restore point's second has begun.
+    /// Records the stack's databases. It waits for the restore point's second to begin, because binary log timestamps
+    /// are whole seconds.
     package func capture(
         _ stack: StackUpdates,
         services: [Docker.Service],
@@ -104,6 +110,6 @@ extension MariaDBStore {
         -> String
     {
         let tables = try await access.lines(of: point.changedTables(of: name), on: server(via: access))
-        return tables.isEmpty ? "MariaDB knows of no table that was written since" : "written since: \(tables.abridged)"
+        return tables.isEmpty ? "MariaDB reports no table written since then" : "written since: \(tables.abridged)"
     }
 }

@@ -9,13 +9,13 @@ struct VolumeExchange: DataExchange {
     let users: [String]
     private let replacement: Replacement
     private let access: StoreAccess
-    /// The host that has both volumes; nil on CephFS.
+    /// The host that has both volumes, or nil on CephFS.
     private let host: String?
-    /// Whether a volume had the name before.
+    /// Whether the volume to replace existed when the exchange was prepared.
     private var existed = false
-    /// Whether an interrupted run has left users stopped. It may have set the volume aside.
+    /// Whether an interrupted run has left services stopped. That run may already have renamed the old volume.
     private let continuesEarlierRun: Bool
-    /// Whether an interrupted run has left nothing to do but to start the users.
+    /// Whether an interrupted run has already renamed both volumes, so that only the services remain to be started.
     private let isRenamed: Bool
 
     private var name: String { replacement.name }
@@ -35,7 +35,7 @@ struct VolumeExchange: DataExchange {
         } else {
             host = try Self.checkedSource(of: replacement, among: all, services: services, access).host
         }
-        // Jobs are left alone, because a migration would run again on the data that was put back.
+        // Jobs are not restarted, because a migration would run again on the restored data.
         users = services.filter { !$0.isJob && $0.mounts(volume: replacement.name) }.map(\.spec.name).sorted()
         continuesEarlierRun = !earlier.isEmpty
         isRenamed = renamed != nil
@@ -44,7 +44,7 @@ struct VolumeExchange: DataExchange {
         existed = has(replacement.name, all)
     }
 
-    /// Lists the volumes. The containers of a stack that was removed just now get a minute to go away.
+    /// Lists the volumes, after waiting up to a minute for the containers of a removed stack to release `other`.
     private static func volumes(onceFree other: String, services: [Docker.Service], _ access: StoreAccess) async throws
         -> EstateVolumes
     {
@@ -53,13 +53,13 @@ struct VolumeExchange: DataExchange {
             let all = try await access.hosts.ask(VolumesAPI.estate)
             let isUsed = all.volumes.contains { $0.name == other && !$0.users.isEmpty }
             return isUsed && !hasOwner
-                ? .waiting("waiting for the containers that use \(other) to go away") : .done(all)
+                ? .waiting("waiting for the containers that use \(other) to exit") : .done(all)
         } late: { _ in
             try await access.hosts.ask(VolumesAPI.estate)
         }
     }
 
-    /// Returns the volume that is to take the name, unless something may be using it.
+    /// Returns the replacement volume, or throws if it may be in use.
     private static func checkedSource(
         of replacement: Replacement,
         among all: EstateVolumes,
@@ -71,7 +71,7 @@ struct VolumeExchange: DataExchange {
         if other.host == nil, let silent = all.missing.keys.min() {
             throw Failure(
                 .refused,
-                "\(silent) cannot say whether it uses \(replacement.name)",
+                "\(silent) does not respond, and may be using the volume \(replacement.name)",
                 host: silent,
                 words: all.missing[silent],
                 next: "trivet status"
@@ -81,7 +81,7 @@ struct VolumeExchange: DataExchange {
             throw Failure(
                 .refused,
                 "the volume \(other.name) belongs to the service \(owner)",
-                next: "take its stack or service away first"
+                next: "remove that service or its stack first"
             )
         }
         return other
@@ -90,25 +90,27 @@ struct VolumeExchange: DataExchange {
     func run() async throws -> String {
         if isRenamed { return "\(name) is in place and \(replacement.other) is gone, so nothing was left to rename" }
         try access.checkInterruption(of: replacement)
-        access.say("\(replacement.other) takes the place of \(name)")
+        access.say("replacing \(name) with \(replacement.other)")
         try await rename()
         return "\(name) is replaced"
             + (existed ? "; `trivet volume replace \(name) \(replacement.aside)` undoes it" : "")
     }
 
-    /// A service that starts without its volume gets an empty one.
+    /// Keeps the services stopped if the volume may be missing, because they would start with a new, empty one.
     func obstacleToRestart(after failure: Failure) async -> Failure? {
         let mayBeGone = existed ? failure.kind != .interrupted : continuesEarlierRun
         guard mayBeGone, !has(name, await volumesSoon()) else { return nil }
         return Failure(
             .failed,
             existed
-                ? "\(name) may be in \(replacement.aside) now" : "\(name) is missing since an interrupted replacement",
+                ? "\(name) may have been renamed to \(replacement.aside)"
+                : "\(name) has been missing since an interrupted replacement",
             next: pending.map { "its services stay stopped until `\($0.command)` has finished" }
         )
     }
 
-    /// The agent refuses while containers are still ending, so the request is repeated for a minute.
+    /// Requests the rename from an agent. It retries for a minute, because the agent refuses while containers are
+    /// exiting.
     private func rename() async throws {
         let order = VolumeOrder(
             volume: name,
@@ -122,7 +124,7 @@ struct VolumeExchange: DataExchange {
         {
             guard let host = candidates.first else { throw last }
             do {
-                // A mount by Docker that is under way can delay it for this long.
+                // The timeout is long, because a Docker mount in progress can delay the request.
                 let reply = try await access.hosts.ask(VolumesAPI.replace, order, of: [host], within: 150)
                 guard let failure = reply.failure else { return .done(()) }
                 guard failure.kind == .refused, !access.isStopping() else { throw failure }
@@ -140,7 +142,7 @@ struct VolumeExchange: DataExchange {
         }
     }
 
-    /// Nil when no agent responds for half a minute.
+    /// Lists the volumes, retrying for 30 seconds. Returns nil if no agent responds.
     private func volumesSoon() async -> EstateVolumes? {
         try? await access.time.poll(within: .seconds(30), every: .seconds(1)) {
             (try? await access.hosts.ask(VolumesAPI.estate)).map { .done($0) } ?? .waiting(nil)

@@ -4,7 +4,7 @@ import Estate
 package import Planning
 package import Systems
 
-/// Calls of the functions in `saving.sh`.
+/// Commands that back up and restore volumes and the registry, by calling the functions in `saving.sh`.
 extension VolumeScripts {
     private var saving: VolumeScripts {
         VolumeScripts(
@@ -18,7 +18,7 @@ extension VolumeScripts {
     }
 
     package func save(_ item: BackupItem, estate: String, host: String) -> Command {
-        // Another host's volume may have the same name and place.
+        // Back up a host-local volume under its host's name, because another host may have one with the same path.
         let arguments = [item.volume, item.volume == item.name ? estate : host, "\(item)"]
         return saving.keeping(config.engine == .ceph ? "save_snapshot" : "save_directory", arguments, within: 0)
     }

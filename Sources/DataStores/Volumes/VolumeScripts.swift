@@ -2,9 +2,9 @@ import Estate
 package import Planning
 package import Systems
 
-/// Calls of the functions in `volumes.sh`.
+/// Commands that manage volumes on a host, by calling the functions in `volumes.sh`.
 package struct VolumeScripts: Sendable {
-    /// Why a script ended without having done anything.
+    /// The exit statuses with which a script refuses to act.
     package enum Refusal: Int32 {
         case noRoot = 81
         case otherFileSystem = 82
@@ -24,8 +24,8 @@ package struct VolumeScripts: Sendable {
         call("arrive", [function] + arguments, through: [], seconds)
     }
 
-    /// For quotas and snapshots. Containers share the host's mount, so that may neither lift nor remove them: this one may, is
-    /// made for the script alone, in a namespace of its own, and ends with it.
+    /// Returns a command that may change CephFS quotas and snapshots. The host's mount lacks that permission, because
+    /// containers share it. The command therefore gets a temporary, privileged mount in its own namespace.
     package func keeping(_ function: String, _ arguments: [String], within seconds: Double) -> Command {
         guard config.engine == .ceph else { return command(function, arguments, within: seconds) }
         let alone = ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--"]

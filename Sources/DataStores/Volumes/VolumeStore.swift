@@ -5,7 +5,7 @@ package import FoundationEssentials
 package import Planning
 package import Systems
 
-/// The volumes. On CephFS a restore point is a snapshot. In plain directories it is the last backup.
+/// The data store for volumes. On CephFS a restore point is a snapshot. In plain directories it is the last backup.
 package struct VolumeStore: DataStore {
     package let kind = BackupItem.Kind.volume
     package let noun = "volume"
@@ -42,8 +42,8 @@ package struct VolumeStore: DataStore {
         if let path = restore.path, BackupRestore.components(of: path) == nil {
             throw Failure(
                 .invalid,
-                "`\(path)` is no path on a volume",
-                next: "trivet restore site_pages/wxsim/latest.csv"
+                "`\(path)` is not a valid path in a volume",
+                next: "use VOLUME/PATH, as in `trivet restore site_pages/wxsim/latest.csv`"
             )
         }
         guard restore.table == nil else {
@@ -55,7 +55,7 @@ package struct VolumeStore: DataStore {
         restore.path == nil ? VolumeName.isValid(restore.into) : BackupRestore.components(of: restore.into)?.count == 1
     }
 
-    /// The volume of a host that no longer exists goes to any host.
+    /// A host-local volume is restored on its own host, or on any host if that one no longer exists.
     package func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: Set<String>) -> Bool {
         restore.item.host.map { $0 == host.host || !hosts.contains($0) } ?? true
     }
@@ -66,16 +66,16 @@ package struct VolumeStore: DataStore {
 
     package func check(_ replacement: Replacement, in estate: Estate) throws {
         if replacement.name == replacement.other {
-            throw Failure(.invalid, "\(replacement.name) cannot take its own place")
+            throw Failure(.invalid, "the volume \(replacement.name) cannot replace itself")
         }
     }
 
     package func plan(of replacement: Replacement) -> String {
-        "\(replacement.name): its files make way for those of \(replacement.other), and stay in \(replacement.aside); "
+        "\(replacement.name): replace its files with those of \(replacement.other), and keep the old files in \(replacement.aside); "
             + "services that use it are stopped meanwhile"
     }
 
-    /// Comparing two trees of files would take too long.
+    /// Always false, because comparing two directory trees would take too long.
     package var reportsLosses: Bool { false }
 
     package func losses(of replacement: Replacement, via access: StoreAccess) -> String? { nil }
@@ -85,7 +85,7 @@ package struct VolumeStore: DataStore {
     }
 }
 
-/// Restore points.
+/// Restore points, which let an update be rolled back together with its volumes.
 extension VolumeStore {
     package func snapshotItems(on host: StoreHost) throws -> [BackupItem] {
         host.hasCeph ? try host.volumes.config().volumes.keys.map { BackupItem(kind, $0) } : []
@@ -145,7 +145,7 @@ extension VolumeStore {
         let host = volume.host ?? access.hosts.reachable.first ?? ""
         do {
             let files = try await access.lines(of: point.changedFiles(of: name, since: time), on: host)
-            return files.isEmpty ? "no file was written since" : "written since: \(files.abridged)"
+            return files.isEmpty ? "no file was written since then" : "written since: \(files.abridged)"
         } catch let failure as Failure where failure.kind == .timeout {
             // The list only informs the operator, so a volume with very many files is rolled back without it.
             return "files may have been written since, but listing them took too long"

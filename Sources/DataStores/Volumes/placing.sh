@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# Puts a restored file into its volume, in a mount namespace of its own. The volume's links are its containers', which may lead them
-# anywhere at any moment: none is followed. A volume with a quota takes nothing by its name alone, so all is there before anything
-# else goes aside.
+# Puts a restored file into its volume, in a private mount namespace. Symlinks are never followed, because containers
+# can redirect them at any time. A file cannot simply be renamed into a volume with a quota, so it is copied in
+# completely before the existing file is moved aside.
 made=$1 into=$3 directory=$4 last=$5 place=/run/trivet/restored
 mkdir -p -m 700 "$place" && mount --bind "$2" "$place" && mount -o remount,bind,nosymfollow "$place" || exit 1
 cd "$place/$directory" || exit 84

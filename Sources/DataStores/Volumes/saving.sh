@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Backups of volumes and of the registry. The functions are called as those of volumes.sh are, which stands before them.
+# Backs up and restores volumes and the registry. This file is appended to volumes.sh, and is called in the same way.
 : "${restic:?}" "${placing:?}" "${engine=}"
 
 find_registry() {
@@ -7,12 +7,12 @@ find_registry() {
     [ "$engine" = ceph ] || { cd /var/lib && place=docker-registry; } || exit 1
 }
 
-# A file system without room stops all that write there.
+# Exits unless the restore fits, because a full file system would stop every service that writes to it.
 need_room() {
     if [ -n "$path" ]; then
         all=$("$restic" ls --json --recursive "$snapshot" "/$top/$path") || exit
         size=$(printf '%s\n' "$all" | grep -o '"size":[0-9]*' | awk -F : '{ all += $2 } END { printf "%.0f", all }')
-        # It is copied into its place.
+        # A single path needs twice its size, because it is copied into place.
         size=$((size * 2))
     else
         all=$("$restic" stats --json --mode restore-size "$snapshot") || exit
@@ -21,8 +21,8 @@ need_room() {
     [ $((size + size / 10)) -lt "$(df --output=avail -B1 "$aside" | tail -n 1)" ] || exit 92
 }
 
-# back_up PLACE FOLDER OPTIONS…: saves FOLDER of the current directory, which shows PLACE of the root. If the repository
-# lies in there, its contents are left out. It may be the top of a volume, so each of its parts is named.
+# back_up PLACE FOLDER OPTIONS…: backs up FOLDER in the current directory, which corresponds to PLACE under the storage
+# root. A repository inside it is excluded entry by entry, because it may be at the top level of a volume.
 back_up() {
     within=$1 folder=$2
     shift 2
@@ -33,18 +33,19 @@ back_up() {
     exec "$restic" backup --json "$@" -- "$folder"
 }
 
-# save_directory NAME HOST TAG
+# save_directory NAME HOST TAG: backs up a volume that is a plain directory.
 save_directory() {
     [ -d "volumes/$1" ] || exit 84
     cd volumes && back_up "volumes/$1" "$1" --host "$2" --tag "$3"
 }
 
-# save_snapshot NAME HOST TAG: all files are of one moment. Each backup has a snapshot of its own, since another host may have been
-# asked for the same when this one did not answer. It is read at the same place each time, by which restic knows its files again.
+# save_snapshot NAME HOST TAG: backs up a volume from a CephFS snapshot, so that its files are consistent. Each backup
+# has its own snapshot, because another host may have been given the same job while this one did not respond. The
+# snapshot is always mounted at the same path, so that restic recognises unchanged files.
 save_snapshot() {
     [ -d "volumes/$1" ] || exit 84
     now=$(date +%s) own="volumes/$1/.snap/trivet-backup-" saved="/run/trivet/saved/$1"
-    # Those that were cut off have left theirs.
+    # Remove snapshots that interrupted backups left more than two days ago.
     for old in "$own"*; do
         begun=${old#"$own"}
         case $begun in *[!0-9]*) continue ;; esac
@@ -59,14 +60,15 @@ save_snapshot() {
     exit $status
 }
 
-# save_registry HOST TAG: uploads under way are of no use later.
+# save_registry HOST TAG: backs up the registry, without unfinished uploads.
 save_registry() {
     find_registry
     [ -d $place/docker ] || exit 84
     back_up registry $place --host "$1" --tag "$2" --exclude _uploads
 }
 
-# restore_volume NAME SNAPSHOT FOLDER PATH INTO DIRECTORY: made aside, and swapped in when all of it is there.
+# restore_volume NAME SNAPSHOT FOLDER PATH INTO DIRECTORY: restores into a staging directory, then moves the result into
+# place.
 restore_volume() {
     name=$1 snapshot=$2 top=$3 path=$4 into=$5
     [ -z "$path" ] || [ -d "volumes/$name" ] || exit 84
@@ -85,8 +87,8 @@ restore_volume() {
     fi && rm -rf --one-file-system "$aside"
 }
 
-# restore_registry SNAPSHOT FOLDER: only where nothing was pushed yet, since an older name for an image must not take the place of a
-# newer one. The registry's own user may change its directory at any moment: no link in it is followed.
+# restore_registry SNAPSHOT FOLDER: restores the registry only if it is empty, so that an old tag never replaces a newer
+# one. Symlinks are not followed, because the registry's user can change its directory at any time.
 restore_registry() {
     find_registry
     snapshot=$1 path=
@@ -96,20 +98,20 @@ restore_registry() {
     rm -rf --one-file-system "$aside" && mkdir "$aside" || exit 1
     need_room
     "$restic" restore "$1" --target "$aside" || exit
-    # Its user has another number on each host.
+    # The registry's user has a different UID on each host.
     chown -R --reference="$place" "$aside/$2/docker" && mv -nT "$aside/$2/docker" "$place/docker" &&
         rm -rf --one-file-system "$aside"
 }
 
-# prove NAME TAG: restores two hundred files, and compares each byte of those that were not written since.
+# prove NAME TAG: tests a backup by restoring 200 random files and comparing those that have not been modified since.
 prove() {
     name=$1 tag=$2 place=/var/lib/trivet/proof
     trap 'rm -rf "$place"' EXIT
     rm -rf "$place" && mkdir -m 700 "$place" || exit 1
     "$restic" cat config > /dev/null || exit 97
     "$restic" ls --long --tag "$tag" latest | grep '^-' | shuf -n 200 > "$place/files" || exit 1
-    [ -s "$place/files" ] || { echo 'it has no files'; exit 0; }
-    # Behind the time begins the path, in which nothing may stand for anything else.
+    [ -s "$place/files" ] || { echo 'the backup has no files'; exit 0; }
+    # The path follows the time in each line. Escape its wildcard characters for --include.
     set --
     while IFS= read -r line; do
         path=/${line#*:*:[0-9][0-9] /}
@@ -124,6 +126,6 @@ prove() {
         [ -f "$live" ] && [ "$(stat -c '%s %Y' "$file")" = "$(stat -c '%s %Y' "$live")" ] || continue
         if cmp -s "$file" "$live"; then same=$((same + 1)); else other=$((other + 1)); printf '%s differs\n' "$file"; fi
     done < "$place/files"
-    echo "$seen files restored, $same are there now as they were"
+    echo "$seen files restored, $same identical to the current files"
     [ $seen -gt 0 ] && [ $other = 0 ] || exit 93
 }

@@ -1,10 +1,12 @@
 # shellcheck shell=sh
-# What changes the file system of the volumes. Each function is called through `arrive` or `keep`, which go to the root and make sure
-# that it is on the expected file system. All paths are relative to it, so nothing is written below a mount point that lost its mount.
+# Creates, renames and removes volumes. Each function is called through `arrive` or `keep`, which change to the storage
+# root and verify its file system. All paths are relative, so nothing is written below a mount point that lost its
+# mount.
 # VolumeScripts.Refusal explains the exit codes from 81 on.
 : "${file_system:?}"
 
-# arrive ROOT ENGINE FUNCTION ARGUMENTS…: c36400 is CephFS in the kernel, 65735546 any FUSE.
+# arrive ROOT ENGINE FUNCTION ARGUMENTS…: calls FUNCTION in ROOT after checking the file system type. Type c36400 is the
+# kernel's CephFS client, and 65735546 is any FUSE file system.
 arrive() {
     cd -- "$1" 2>/dev/null || exit 81
     engine=$2
@@ -22,7 +24,8 @@ arrive() {
     "$@"
 }
 
-# keep ROOT ENGINE FUNCTION ARGUMENTS…: on a mount of its own that may change quotas and snapshots, made as the host's is.
+# keep ROOT ENGINE FUNCTION ARGUMENTS…: calls FUNCTION on a temporary CephFS mount that may change quotas and snapshots.
+# It uses the same kind of client (kernel or FUSE) as the host's mount.
 keep() {
     place=/run/trivet/keeper
     mkdir -p -m 700 "$place" || exit 81
@@ -45,10 +48,10 @@ keep() {
 
 has_volume() { [ -d "volumes/$1" ] || exit 84; }
 
-# make_volume NAME QUOTA: made aside and swapped in, so that there is never a volume without its quota.
+# make_volume NAME QUOTA: creates the volume in a staging directory first, so that it never exists without its quota.
 make_volume() {
     [ -d "volumes/$1" ] && exit 0
-    # An interrupted replacement has left the volume's files under these names.
+    # Refuse if an interrupted replacement has left the volume's files under another name.
     for one in ".replacing/$1"/*; do [ ! -d "volumes/${one##*/}" ] || { echo "${one##*/}" >&2; is_aside=yes; }; done
     [ -z "${is_aside-}" ] || exit 87
     mkdir -p -m 700 .making || exit 1
@@ -65,13 +68,13 @@ measure() {
     for place in volumes/*/; do [ ! -d "$place" ] || nice -n 15 du -s -x -B1 "$place" 2>/dev/null || true; done
 }
 
-# set_quota DIRECTORY BYTES
+# set_quota DIRECTORY BYTES: sets the CephFS quota of a directory.
 set_quota() {
     [ -d "$1" ] || exit 84
     setfattr -n ceph.quota.max_bytes -v "$2" "$1" || exit 86
 }
 
-# remove_volume NAME SECONDS: prints the seconds in its new name; nothing when there is no such volume.
+# remove_volume NAME SECONDS: moves the volume to the trash, if it exists, and prints the timestamp in its new name.
 remove_volume() {
     [ -d "volumes/$1" ] || exit 0
     rm -rf ".replacing/$1"
@@ -81,7 +84,7 @@ remove_volume() {
     mv -T "volumes/$1" ".trash/$1@$at" && echo "$at"
 }
 
-# replace_volume NAME OTHER ASIDE: cut off between its two steps, it goes on when it is run again.
+# replace_volume NAME OTHER ASIDE: renames NAME to ASIDE and OTHER to NAME. If interrupted, it can be run again.
 # Meanwhile .replacing/NAME keeps make_volume from making an empty volume.
 replace_volume() {
     [ -d "volumes/$2" ] || exit 84
@@ -92,21 +95,21 @@ replace_volume() {
     rm -rf ".replacing/$1" || true
 }
 
-# Format 1 had the trash in another place.
+# Moves removed volumes from .bin, which older (format 1) hosts used, to .trash.
 migrate_trash() {
     mkdir -p -m 700 .trash
     for one in .bin/*@*; do [ ! -d "$one" ] || mv -nT "$one" ".trash/${one#.bin/}"; done
     rmdir .bin 2>/dev/null || true
 }
 
-# restore_removed NAME SECONDS
+# restore_removed NAME SECONDS: moves a volume back from the trash.
 restore_removed() {
     [ -d ".trash/$1@$2" ] || exit 84
     [ ! -e "volumes/$1" ] || exit 85
     mv -nT ".trash/$1@$2" "volumes/$1"
 }
 
-# purge NAME@SECONDS: its snapshots first, since a directory with snapshots cannot go.
+# purge NAME@SECONDS: deletes a volume from the trash. Its snapshots go first, because they prevent the deletion.
 purge() {
     [ -d ".trash/$1" ] || exit 0
     if [ "$engine" = ceph ]; then
@@ -115,14 +118,14 @@ purge() {
     rm -rf --one-file-system ".trash/$1"
 }
 
-# make_snapshot NAME SNAPSHOT
+# make_snapshot NAME SNAPSHOT: creates a CephFS snapshot of a volume.
 make_snapshot() {
     [ -d "volumes/$1" ] || exit 84
     [ ! -e "volumes/$1/.snap/$2" ] || exit 85
     mkdir "volumes/$1/.snap/$2"
 }
 
-# remove_snapshot NAME SNAPSHOT
+# remove_snapshot NAME SNAPSHOT: deletes a CephFS snapshot of a volume.
 remove_snapshot() {
     [ -d "volumes/$1/.snap/$2" ] || exit 84
     rmdir "volumes/$1/.snap/$2"

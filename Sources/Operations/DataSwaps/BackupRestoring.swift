@@ -7,10 +7,10 @@ import Planning
 import Systems
 import Workspace
 
-/// Restores data from the backups under a new name, and puts it in the place of the present data if the operator wants that.
+/// Restores data from a backup under a new name, and optionally replaces the current data with it.
 package struct BackupRestoring: Workflow {
     package let context: OperationContext
-    /// A database, a volume or a path on a volume. Nil stands for everything that is missing.
+    /// The database, volume or path to restore. If it is nil, everything that is missing is restored.
     let what: String?
     var moment: Moment?
     /// The name for the restored data.
@@ -34,7 +34,7 @@ package struct BackupRestoring: Workflow {
         self.replace = replace
     }
 
-    /// A time, and how the operator wrote it.
+    /// The time to restore to, together with the text that the operator typed.
     package struct Moment: Sendable {
         var text: String
         var time: Date
@@ -51,7 +51,11 @@ package struct BackupRestoring: Workflow {
         let catalog = try await backups.catalog()
         let restores = try await choose(from: catalog)
         guard let first = restores.first else {
-            throw Failure(.invalid, "there is no backup of that time", next: "`trivet backup list` shows all")
+            throw Failure(
+                .invalid,
+                "there is no backup from that time or earlier",
+                next: "run `trivet backup list` to see all backups"
+            )
         }
         for restore in restores { try restore.item.store?.check(restore) }
         let replacer = replace ? try replacer(for: first) : nil
@@ -62,7 +66,10 @@ package struct BackupRestoring: Workflow {
         try await backups.restore(restores, skipsPresent: what == nil)
         if let losses = try await replacer?.losses() {
             say("  - \(losses)")
-            try dialogue.agree("Replace it all the same?", otherwise: "\(first.into) stays beside what is there")
+            try dialogue.agree(
+                "Replace it anyway?",
+                otherwise: "nothing was replaced; the restored data is in \(first.into)"
+            )
         }
         try await replacer?.run()
     }
@@ -80,7 +87,7 @@ package struct BackupRestoring: Workflow {
         return [carried(restore, to: min(moment.time, Date()), by: try await backups.report().hosts)]
     }
 
-    /// Nil for a single path, which its host puts into place itself.
+    /// Returns the workflow that swaps in the restored data, or nil for a single path, which the host swaps itself.
     private func replacer(for restore: BackupRestore) throws -> DataReplacer? {
         guard restore.path == nil, let store = restore.item.store else { return nil }
         return try DataReplacer(context, store: store, name: restore.item.volume, other: restore.into, table: table)
@@ -90,7 +97,7 @@ package struct BackupRestoring: Workflow {
         let items = newest.keys.filter(\.kind.isData).sorted()
         var found = BackupItem.named(text, among: items)
         var path: String?
-        // Such as `site_pages/wxsim/latest.csv`.
+        // The text may be a path in a volume, such as `site_pages/wxsim/latest.csv`.
         if found.isEmpty, let rest = text.bytes(after: "/") {
             found = BackupItem.named(text.bytes(before: "/"), among: items).filter { $0.kind == .volume }
             path = rest
@@ -98,13 +105,17 @@ package struct BackupRestoring: Workflow {
         guard found.count < 2 else {
             throw Failure(
                 .invalid,
-                "`\(text)` may be \(found.map(\.rawValue).joined(separator: " or "))",
-                next: "write the whole name"
+                "`\(text)` is ambiguous: it matches \(found.map(\.rawValue).joined(separator: " and "))",
+                next: "use the full name"
             )
         }
         guard let item = found.first, let snapshot = newest[item] else {
-            let time = moment.map { " of \($0.text) or before" } ?? ""
-            throw Failure(.invalid, "there is no backup of `\(text)`\(time)", next: "`trivet backup list` shows all")
+            let time = moment.map { " from \($0.text) or earlier" } ?? ""
+            throw Failure(
+                .invalid,
+                "there is no backup of `\(text)`\(time)",
+                next: "run `trivet backup list` to see all backups"
+            )
         }
         return BackupRestore(
             item: item,
@@ -116,10 +127,14 @@ package struct BackupRestoring: Workflow {
         )
     }
 
-    /// Gives the restored data the operator's name, or one with the day of its backup.
+    /// Names the restored data. Unless the operator chose a name, it includes the date of the backup.
     private func named(_ found: BackupRestore) throws -> BackupRestore {
         if let name, !VolumeName.isValid(name) {
-            throw Failure(.invalid, "`\(name)` cannot name it", next: "use letters, digits, `_`, `.` and `-`")
+            throw Failure(
+                .invalid,
+                "`\(name)` is not a valid name for the restored data",
+                next: "use letters, digits, `_`, `.` and `-`"
+            )
         }
         let day = LocalTime.text(found.snapshot.time).prefix(10)
         var restore = found
@@ -133,28 +148,28 @@ package struct BackupRestoring: Workflow {
 
     private func stem(_ item: BackupItem) -> String { item.volume + (table.map { "_\($0)" } ?? "") }
 
-    /// A database goes on from its backup to the moment itself, where a member still has the changes between.
+    /// Turns a database restore into a point-in-time restore, if a member still has the binary logs since the backup.
     private func carried(_ restore: BackupRestore, to moment: Date, by hosts: [HostBackups]) -> BackupRestore {
-        // With a backup's own time nothing is added.
+        // There is nothing to replay if the operator gave the backup's exact time.
         guard moment.timeIntervalSince(restore.snapshot.time) >= 1,
             restore.item.store?.canReachLaterMoments(from: restore.snapshot.time, on: hosts) == true
         else { return restore }
         var restore = restore
-        // As it comes back from the host.
+        // Round to whole seconds, so that the job equals the one that the host reports back.
         restore.until = Date(timeIntervalSince1970: moment.timeIntervalSince1970.rounded(.down))
         let time = LocalTime.text(moment).prefix(16).filter { $0 != ":" }.map { $0.isNumber ? $0 : "_" }
         restore.into = name ?? "\(stem(restore.item))_\(String(time))"
         return restore
     }
 
-    /// What there was in the end: not what had been removed long before, and of a volume that was once one host's and later each
-    /// host's the latter.
+    /// Returns a restore for every item that existed at the time of the latest backups, skipping items that were
+    /// removed long before. If a volume has backups both with and without an `@host` suffix, the newer form wins.
     static func everything(
         _ newest: [BackupItem: Restic.Snapshot],
         among all: [Restic.Snapshot],
         every: Int
     ) -> [BackupRestore] {
-        // Nights without any backup do not count: the hosts may have been gone for long.
+        // Days without any backup do not count, because the hosts may have been down for a long time.
         func nights(since time: Date) -> Int {
             Set(all.filter { $0.time > time }.map { Int($0.time.timeIntervalSince1970 / 86_400) }).count
         }
@@ -174,17 +189,17 @@ package struct BackupRestoring: Workflow {
         let time = LocalTime.text(restore.snapshot.time)
         if let path = restore.path, restore.isInPlace == true {
             return
-                "\(path) of \(time), in its place in the volume \(restore.item.volume); what is there stays beside it, as \(restore.into)"
+                "\(path) from \(time), at its original path in the volume \(restore.item.volume); the current version is kept as \(restore.into)"
         }
         if let path = restore.path {
-            return "\(path) of \(time), as \(restore.into) in the volume \(restore.item.volume)"
+            return "\(path) from \(time), as \(restore.into) in the volume \(restore.item.volume)"
         }
         let table = restore.table.map { "\($0) of " } ?? ""
         let what = restore.item.kind == .registry ? "the registry's images" : "\(table)\(restore.item)"
         if let moment = restore.until {
             return
-                "\(what) as it was at \(LocalTime.text(moment)), as \(restore.into): its backup of \(time), and the changes since"
+                "\(what) as it was at \(LocalTime.text(moment)), as \(restore.into): its backup from \(time), and the changes since"
         }
-        return "\(what) of \(time)" + (restore.into == restore.item.volume ? "" : ", as \(restore.into)")
+        return "\(what) from \(time)" + (restore.into == restore.item.volume ? "" : ", as \(restore.into)")
     }
 }

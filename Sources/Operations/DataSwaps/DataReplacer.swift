@@ -3,7 +3,7 @@ import Estate
 import FoundationEssentials
 import Workspace
 
-/// Replaces a volume or a database under the estate's lock. The present data stays under a name with the time.
+/// Replaces a volume or database while holding the estate's lock. The old data is kept under a timestamped name.
 package struct DataReplacer: Workflow {
     package let context: OperationContext
     private let store: any DataStore

@@ -3,15 +3,15 @@ import Estate
 import Planning
 import Workspace
 
-/// Exchanges one volume or database, with the services stopped that cannot run meanwhile.
+/// Swaps one volume or database, and stops the services that must not run during the swap.
 struct DataSwap: Sendable {
     let store: any DataStore
     let replacement: Replacement
     let access: StoreAccess
-    /// The time that each service gets to stop, and to run again.
+    /// The timeout for each service to stop, and again to start.
     let timeout: Duration
 
-    /// - Returns: what is true afterwards.
+    /// - Returns: a message for the operator that describes the result.
     func run() async throws -> String {
         let exchange = try await store.prepare(replacement, via: access)
         guard let pending = exchange.pending else { return try await exchange.run() }

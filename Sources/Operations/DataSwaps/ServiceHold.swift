@@ -4,13 +4,13 @@ import Estate
 import Planning
 import Systems
 
-/// Stops services while their data is exchanged. A label in the Swarm tells them from services that the operator has paused, so a later run
-/// can start what an interrupted run has stopped.
+/// Stops services while their data is swapped. A service label distinguishes them from services that the operator has
+/// paused, so that a later run can start the services that an interrupted run stopped.
 struct ServiceHold: Sendable {
     let names: [String]
     let swap: PendingSwap
     let access: StoreAccess
-    /// The time that each service gets to stop, and to run again.
+    /// The timeout for each service to stop, and again to start.
     var timeout = Duration.seconds(300)
 
     /// - Parameter willStop: runs before each service stops, and may throw.
@@ -18,13 +18,15 @@ struct ServiceHold: Sendable {
         guard !names.isEmpty else { return }
         let changer = try await changer()
         let services = try await services(changer).filter { names.contains($0.name) }
-        // A global service is refused before any other has stopped.
+        // Validate all services first, so that a global service is refused before any other has stopped.
         for service in services { _ = try ServiceChange.hold(swap).command(for: service) }
         try await awaitEndOfTasks(where: isJobOnData)
         // Services without tasks are held too, because `resume`, `scale` or a scheduled job could start them.
         for service in services {
             if service.replicas == 0, service.paused == nil, swap.kind == .replacement {
-                access.say("\(service.name) has no tasks: `trivet apply` gives it those of its Compose file")
+                access.say(
+                    "\(service.name) has no tasks; run `trivet apply` to restore the replica count from its Compose file"
+                )
             }
             try willStop(service.name)
             try await changer.perform(.hold(swap), on: service.name, within: timeout)
@@ -57,11 +59,12 @@ struct ServiceHold: Sendable {
         return service.isJob && (swap.affects(service) || swap.stacks.contains { $0 == scheduled?.stack })
     }
 
-    /// Jobs are never stopped, because a migration that is cut off may be impossible to repeat.
+    /// Waits for the matching tasks to end. Jobs are never stopped, because an interrupted migration may not be
+    /// repeatable.
     private func awaitEndOfTasks(where isWanted: (Docker.Service) -> Bool) async throws {
         let host = SwarmState.manager(among: access.hosts, seen: await SwarmState.read(access.hosts))
         guard let host else {
-            throw Failure(.unreachable, "no Swarm manager with a quorum can be seen", next: "trivet status")
+            throw Failure(.unreachable, "no Swarm manager with a quorum is reachable", next: "trivet status")
         }
         let manager = SwarmManager(host, of: access.hosts)
         try await access.time.poll(within: timeout, every: .seconds(1), telling: { access.say("waiting for \($0)") }) {
@@ -69,14 +72,14 @@ struct ServiceHold: Sendable {
             let tasks = try await manager.listing(where: isWanted).tasks.filter(\.mayUseData)
             guard !tasks.isEmpty else { return .done(()) }
             guard !access.isStopping() else {
-                throw Failure(.interrupted, "\(swap.title) was stopped as you asked", next: swap.command)
+                throw Failure(.interrupted, "\(swap.title) was interrupted", next: swap.command)
             }
             return .waiting("\(Set(tasks.map(\.service)).sorted().joined(separator: ", ")) to end")
         } late: {
             throw Failure(
                 .timeout,
-                "\(swap.title) cannot go on while the data is in use: it has waited for \($0)",
-                next: "`trivet ps` shows the tasks. When they have ended, run `\(swap.command)`"
+                "\(swap.title) cannot continue while the data is in use: timed out waiting for \($0)",
+                next: "check the tasks with `trivet ps`. When they have ended, run `\(swap.command)`"
             )
         }
     }
@@ -101,7 +104,8 @@ struct ServiceHold: Sendable {
 }
 
 extension SwarmListing.Task {
-    /// Whether the task runs or is about to. Swarm keeps listing the tasks of a host that is down.
+    /// Whether the task is running or about to run. Tasks on a host that is down do not count, although Swarm lists
+    /// them.
     fileprivate var mayUseData: Bool {
         guard let node, node.status?.state != .down, !hasEnded else { return false }
         return state == .running || desired == .running

@@ -2,7 +2,7 @@ import Estate
 import Synchronization
 import Systems
 
-/// What rsync says, for people: files, bytes and rate while it runs.
+/// Turns rsync's output into a progress line with files, bytes and transfer rate.
 final class CopyReport: Sendable {
     private struct Count {
         var files = 0
@@ -11,7 +11,7 @@ final class CopyReport: Sendable {
 
     private struct State {
         var what = "copying"
-        /// Of all passes before this one.
+        /// The totals of all previous rsync passes.
         var done = Count()
         var now = Count()
         var changes = 0
@@ -24,7 +24,7 @@ final class CopyReport: Sendable {
 
     init(line: any ProgressLine) { self.line = line }
 
-    /// Things that were not as they are at the source, times of directories aside.
+    /// The number of entries that differed from the source, ignoring directory timestamps.
     var changes: Int { state.withLock { $0.changes } }
     var words: String { state.withLock { $0.words.joined(separator: "\n") } }
 
@@ -59,7 +59,7 @@ final class CopyReport: Sendable {
             state.now = Count(files: max(state.now.files, progress.files), bytes: progress.bytes)
             return state.what
         }
-        let left = progress.left.map { ", \($0) to look at" } ?? ""
+        let left = progress.left.map { ", \($0) left to check" } ?? ""
         line.show("\(what): \(progress.files) files, \(ByteCount.text(progress.bytes)), \(progress.rate)\(left)")
     }
 }

@@ -7,7 +7,7 @@ import Systems
 import Workspace
 
 extension VolumeClient {
-    /// Asks, and moves a volume to the trash.
+    /// Moves a volume to the trash after the operator confirms it.
     package func remove(_ name: String, host: String?) async throws {
         let volume = try await find(name, host: host)
         if let refusal = VolumeStatus.refusal(of: name, usedBy: volume.users) { throw refusal }
@@ -15,9 +15,9 @@ extension VolumeClient {
         let place = volume.host.map { " on \($0)" } ?? ""
         say(
             """
-            The volume \(name)\(place) (\(volume.size.map(ByteCount.text) ?? "-")) goes to the trash.
-            After \(keep) day\(keep == 1 ? "" : "s") it is purged there for good; until then `trivet volume restore \(name)` brings it back.
-            A stack that still has it gets a new, empty one.
+            The volume \(name)\(place) (\(volume.size.map(ByteCount.text) ?? "-")) will be moved to the trash.
+            After \(keep) day\(keep == 1 ? "" : "s") it is deleted permanently. Until then, `trivet volume restore \(name)` brings it back.
+            A stack that still uses it gets a new, empty one.
             """
         )
         try dialogue.agree("Remove \(name)?", otherwise: "nothing was removed")
@@ -26,13 +26,13 @@ extension VolumeClient {
             VolumeOrder(volume: name, who: dialogue.operatorName),
             on: volume.host
         )
-        guard let removed = reply.removed else { return say("\(name) was gone already") }
+        guard let removed = reply.removed else { return say("\(name) was already removed") }
         say("\(name) is removed; it can be restored until \(removed.purged.ISO8601Format())")
     }
 
     /// Brings a volume back from the trash.
     ///
-    /// - Parameter removed: the time of its removal; the newest when nil.
+    /// - Parameter removed: the time of the removal to undo, or nil for the latest.
     package func restore(_ name: String, removed: String?, host: String?) async throws {
         let all = try await all()
         let found = all.removed.filter { one in

@@ -4,7 +4,7 @@ import Estate
 package import Systems
 import Workspace
 
-/// Volumes of the estate as its agents see them, and orders to the agent that can carry them out.
+/// Queries the agents about the estate's volumes, and sends volume requests to the right agent.
 package struct VolumeClient: Workflow {
     package let context: OperationContext
 
@@ -14,18 +14,18 @@ package struct VolumeClient: Workflow {
         try await agents.get(VolumesAPI.estate)
     }
 
-    /// The one volume that is meant.
+    /// Finds the volume with this name, and throws if there is none or more than one.
     package func find(_ name: String, host: String?) async throws -> VolumeStatus {
         try await all().find(name, host: host, report: say)
     }
 
-    /// - Parameter host: the one the volume lies on; any host when it lies on all.
+    /// - Parameter host: the host that stores the volume, or nil to use any host for a volume on shared storage.
     @discardableResult
     package func order(_ route: AgentRoute<VolumeOrder, VolumeReply>, _ order: VolumeOrder, on host: String?)
         async throws
         -> VolumeReply
     {
-        // A mount by Docker that is under way can delay it for this long.
+        // The timeout is long, because a Docker mount in progress can delay the request.
         try await ask(route, order, on: host, within: 150)
     }
 

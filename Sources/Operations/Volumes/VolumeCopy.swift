@@ -4,13 +4,13 @@ import Planning
 import Systems
 import Workspace
 
-/// Finds the source and the receiving host of a copy into a volume, and asks before it deletes files.
+/// Prepares a copy into a volume. It resolves the source and the receiving host, and asks before deleting files.
 package struct VolumeCopy: Workflow {
     package let context: OperationContext
     let name: String
-    /// A directory on this machine, or `HOST:PATH`.
+    /// The source directory, as a local path or `HOST:PATH`.
     let from: String?
-    /// A volume of Docker's own, as `HOST:NAME`.
+    /// The source as a plain Docker volume, written `HOST:NAME`.
     let fromVolume: String?
     let host: String?
     /// Whether files that only the volume has are deleted.
@@ -33,7 +33,7 @@ package struct VolumeCopy: Workflow {
     }
 
     package func run() async throws {
-        guard VolumeName.isValid(name) else { throw Failure(.invalid, "`\(name)` cannot name a volume") }
+        guard VolumeName.isValid(name) else { throw Failure(.invalid, "`\(name)` is not a valid volume name") }
         let client = VolumeClient(context)
         let source = try await source(client)
         let target = try await target(client, for: source)
@@ -53,11 +53,16 @@ package struct VolumeCopy: Workflow {
             let origin = try CopySource.volume(volume, estate: known)
             return try await .host(origin.host, DockerVolume.path(of: origin.name, on: origin.host, by: connections))
         default:
-            throw Failure(.invalid, "one source is needed", next: "--from ./files, or --from-volume kestrel:old_data")
+            throw Failure(
+                .invalid,
+                "the copy needs exactly one source",
+                next: "use --from ./files, or --from-volume kestrel:old_data"
+            )
         }
     }
 
-    /// The host that receives: where the volume lies; on CephFS that is every host, so the one with the files is best.
+    /// Chooses the receiving host, which is the one that stores the volume. On CephFS any host will do, so the host
+    /// with the source files is preferred.
     private func target(_ client: VolumeClient, for source: CopySource) async throws -> Host {
         let known = try workspace.estate()
         let all = try await client.all()
@@ -70,14 +75,14 @@ package struct VolumeCopy: Workflow {
             throw Failure(
                 .invalid,
                 "each host has volumes of its own, and none has \(name) yet",
-                next: "say where to make it: --host \(known.hosts.first?.name ?? "NAME")"
+                next: "choose where to create it with --host \(known.hosts.first?.name ?? "NAME")"
             )
         }
         let found = known.hosts.first { wanted == nil ? all.missing[$0.name] == nil : $0.name == wanted }
         guard let found else {
             throw Failure(
                 .invalid,
-                wanted.map { "the estate has no host \($0)" } ?? "no host answers",
+                wanted.map { "the estate has no host \($0)" } ?? "no host responds",
                 next: "trivet status"
             )
         }
@@ -85,7 +90,7 @@ package struct VolumeCopy: Workflow {
     }
 }
 
-/// A volume that Docker made on one host.
+/// Locates a plain Docker volume, which Trivet does not manage, on a host.
 private enum DockerVolume {
     static func path(of name: String, on host: Host, by connections: any Connections) async throws -> String {
         try await connections.withAny([host], fallback: false) { session in
@@ -96,7 +101,7 @@ private enum DockerVolume {
                 throw Failure(.invalid, "Docker has no volume \(name)", host: host.name, words: found.errors)
             }
             guard words[0] != VolumeDriver.name else {
-                throw Failure(.invalid, "\(name) is a volume of Trivet's already", next: "trivet volume show \(name)")
+                throw Failure(.invalid, "\(name) is already a Trivet volume", next: "trivet volume show \(name)")
             }
             guard words[0] == "local", words[1] == "0" else { throw onDemand(name, words[0], host, at: words[2]) }
             let users = try await session.run(
@@ -105,22 +110,22 @@ private enum DockerVolume {
             if let user = users.lines.first {
                 throw Failure(
                     .refused,
-                    "the container \(user) uses the volume \(name): what it writes meanwhile would be torn",
+                    "the container \(user) uses the volume \(name), so the copy could be inconsistent",
                     host: host.name,
-                    next: "stop it there, then copy again: docker stop \(user)"
+                    next: "stop it on that host, then copy again: docker stop \(user)"
                 )
             }
             return words[2]
         }
     }
 
-    /// Its directory is empty, or not there, while no container has it.
+    /// Returns the error for a volume whose directory is empty or missing unless a container has it mounted.
     private static func onDemand(_ name: String, _ driver: String, _ host: Host, at path: String) -> Failure {
         Failure(
             .refused,
-            "Docker mounts the volume \(name) of the driver \(driver) only while a container has it",
+            "Docker mounts the volume \(name) of the driver \(driver) only while a container uses it",
             host: host.name,
-            next: "let a container that writes nothing have it, `docker run -d -v \(name):/old IMAGE sleep infinity`,"
+            next: "mount it in an idle container with `docker run -d -v \(name):/old IMAGE sleep infinity`,"
                 + " and copy its directory: --from \(host.name):\(path)"
         )
     }

@@ -6,7 +6,7 @@ import Synchronization
 import Systems
 import Workspace
 
-/// A copy into a volume: reserve, send, compare until nothing differs, let go.
+/// Copies files into a volume. It reserves the volume, sends the files, compares until nothing differs and releases it.
 struct VolumeCopying: Workflow {
     let context: OperationContext
     let volume: String
@@ -22,23 +22,26 @@ struct VolumeCopying: Workflow {
         let path = try await reserve()
         let report = CopyReport(line: dialogue.makeProgressLine())
         do {
-            let isNew = try await perform(VolumeTransfer.firstFile(in: path), what: "looking into \(volume) failed")
-                .isEmpty
+            let isNew = try await perform(
+                VolumeTransfer.firstFile(in: path),
+                what: "listing the files of \(volume) failed"
+            )
+            .isEmpty
             var place = CopyTarget(place: path, isNew: isNew || isExact)
             place.isExact = isExact
             try await send(to: place, report, stopping: { interrupts.stopping })
             try await perform(
                 VolumeTransfer.tidy(path),
-                what: "all is copied, but what the copy left behind could not be removed"
+                what: "all files were copied, but the temporary files could not be removed"
             )
             let detail = "from \(source.text): \(report.summary)"
             try await client.order(VolumesAPI.endFilling, order(detail), on: target.name)
-            say("\(volume) has all of \(source.text): \(report.summary); all contents are compared and equal")
+            say("copied \(source.text) into \(volume): \(report.summary); all contents were verified")
         } catch {
-            // What fails of it the agent does by itself when no copy runs.
+            // If this request fails, the agent releases the volume by itself once no copy is running.
             _ = try? await client.order(VolumesAPI.endFilling, order(nil), on: target.name)
             guard !interrupts.stopping else {
-                throw Failure(.interrupted, "stopped as you asked", next: "the same command again goes on from here")
+                throw Failure(.interrupted, "the copy was interrupted", next: "run the same command to resume")
             }
             throw error
         }
@@ -48,17 +51,17 @@ struct VolumeCopying: Workflow {
         VolumeOrder(volume: volume, who: dialogue.operatorName, detail: detail)
     }
 
-    /// - Returns: where the volume lies on the host.
+    /// - Returns: the volume's path on the receiving host.
     private func reserve() async throws -> String {
         guard let path = try await client.order(VolumesAPI.beginFilling, order(nil), on: target.name).path else {
-            throw Failure(.failed, "the agent has another version", next: "trivet apply")
+            throw Failure(.failed, "the agent runs a different version of Trivet", next: "trivet apply")
         }
         return path
     }
 
     private func send(to place: CopyTarget, _ report: CopyReport, stopping: () -> Bool) async throws {
         try await pass(to: place, isCheck: false, report)
-        // What changed at the source while it was read is sent by the next look.
+        // Each comparison pass also sends the files that changed at the source during the previous pass.
         for _ in 1...3 {
             guard !stopping() else { throw CancellationError() }
             _ = try await reserve()
@@ -69,15 +72,15 @@ struct VolumeCopying: Workflow {
         }
         throw Failure(
             .refused,
-            "files at \(source.text) change while they are copied",
-            next: "stop what writes there, then run the same command again"
+            "files at \(source.text) keep changing while they are copied",
+            next: "stop the programs that write to them, then run the same command again"
         )
     }
 
-    /// - Returns: false when files went while it ran.
+    /// Runs rsync once. Returns false if source files vanished during the run.
     @discardableResult
     private func pass(to place: CopyTarget, isCheck: Bool, _ report: CopyReport) async throws -> Bool {
-        // Of its own for each pass: what watched over the last one may still be about to tidy up.
+        // Use a new token for each pass, because the previous pass's watchdog may still be about to clean up.
         var place = place
         place.token = String(UInt64.random(in: 0 ... .max), radix: 36)
         let status = try await perform(command(to: place, isCheck: isCheck), to: place, report)
@@ -87,11 +90,11 @@ struct VolumeCopying: Workflow {
         case VolumeTransfer.vanished: return false
         case VolumeTransfer.noRsync: throw missing
         case VolumeTransfer.noSource:
-            throw Failure(.invalid, "\(source.text) is no directory that can be read")
+            throw Failure(.invalid, "\(source.text) is not a readable directory")
         case VolumeTransfer.tooLate:
             throw Failure(
                 .refused,
-                "the copy could not begin in time, and \(target.name) gave \(volume) free again",
+                "the copy did not start in time, so \(target.name) released the volume \(volume)",
                 next: "run the same command again"
             )
         case VolumeTransfer.busy:
@@ -104,14 +107,14 @@ struct VolumeCopying: Workflow {
         default:
             throw Failure(
                 .refused,
-                "copying \(source.text) into \(volume) stopped (status \(status))",
+                "copying \(source.text) into \(volume) failed (status \(status))",
                 words: report.words,
-                next: "fix that, then run the same command again: what is there is not sent again"
+                next: "fix the error, then run the same command again; files that were already copied are skipped"
             )
         }
     }
 
-    /// While the command runs the host hears that somebody still wants the copy.
+    /// Runs the copy command, and keeps renewing the copy's lease on the receiving host meanwhile.
     private func perform(_ command: Command, to place: CopyTarget, _ report: CopyReport) async throws -> Int32 {
         try await withThrowingTaskGroup(of: Int32?.self) { group in
             group.addTask { try await programs.follow(command) { report.read($0) } }
@@ -125,7 +128,7 @@ struct VolumeCopying: Workflow {
         }
     }
 
-    /// One that does not come through is made up for by the next.
+    /// Renews the copy's lease periodically. A failed renewal is ignored, because the next one makes up for it.
     private func renew(_ place: CopyTarget) async {
         while (try? await Task.sleep(for: .seconds(CopyTarget.patience / 4))) != nil {
             _ = try? await connections.withAny([target], fallback: false) { session in
@@ -137,8 +140,8 @@ struct VolumeCopying: Workflow {
     private var missing: Failure {
         Failure(
             .refused,
-            "rsync is missing on \(target.name) or where the files are",
-            next: "`trivet apply` installs it on hosts; elsewhere: apt-get install rsync"
+            "rsync is missing on \(target.name) or on the source machine",
+            next: "run `trivet apply` to install it on hosts, or `apt-get install rsync` on other machines"
         )
     }
 
@@ -169,7 +172,7 @@ struct VolumeCopying: Workflow {
         return VolumeTransfer.between(sender, receiver)
     }
 
-    /// - Returns: what it printed.
+    /// - Returns: the command's standard output.
     @discardableResult
     private func perform(_ command: Command, what: String) async throws -> String {
         let result = try await connections.withAny([target], fallback: false) { session in
