@@ -81,14 +81,18 @@ struct HeartbeatsTests {
         #expect(end == .silent && .now - start >= .seconds(2))
     }
 
+    typealias State = PeerWatch.PeerState
+
     @Test(arguments: [
-        (StubServer.Answer.beginning(Array("\(working)\n\n".utf8)), 0, 2), (.stream(Array("\n".utf8)), 1, 0),
-        (.silence, 0, 1), (.silence, 1, 2), (.json("{}", status: 404), 1, 2),
+        (StubServer.Answer.beginning(Array("\(working)\n\n".utf8)), State.responsive, State.newSuspect),
+        (.stream(Array("\n".utf8)), .missedOnce, .responsive),
+        (.silence, .responsive, .missedOnce), (.silence, .missedOnce, .newSuspect),
+        (.json("{}", status: 404), .missedOnce, .newSuspect),
     ])
     func `a peer that falls silent is a suspect at once, one that is away at the second time`(
         answer: StubServer.Answer,
-        before: Int,
-        missed: Int
+        before: State,
+        expected: State
     ) async throws {
         let stub = StubServer { _ in answer }
         defer { stub.stop() }
@@ -102,11 +106,11 @@ struct HeartbeatsTests {
             refusal: QuickRefusal { _ in nil },
             known: known
         )
-        let missedNow = await TimeoutFactor.$override.withValue(10) {
-            await watch.missedNow(peers.all[0], before: before)
+        let state = await TimeoutFactor.$override.withValue(10) {
+            await watch.check(peers.all[0], previous: before)
         }
-        #expect(missedNow == missed)
-        #expect(suspects.current == (missed >= 2 ? ["10.0.0.0"] : []))
+        #expect(state == expected)
+        #expect(suspects.current == (expected == .newSuspect ? ["10.0.0.0"] : []))
         if case .beginning = answer { #expect(known["peer0"]?.client == "10.0.0.0:0/7") }
     }
 
@@ -125,7 +129,7 @@ struct HeartbeatsTests {
             knock: { _ in silences.withLock { $0.removeFirst() } }
         )
         for isGone in [false, true, true, false] {
-            _ = await watch.missedNow(peers.all[0], before: 2)
+            _ = await watch.check(peers.all[0], previous: .newSuspect)
             #expect(suspects.gone.value.isEmpty != isGone && suspects.current == ["10.0.0.0"])
         }
     }

@@ -3,25 +3,60 @@ import ServiceLifecycle
 import Synchronization
 import Systems
 
-/// Hears from each peer every second. One that falls silent is a suspect, and so is one whose agent cannot be reached
-/// twice in a row. A suspect is gone for as long as its kernel answers no knock.
+/// Listens to each peer's heartbeats. A peer becomes a suspect when they stall, or when its agent cannot be reached
+/// twice in a row. A suspect also counts as gone for as long as its host does not respond to TCP probes.
 struct PeerWatch: Service {
+    enum PeerState: Equatable {
+        /// The last connection delivered heartbeats and did not stall. Every peer starts in this state.
+        case responsive
+        /// One connection attempt has failed, which also happens while an agent restarts.
+        case missedOnce
+        /// Routing avoids the peer. `failedChecks` counts the checks since it became a suspect.
+        case suspect(failedChecks: Int)
+
+        static let newSuspect = PeerState.suspect(failedChecks: 0)
+        /// The number of checks between renewals of the ``QuickRefusal`` rule, which expires after a minute.
+        private static let checksPerRenewal = 20
+
+        var isSuspect: Bool { if case .suspect = self { true } else { false } }
+
+        var afterFailedCheck: PeerState {
+            switch self {
+            case .responsive: .missedOnce
+            case .missedOnce: .newSuspect
+            case .suspect(let failedChecks): .suspect(failedChecks: failedChecks + 1)
+            }
+        }
+
+        /// Whether to add or renew the firewall rule that rejects Docker's gossip with the peer.
+        var isGossipBlockDue: Bool {
+            guard case .suspect(let failedChecks) = self else { return false }
+            return failedChecks.isMultiple(of: Self.checksPerRenewal)
+        }
+
+        /// The pause before the next check. A restarting agent is back within the first, shorter pause.
+        var retryDelay: Duration { self == .responsive ? .milliseconds(500) : .seconds(1) }
+    }
+
+    /// The number of TCP probes in a row that must fail before a suspect counts as gone. Together they take 2 s.
+    private static let probesUntilGone = 3
+
     let peers: Peers
     let suspects: Suspects
     let keeper: TableKeeper
     let refusal: QuickRefusal
-    /// How their files are, for the day when they cannot be asked.
+    /// The last reported storage state of each peer, for use once it is unreachable.
     let known: KnownFiles
-    /// Hears of each peer's way to the database; nil when its signs end.
+    /// Called with a peer's database routing state, and with nil when its heartbeats stop.
     var routing: @Sendable (RoutingNews?, _ peer: String) async -> Void = { _, _ in }
-    /// Hears that a host is gone, not just its agent.
+    /// Called when a whole host is gone, not just its agent.
     var lost: @Sendable (Peers.Peer) async -> Void = { _ in }
-    /// In place of ``Peers/isGone(_:)``.
+    /// Replaces the TCP probe ``Peers/isGone(_:)`` in tests.
     var knock: (@Sendable (Peers.Peer) async -> Bool)?
     var clock: any Clock<Duration> = ContinuousClock()
 
     func run() async throws {
-        // One host has no peers to watch, but a service that ends would end the agent.
+        // A single host has no peers. Wait anyway, because the agent exits when one of its services returns.
         guard !peers.all.isEmpty else { return try await gracefulShutdown() }
         await refusal.prepare()
         await cancelWhenGracefulShutdown {
@@ -32,54 +67,53 @@ struct PeerWatch: Service {
     }
 
     private func watch(_ peer: Peers.Peer) async {
-        var missed = 0
+        var state = PeerState.responsive
         while !Task.isCancelled {
-            missed = await missedNow(peer, before: missed)
-            // An agent that is just being restarted is back within the first of these. Knocks take their own time.
-            if !suspects.gone.value.contains(peer.address) {
-                try? await clock.sleep(for: missed == 0 ? .milliseconds(500) : .seconds(1))
-            }
+            state = await check(peer, previous: state)
+            // A host that is gone needs no pause, because each probe of it already takes time.
+            if !isMarkedGone(peer) { try? await clock.sleep(for: state.retryDelay) }
         }
     }
 
-    /// Returns when nothing more is heard from the peer.
-    func missedNow(_ peer: Peers.Peer, before: Int) async -> Int {
-        if before >= 2 {
-            let isGone = await isGone(peer, suspects.gone.value.contains(peer.address) ? 1 : 3)
-            await judge(peer, missed: before + 1, isGone: isGone)
-            if isGone { return before + 1 }
+    /// Listens to the peer until its heartbeats stop, and returns its new state. A suspect's host is probed first.
+    func check(_ peer: Peers.Peer, previous: PeerState) async -> PeerState {
+        if previous.isSuspect {
+            let isGone = await failsProbes(peer, count: isMarkedGone(peer) ? 1 : Self.probesUntilGone)
+            await record(previous.afterFailedCheck, of: peer, isGone: isGone)
+            if isGone { return previous.afterFailedCheck }
         }
-        let end = await HeartbeatListener(peers: peers).listen(to: peer) { sign in
-            if let files = sign.files { known.put(files, of: peer.name, at: peer.address) }
-            if let news = sign.routing { await routing(news, peer.name) }
-            await judge(peer, missed: 0)
+        let end = await HeartbeatListener(peers: peers).listen(to: peer) { heartbeat in
+            if let files = heartbeat.files { known.put(files, of: peer.name, at: peer.address) }
+            if let news = heartbeat.routing { await routing(news, peer.name) }
+            await record(.responsive, of: peer)
         }
-        // Its next connection says everything again.
+        // Drop the peer's routing state. Its next connection starts by sending the full state again.
         await routing(nil, peer.name)
-        guard !Task.isCancelled else { return before }
-        let missed =
+        guard !Task.isCancelled else { return previous }
+        let state: PeerState =
             switch end {
-            case .absent: before + 1
-            case .ended: 0
-            case .silent, .gone: 2
+            case .absent: previous.afterFailedCheck
+            case .ended: .responsive
+            case .silent, .gone: .newSuspect
             }
-        if end != .ended { await judge(peer, missed: missed, isGone: end == .gone) }
-        return missed
+        if end != .ended { await record(state, of: peer, isGone: end == .gone) }
+        return state
     }
 
-    /// Three rounds of knocks take 2 s.
-    private func isGone(_ peer: Peers.Peer, _ rounds: Int) async -> Bool {
-        for _ in 0..<rounds where await !(knock ?? peers.isGone)(peer) { return false }
+    private func isMarkedGone(_ peer: Peers.Peer) -> Bool { suspects.gone.value.contains(peer.address) }
+
+    private func failsProbes(_ peer: Peers.Peer, count: Int) async -> Bool {
+        for _ in 0..<count where await !(knock ?? peers.isGone)(peer) { return false }
         return true
     }
 
-    private func judge(_ peer: Peers.Peer, missed: Int, isGone: Bool = false) async {
-        let isNews = suspects.set(peer.address, isSuspect: missed >= 2, isGone: isGone)
-        if isNews { await keeper.reconsider() }
-        // Renewed well before its minute is over.
-        if missed % 20 == 2 { await refusal.refuse(peer.address) }
-        guard isNews else { return }
-        if missed == 0 { await refusal.admit(peer.address) }
+    /// Stores the peer's state in ``Suspects``, and updates the routing table and the firewall to match.
+    private func record(_ state: PeerState, of peer: Peers.Peer, isGone: Bool = false) async {
+        let hasChanged = suspects.set(peer.address, isSuspect: state.isSuspect, isGone: isGone)
+        if hasChanged { await keeper.reconsider() }
+        if state.isGossipBlockDue { await refusal.refuse(peer.address) }
+        guard hasChanged else { return }
+        if state == .responsive { await refusal.admit(peer.address) }
         await keeper.stir()
         if isGone { await lost(peer) }
     }
