@@ -5,13 +5,13 @@ import Hosts
 import NIOSSL
 import Systems
 
-/// Certificates as they lie on this host: where Caddy keeps what it orders, with what other hosts ordered beside it. The directory
-/// is Caddy's own, so all is read and written with the rights of its user.
+/// The certificates in Caddy's storage directory on this host, including those copied from other hosts. Caddy owns the
+/// directory, so all reads and writes use the permissions of Caddy's user.
 struct CertificateFiles: Sendable {
     let root: String
     private let home: String
 
-    /// - Parameter root: lies in the home of Caddy's user.
+    /// - Parameter root: Caddy's storage directory, which must be directly inside the home of Caddy's user.
     init(root: String = EdgeSystem.certificateStore, acme: WayIn.ACME) {
         home = HostFile.parent(of: root)
         self.root = "\(root)/certificates/\(acme.storeName)"
@@ -36,13 +36,13 @@ struct CertificateFiles: Sendable {
         return entry.isWhole ? entry : nil
     }
 
-    /// As Caddy itself would have written them.
+    /// Writes a certificate, its key and its metadata in the layout that Caddy uses.
     func write(_ entry: SharedCertificate) throws {
         guard Self.isPlain(entry.name) else { return }
         try HostFile.asOwner(of: home) {
             let directory = "\(root)/\(entry.name)"
             try HostFile.makeDirectory(directory, mode: 0o700)
-            // The certificate last: with it the set is whole.
+            // Write the certificate last, so that it never appears without its key and metadata.
             for (suffix, text) in [("key", entry.key), ("json", entry.origin), ("crt", entry.chain)] {
                 let path = "\(directory)/\(entry.name).\(suffix)"
                 try HostFile.write(path, Array(text.utf8), mode: "0600", owner: nil, group: nil)
@@ -50,7 +50,7 @@ struct CertificateFiles: Sendable {
         }
     }
 
-    /// Nil for what is no certificate.
+    /// Returns the expiry time of a PEM chain in seconds since 1970, or nil if the text is not a certificate.
     static func end(of chain: String) -> Int? { lifetime(of: chain)?.until }
 
     static func lifetime(of chain: String) -> CertificateLifetime? {
@@ -59,7 +59,7 @@ struct CertificateFiles: Sendable {
         }
     }
 
-    /// What a peer says becomes a path.
+    /// Checks that a name received from a peer is safe to use in a file path.
     private static func isPlain(_ name: String) -> Bool {
         !name.hasPrefix(".") && !name.isEmpty
             && name.utf8.allSatisfy { byte in

@@ -8,7 +8,8 @@ import ServiceLifecycle
 import Synchronization
 import Systems
 
-/// Sees to it that all hosts have the same certificates: one host's Caddy orders and renews them, the others take them over.
+/// Keeps the certificates identical on all hosts. Caddy on one host obtains and renews them, and the other hosts copy
+/// them.
 struct CertificateKeeper: Service {
     struct Memory {
         var orders = CertificateOrders()
@@ -33,7 +34,7 @@ struct CertificateKeeper: Service {
         }
     }
 
-    /// A renewed certificate can wait a minute, a missing one cannot.
+    /// Waits for the next pass: five seconds while a certificate is missing, and up to a minute otherwise.
     private func pause() async throws {
         let missing = wayIn.names(with: await table.current()).subtracting(board.certificates?.names ?? [])
         try await missing.allSatisfy(Route.isLocalhost) ? table.doze(.seconds(5)) : Beat.wait(.seconds(5))
@@ -70,7 +71,8 @@ struct CertificateKeeper: Service {
         }
     }
 
-    /// Of the estate's own authority, brought by `trivet apply`.
+    /// Reads the certificate for private names. The estate's certificate authority signs it, and `trivet apply`
+    /// installs it.
     private func own() -> [EdgeCertificates.Pair] {
         guard !wayIn.internalNames.isEmpty, let chain = HostFile.text(EdgeSystem.internalCertificate),
             let key = HostFile.text(EdgeSystem.internalKey), let until = CertificateFiles.end(of: chain)
@@ -100,7 +102,7 @@ struct CertificateKeeper: Service {
                     try files.write(entry)
                     own[entry.name] = entry
                 } catch {
-                    logger.warning("a certificate is not kept", metadata: ["problem": "\(error)"])
+                    logger.warning("cannot store a certificate", metadata: ["problem": "\(error)"])
                 }
             }
         }
@@ -120,7 +122,7 @@ struct CertificateKeeper: Service {
     }
 }
 
-/// What Caddy is to show, for its feeder and for whoever asks.
+/// Shares the certificates that Caddy should serve with ``EdgeFeeder`` and the status endpoints.
 final class CertificateBoard: Sendable {
     private struct State {
         var certificates: EdgeCertificates?
@@ -129,7 +131,7 @@ final class CertificateBoard: Sendable {
 
     private let state = Mutex(State())
 
-    /// Nil until others were asked what they have: Caddy keeps what it has until then.
+    /// The certificates to serve, or nil until the peers have been queried. Caddy keeps its current ones until then.
     var certificates: EdgeCertificates? { state.withLock { $0.certificates } }
     var ordering: String? { state.withLock { $0.ordering } }
     func put(_ certificates: EdgeCertificates, ordering: String?) {

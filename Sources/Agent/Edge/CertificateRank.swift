@@ -4,33 +4,36 @@ import NIOSSL
 import SwiftASN1
 import X509
 
-/// Which of two certificates for a name counts, when hosts compare theirs. Pure.
+/// Decides which of two certificates for the same name wins when hosts compare theirs.
 struct CertificateRank: Equatable {
-    /// Public authorities sign for less, in seconds.
+    /// An upper bound on the lifetime of certificates from public certificate authorities, in seconds.
     private static let longest = 400 * 86400
 
-    /// Seconds since 1970.
+    /// The expiry time, in seconds since 1970.
     var until: Int
-    /// This machine, or the estate, trusts the authority that signed it.
+    /// Whether this host or the estate trusts the certificate authority that signed the certificate.
     var isTrusted: Bool
 
-    /// A test authority is not trusted, and neither is one of the estate's own that speaks by another certificate than it signs
-    /// with. What such a one signed is taken from the host alone that orders, and never in place of one that is trusted.
+    /// Returns whether this certificate, offered by a peer, should replace the local one.
+    ///
+    /// A test certificate authority is untrusted, and so is a private one whose API uses a different root than it signs
+    /// with. Untrusted certificates are accepted only from the host that obtains certificates, and never replace a
+    /// trusted one.
     ///
     /// - Parameters:
-    ///   - own: nil without one.
-    ///   - isOrdered: the host that orders offers it.
-    ///   - isPublic: the estate has no authority of its own, which may sign for as long as it likes.
-    ///   - now: seconds since 1970.
+    ///   - own: the rank of the local certificate, or nil if there is none.
+    ///   - isOrdered: whether the offer comes from the host that obtains certificates.
+    ///   - isPublic: whether the ACME server is public. A private one may issue certificates of any lifetime.
+    ///   - now: the current time, in seconds since 1970.
     func replaces(_ own: CertificateRank?, isOrdered: Bool, isPublic: Bool, now: Int) -> Bool {
         if isTrusted { return own.map { !$0.isTrusted || until > $0.until } ?? true }
         return isOrdered && own?.isTrusted != true && !(isPublic && until > now + Self.longest)
     }
 }
 
-/// Authorities that a host trusts.
+/// The certificate authorities that a host trusts.
 struct CertificateAuthorities {
-    /// Debian's, of the package ca-certificates.
+    /// The system trust store, from Debian's ca-certificates package.
     static let machine = "/etc/ssl/certs/ca-certificates.crt"
 
     private let store: CertificateStore
@@ -62,7 +65,8 @@ extension SharedCertificate {
         ((try? NIOSSLCertificate.fromPEMBytes(Array(chain.utf8))) ?? []).compactMap(X509.Certificate.init(read:))
     }
 
-    /// For its name, and with its own key: for another Caddy refuses its whole configuration, all routes with it.
+    /// Whether the certificate matches its name and private key. A mismatch makes Caddy reject its entire
+    /// configuration, including all routes.
     var isWhole: Bool {
         guard let leaf = certificates.first, let key = try? X509.Certificate.PrivateKey(pemEncoded: key) else {
             return false

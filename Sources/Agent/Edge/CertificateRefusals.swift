@@ -3,11 +3,12 @@ import Hosts
 import Planning
 import Synchronization
 
-/// Why an authority gave no certificate, from Caddy's log.
+/// Reads Caddy's log to find out why the certificate authority did not issue a certificate.
 final class CertificateRefusals: Sendable {
     struct Refusal: Equatable, Sendable {
         var words: String
-        /// The authority looked for the host behind the name, and did not find it.
+        /// Whether the ACME challenge failed, meaning that the certificate authority could not reach a host at this
+        /// name.
         var isOfChallenge = false
     }
 
@@ -20,20 +21,21 @@ final class CertificateRefusals: Sendable {
         var level: String
         var error: String?
         var name: String?
-        /// Of the authority, where it says what it did not find.
+        /// The ACME problem type. It is present on lines that report a failed challenge.
         var problem: String?
 
-        /// Caddy that gets other routes gives up what it was ordering, and orders it again.
+        /// Whether the line reports a real failure. A reload makes Caddy cancel and restart pending orders, which is
+        /// harmless.
         var isRefusal: Bool { level == "error" && error?.contains("context canceled") == false }
     }
 
     private let last = Mutex<Timestamped<[String: String]>?>(nil)
-    /// What a name needs that the DNS does not know.
+    /// The message to show for a name that has no DNS record.
     private let missingRecord: String
 
     init(missingRecord: String) { self.missingRecord = missingRecord }
 
-    /// The newest words by name; a name that Caddy has not complained of is absent.
+    /// Returns Caddy's latest error message for each name. Names without an error are omitted.
     func words(for names: [String]) async -> [String: String] {
         if let last = last.withLock({ $0 }), last.age < .seconds(20) { return last.value }
         let command = Command(
@@ -49,7 +51,8 @@ final class CertificateRefusals: Sendable {
         return words
     }
 
-    /// `{"level":"error",…,"error":"[www.weather.example] Obtain: …"}` ends an order. What the authority did not find stands before it.
+    /// Extracts each name's failure from Caddy's log. A failed ACME order ends with a line such as
+    /// `{"level":"error",…,"error":"[www.weather.example] Obtain: …"}`. An earlier line has the challenge's error.
     static func read(_ lines: [String], _ names: [String]) -> [String: Refusal] {
         var challenges: [String: String] = [:]
         return lines.reduce(into: [:]) { refusals, line in
@@ -69,7 +72,8 @@ final class CertificateRefusals: Sendable {
         }
     }
 
-    /// Those that lead to no address. The DNS answers: by it this host found the authority. `getent` ends with 2 for what it does not find.
+    /// Returns the names that do not resolve, for which `getent` exits with 2. DNS itself must be working, because this
+    /// host has reached the certificate authority.
     private static func nowhere(_ names: [String]) async -> [String] {
         await withTaskGroup(of: String?.self) { group in
             for name in names.prefix(20) {

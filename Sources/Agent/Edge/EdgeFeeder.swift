@@ -5,7 +5,7 @@ import ServiceLifecycle
 import Synchronization
 import Systems
 
-/// Keeps the local Caddy serving the routes: loads them when they changed, and again when Caddy restarted.
+/// Loads the routes into the local Caddy whenever they change or Caddy restarts.
 struct EdgeFeeder: Service {
     let caddy: Caddy.Client
     let keeper: TableKeeper
@@ -14,7 +14,7 @@ struct EdgeFeeder: Service {
     let adminSocket: String
     var wayIn = WayIn()
     var certificates = CertificateBoard()
-    /// Where the edge takes what is asked of Trivet itself.
+    /// The address at which Caddy accepts requests for Trivet itself, such as job heartbeats.
     var console: String?
     var updateToken: String?
     let health: EdgeHealth
@@ -33,7 +33,9 @@ struct EdgeFeeder: Service {
                 } catch is CancellationError {
                     return
                 } catch {
-                    if health.problem == nil { logger.warning("Caddy is not fed", metadata: ["problem": "\(error)"]) }
+                    if health.problem == nil {
+                        logger.warning("cannot configure Caddy", metadata: ["problem": "\(error)"])
+                    }
                     health.note("\(error)")
                     memory = Memory()
                     pause = backoff.next()
@@ -44,23 +46,26 @@ struct EdgeFeeder: Service {
     }
 
     struct Memory {
-        /// What it was given.
+        /// The configuration that was last loaded into Caddy.
         var loaded: String?
-        /// What Caddy gave back right after it was loaded; the same again means that nothing changed.
+        /// The configuration that Caddy reported right after the load. An identical report means that nothing has
+        /// changed.
         var echo: [UInt8]?
-        /// What that was made of.
+        /// The routing table from which the loaded configuration was rendered.
         var table: RoutingTable?
         var certificates: EdgeCertificates?
         var forwardedStacks: Set<String> = []
     }
 
-    /// `trivet move` leaves an empty file for each stack whose visitors an old server may forward.
+    /// Lists the stacks whose traffic a server being migrated may forward. `trivet move` creates an empty file for
+    /// each.
     private static func forwardedStacks() -> Set<String> {
         let servers = (try? FileSystem.names(in: OldServerLinks.directory)) ?? []
         return Set(servers.flatMap { (try? FileSystem.names(in: "\(OldServerLinks.directory)/\($0)/stacks")) ?? [] })
     }
 
-    /// Caddy asks for the tasks itself, so it is loaded only for other routes: each load costs a busy one a request or two.
+    /// Reloads Caddy only if its configuration differs, because each reload drops a request or two on a busy host. Task
+    /// changes need no reload, since Caddy looks tasks up through DNS.
     func feed(_ memory: inout Memory) async throws {
         guard let table = await keeper.current() else { return }
         let known = certificates.certificates
@@ -86,7 +91,7 @@ struct EdgeFeeder: Service {
         if memory.loaded == text, let echo = memory.echo, try await caddy.configuration() == echo { return }
         memory.loaded = nil
         try await caddy.load(text)
-        // Remembered only once Caddy has given it back, so that a failure in between loads it again.
+        // Record the load only after reading the configuration back, so that a failure in between causes another load.
         memory.echo = try await caddy.configuration()
         memory.loaded = text
         health.loads.add(1, ordering: .relaxed)
@@ -94,9 +99,9 @@ struct EdgeFeeder: Service {
     }
 }
 
-/// Whether Caddy does what it is told, for status and metrics.
+/// Tracks whether Caddy accepts its configuration, for status and metrics.
 final class EdgeHealth: Sendable {
-    private let state = Mutex<String?>("Caddy was not asked yet")
+    private let state = Mutex<String?>("Caddy has not been configured yet")
     let loads = Atomic<Int>(0)
 
     var problem: String? { state.withLock { $0 } }

@@ -10,7 +10,7 @@ import ServiceLifecycle
 import Synchronization
 import Systems
 
-/// Caddy on this host, which serves the routes, and what it asks for their tasks.
+/// The part of the agent that configures the local Caddy and serves its DNS lookups of tasks.
 struct EdgePart: AgentPart, StatusContributor {
     let system = EdgeSystem.name
     let services: [any Service]
@@ -67,7 +67,7 @@ struct EdgePart: AgentPart, StatusContributor {
 
     func health() async -> SystemHealth? {
         let host = context.settings.host
-        guard state.problem == nil else { return SystemHealth(problems: ["Caddy on \(host) does not answer"]) }
+        guard state.problem == nil else { return SystemHealth(problems: ["Caddy on \(host) does not respond"]) }
         guard let certificates = board.certificates, certificates.source == .here else { return nil }
         let missing = await missingNames(certificates)
         let endings = certificates.pairs.compactMap(ending)
@@ -79,10 +79,14 @@ struct EdgePart: AgentPart, StatusContributor {
                 "the certificate for \(name) \(ending) and was not renewed" + (words[name].map { ": \($0)" } ?? "")
             }
         guard !problems.isEmpty else { return nil }
-        return SystemHealth(problems: problems, next: "trivet routes    what is broken on the way to each name")
+        return SystemHealth(
+            problems: problems,
+            next: "trivet routes    check DNS, certificates and tasks for each route"
+        )
     }
 
-    /// Those of the estate's own authority are `trivet apply`'s.
+    /// Describes the expiry of a certificate that is overdue for renewal. Skips private names, which `trivet apply`
+    /// renews.
     private func ending(_ pair: EdgeCertificates.Pair) -> (name: String, words: String)? {
         guard let name = pair.names.first, !wayIn.internalNames.contains(name) else { return nil }
         let now = Int(Date().timeIntervalSince1970)
@@ -135,7 +139,7 @@ struct EdgePart: AgentPart, StatusContributor {
     func metrics(_ page: inout MetricsPage) async {
         page.family("trivet_agent_edge_fed", "gauge", "1 while Caddy has the routing table.")
         page.sample([], state.problem == nil ? 1 : 0)
-        page.family("trivet_agent_edge_loads_total", "counter", "Times that Caddy was given a table.")
+        page.family("trivet_agent_edge_loads_total", "counter", "Number of Caddy configuration loads.")
         page.sample([], state.loads.load(ordering: .relaxed))
     }
 }

@@ -8,8 +8,8 @@ import Synchronization
 import Systemd
 import Systems
 
-/// Answers Caddy's questions on a UDP port of the loopback address. systemd keeps the socket while the agent restarts, so
-/// that questions wait there for the answer, and the requests behind them too.
+/// Serves Caddy's DNS queries on a loopback UDP port. systemd holds the socket while the agent restarts, so queries and
+/// the HTTP requests behind them wait instead of failing.
 struct ResolverService: Service {
     let port: Int
     let board: TableBoard
@@ -30,7 +30,7 @@ struct ResolverService: Service {
                 await serve(descriptor)
                 return
             } catch {
-                logger.error("cannot answer Caddy's questions", metadata: ["port": "\(port)", "problem": "\(error)"])
+                logger.error("cannot serve DNS to Caddy", metadata: ["port": "\(port)", "problem": "\(error)"])
             }
             let pause = backoff.next()
             let isOver = await cancelWhenGracefulShutdown { (try? await Task.sleep(for: pause)) == nil }
@@ -73,7 +73,7 @@ struct ResolverService: Service {
         return descriptor
     }
 
-    /// Reads until nothing is left; the event comes again when there is more.
+    /// Responds to every queued DNS query. The read event fires again when more arrive.
     static func answerAll(_ descriptor: Int32, _ board: TableBoard) {
         var buffer = [UInt8](repeating: 0, count: 1500)
         while true {

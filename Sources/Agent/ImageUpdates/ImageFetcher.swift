@@ -9,7 +9,7 @@ import NIOCore
 import Planning
 import Systems
 
-/// Brings images to hosts, and copies them to the estate's registry.
+/// Pulls images onto hosts and copies them to the estate's registry.
 struct ImageFetcher: Sendable {
     static let patience = Duration.seconds(900)
 
@@ -23,7 +23,7 @@ struct ImageFetcher: Sendable {
         router.serve(ImageUpdatesAPI.facts) { call in
             guard let image = call.query("image"), Self.isPlain(image),
                 let config = try await docker.config(image: image)
-            else { throw Answers.Refusal(.notFound, "this host lacks the image") }
+            else { throw Answers.Refusal(.notFound, "this host does not have the image") }
             return ImageFacts(config)
         }
         router.serve(ImageUpdatesAPI.fetch) { call in
@@ -34,12 +34,15 @@ struct ImageFetcher: Sendable {
                 try await shelf.wanted().contains(where: {
                     ImageReference(ImageReference.origin(of: $0)).repository == origin.repository
                 })
-            else { throw Answers.Refusal(.notFound, "no service has an image of this repository") }
+            else { throw Answers.Refusal(.notFound, "no service uses an image from this repository") }
             return try await fetch(request.image, copies: request.copies)
         }
     }
 
-    /// - Returns: the name by which other hosts get it. A registry that is full takes no copy, and costs nothing but pulls.
+    /// Pulls an image and optionally copies it to the estate's registry. If the copy fails, for example because the
+    /// registry is full, other hosts pull from the original registry.
+    ///
+    /// - Returns: the reference that other hosts should pull.
     func fetch(_ image: String, copies: Bool) async throws -> String {
         let named = ImageReference(image)
         if try await docker.config(image: image) == nil {
@@ -53,7 +56,7 @@ struct ImageFetcher: Sendable {
         return digest?.map(copy.pinned) ?? image
     }
 
-    /// A host that fails is left to Swarm.
+    /// Pre-pulls an image on all other hosts. Failures are ignored, because Swarm pulls the image when it needs it.
     func spread(_ image: String) async {
         await withDiscardingTaskGroup { group in
             for peer in peers.all {
@@ -62,7 +65,7 @@ struct ImageFetcher: Sendable {
         }
     }
 
-    /// Has any host that still has the image copy it.
+    /// Copies an image to the estate's registry from any host that still has it, and returns the copy's reference.
     func rescue(_ image: String) async -> String? {
         let own = await Logger.agent.attempt("fetching \(image)") { try await fetch(image, copies: true) }
         if let copy = own, copy != image { return copy }
@@ -83,12 +86,12 @@ struct ImageFetcher: Sendable {
     }
 
     private func order(_ peer: Peers.Peer, _ order: ImageFetchRequest) async -> String? {
-        await Logger.agent.attempt("having \(peer.name) pull \(order.image)") {
+        await Logger.agent.attempt("pulling \(order.image) on \(peer.name)") {
             try await peers.ask(peer, ImageUpdatesAPI.fetch, order, within: Self.patience).get()
         }
     }
 
-    /// It becomes a part of Docker's addresses.
+    /// Checks that an image reference is safe to use in a Docker API URL.
     private static func isPlain(_ image: String) -> Bool {
         !image.containsBytes("..")
             && image.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-._:/@".contains($0)) }

@@ -9,7 +9,7 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// New images of the estate's services.
+/// The part of the agent that finds and deploys new images for the estate's services.
 struct ImageUpdatesPart: AgentPart {
     let system = ImageUpdatesSystem.name
     let peerOrders: Set<String> = [
@@ -97,7 +97,7 @@ struct ImageUpdatesPart: AgentPart {
 
     private func perform(_ order: UpdateOrder) async throws {
         let context = keeper.starter.context
-        let changed = Answers.Refusal(.notFound, "\(order.unit) has changed meanwhile; `trivet update` shows it")
+        let changed = Answers.Refusal(.notFound, "\(order.unit) has changed in the meantime; check `trivet update`")
         guard let unit = try await store.units().first(where: { $0.name == order.unit }) else { throw changed }
         let tasks = try await context.docker.tasks(filters: ["service": unit.services.map(\.id)]).map(\.id)
         try await store.change { memory in

@@ -5,17 +5,17 @@ import Logging
 import Planning
 import Systems
 
-/// Asks registries what the tags of the estate's images lead to. One registry is asked one question at a time, so that a wrong login is tried
-/// once.
+/// Polls registries for the current digests of the estate's image tags. Requests to one registry run in sequence, so
+/// wrong credentials are tried only once.
 actor RegistryWatch {
     private let store: UpdateStore
     private let own: String?
     private let deadline: Duration
-    /// What a host that has the image says of it.
+    /// Reads an image's metadata from a host that has the image.
     private let local: @Sendable (String) async -> ImageFacts?
     private let time: Stopwatch
     private var pauses: [String: RegistryPause] = [:]
-    /// By unit, why nothing is known.
+    /// The reason why the last registry check failed, keyed by the name of the ``UpdateUnit``.
     private(set) var problems: [String: String] = [:]
 
     init(
@@ -36,7 +36,7 @@ actor RegistryWatch {
         await withDiscardingTaskGroup { group in
             for (server, units) in Dictionary(grouping: units, by: \.lead.origin.server) {
                 group.addTask {
-                    await Logger.agent.attempt("asking \(server) for new images") {
+                    await Logger.agent.attempt("checking \(server) for new images") {
                         try await self.look(at: units, on: server)
                     }
                 }
@@ -44,7 +44,7 @@ actor RegistryWatch {
         }
     }
 
-    /// False only when its registry says so.
+    /// Returns whether an image is still in its registry. Any error other than "not found" counts as present.
     func has(_ image: ImageReference) async -> Bool {
         do { _ = try await with(image.server) { try await $0.digest(of: image.path, image.digest ?? "") } } catch {
             return error as? Registry.Failure != .missing
@@ -101,7 +101,7 @@ actor RegistryWatch {
     ) async throws {
         let image = unit.lead.origin
         guard let running = image.digest else {
-            return problems[unit.name] = "it runs without a digest; `trivet deploy \(unit.settings.stack)` gives it one"
+            return problems[unit.name] = "its image has no digest; run `trivet deploy \(unit.settings.stack)` to pin it"
         }
         var tag = image.version
         if let range = unit.range, range.allows(tag, from: tag) {

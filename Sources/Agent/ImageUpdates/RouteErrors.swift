@@ -7,10 +7,10 @@ import Hummingbird
 import Planning
 import Systems
 
-/// The server errors that visitors of routes got, at the edges of all hosts.
+/// Counts the HTTP 5xx responses that Caddy has sent for given routes, across all hosts.
 struct RouteErrors: Sendable {
     let peers: Peers
-    /// This host's edge.
+    /// An HTTP client for Caddy on this host.
     let edge: Wire
 
     func add(to router: Router<BasicRequestContext>) {
@@ -20,7 +20,7 @@ struct RouteErrors: Sendable {
         }
     }
 
-    /// Each host counts back by its own clock.
+    /// Counts the server errors of the last `seconds` on all hosts. Each host measures the period with its own clock.
     func count(_ routes: [String], within seconds: Double) async -> Int {
         guard !routes.isEmpty else { return 0 }
         async let others = peers.ask(
@@ -29,9 +29,9 @@ struct RouteErrors: Sendable {
         return await own(routes, within: seconds) + others.reduce(0) { $0 + Int($1.value ?? 0) }
     }
 
-    /// Asks for front pages as a visitor does: at night nobody else may.
+    /// Requests the front pages of up to three routes, because there may be no real traffic at night.
     ///
-    /// - Returns: the routes that answered without a server error.
+    /// - Returns: the routes that responded without a server error.
     @discardableResult
     func visit(_ routes: [String]) async -> [String] {
         var well: [String] = []
@@ -49,7 +49,8 @@ struct RouteErrors: Sendable {
         return result?.lines.first.flatMap { Int($0) } ?? 0
     }
 
-    /// The log and the one before it have up to 8 MB, which the agent need not hold.
+    /// Builds an awk command that counts the errors, so that the agent need not load up to 8 MB of current and rotated
+    /// logs.
     static func counting(_ routes: [String], since: Double, in log: String = EdgeSystem.errorLog) -> Command {
         let program = #"""
             /"status":5/ && match($0, /"ts":[0-9.]+/) && substr($0, RSTART + 5, RLENGTH - 5) + 0 >= since + 0 && match($0, /"host":"[^":]+/) {

@@ -7,7 +7,8 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// The pace of updates, while this host's Docker leads the Swarm. Looking, preparing and judging go side by side: each may take minutes.
+/// Schedules image updates while this host is the Swarm leader. Checking registries, preparing updates and verifying
+/// them run concurrently, because each can take minutes.
 struct UpdateKeeper: Service {
     /// The pauses between passes. A signal ends a pause early, but not a cooldown.
     private enum Pause {
@@ -16,7 +17,7 @@ struct UpdateKeeper: Service {
         static let ownRegistryCooldown = Duration.seconds(1)
         static let otherRegistries = Duration.seconds(900)
         static let hookCooldown = Duration.seconds(10)
-        /// However often the hook is called, other people's images are looked up only this often.
+        /// The minimum interval between checks of third-party images, however often the webhook is called.
         static let foreignImages = Duration.seconds(300)
         static let start = Duration.seconds(60)
         static let awaitedStart = Duration.seconds(5)
@@ -26,9 +27,9 @@ struct UpdateKeeper: Service {
 
     let starter: UpdateStarter
     var time = Stopwatch()
-    /// Raised by the estate's registry, and by the hook for others.
+    /// `pushed` signals a push to the estate's registry. `called` signals a call of the webhook for other registries.
     let pushed = WakeSignal(), called = WakeSignal()
-    /// Raised when an update may begin, and when one has.
+    /// `offered` signals that an update may be ready to start. `begun` signals that one has started.
     let offered = WakeSignal(), begun = WakeSignal()
 
     private var context: AgentContext { starter.context }
@@ -45,7 +46,7 @@ struct UpdateKeeper: Service {
         }
     }
 
-    /// - Parameter pass: returns the pause until its next run.
+    /// Runs `pass` repeatedly while this host is the Swarm leader. Each run returns the delay until the next.
     private func lead(_ work: String, wokenBy signal: WakeSignal, _ pass: () async throws -> Duration) async {
         var pause = Pause.idle
         await context.leader.run(work) {
@@ -107,7 +108,8 @@ struct UpdateKeeper: Service {
         }
     }
 
-    /// Corrects a jump of the clock and forgets removed services. Returns nil, without asking the Swarm, while nothing is recorded.
+    /// Adjusts the stored update state for a clock jump and drops removed services. Returns nil without querying the
+    /// Swarm if the state is empty.
     private func refreshMemory(jump: Double, now: Date) async throws -> UpdateMemory? {
         guard await store.known != UpdateMemory() else { return nil }
         let services = await context.table.lastReading().map { Set($0.view.services.map(\.name)) }
@@ -129,7 +131,8 @@ struct UpdateKeeper: Service {
         }
     }
 
-    /// Alertmanager makes one message of them, and none of the same alerts from a second leader.
+    /// Sends notices as one batch of alerts. Alertmanager groups them into one message and drops duplicates from a
+    /// second leader.
     private func send(_ notices: [UpdateMemory.Notice]) async throws {
         guard let first = notices.first else { return }
         let alerts = notices.enumerated().map { index, notice in
@@ -149,7 +152,7 @@ struct UpdateKeeper: Service {
         try await store.change { $0.notices.removeAll(where: notices.contains) }
     }
 
-    /// Removes old snapshots and copies.
+    /// Removes expired pre-update snapshots and unused image copies.
     private func tidy(now: Date) async throws {
         for (volume, names) in try await starter.volumes.snapshots(within: 60) {
             for name in RestorePoint.expired(among: names, now: now) {

@@ -57,7 +57,7 @@ struct UpdateRunner: Sendable {
         case .wait(let progress): if let progress { await store.note(progress, of: unit) }
         case .write(let name):
             for service in seen.services where service.spec.name == name { try await write(service, run) }
-            await store.note("\(name) \(run.phase == .updating ? "starts" : "goes back")", of: unit)
+            await store.note("\(name) \(run.phase == .updating ? "is starting" : "is rolling back")", of: unit)
         case .countErrors(let period):
             let start = time.now() - period
             await errors.visit(run.probed)
@@ -68,14 +68,15 @@ struct UpdateRunner: Sendable {
         }
     }
 
-    /// - Parameter run: nil when the update was overtaken.
+    /// Records the end of an update in the journal. `run` is nil if another change to the service superseded the
+    /// update.
     private func recordEnd(_ run: UpdateRun?, of unit: String) async {
         await store.note(nil, of: unit)
         let event = run.map { $0.failure == nil ? "image updated" : "update undone" } ?? "update given up"
         await context.journal.note(
             what: event,
             subject: unit,
-            detail: run?.outcome ?? "somebody changed the service meanwhile"
+            detail: run?.outcome ?? "the service was changed during the update"
         )
     }
 
@@ -88,7 +89,8 @@ struct UpdateRunner: Sendable {
             spec["TaskTemplate"]["ContainerSpec"]["Labels"][Labels.run] = .string(run.label)
             if let node { spec["TaskTemplate"]["Placement"]["Constraints"] = [.string("node.id==\(node)")] }
         }
-        // Else Swarm would roll back to the refused image when the one before fails too.
+        // An empty update overwrites the previous spec. Otherwise Swarm would roll back to the rejected image if the
+        // previous image failed too.
         if run.phase == .goingBack { try await context.docker.change(service: service.id) { _ in } }
         _ = try await store.units()
         await context.table.stir()

@@ -9,7 +9,7 @@ import Planning
 import Platform
 import Systems
 
-/// Chooses the next update, and prepares all that it and the way back need.
+/// Chooses the next image update and prepares everything needed to run it and to roll it back.
 struct UpdateStarter: Sendable {
     let context: AgentContext
     let store: UpdateStore
@@ -24,7 +24,7 @@ struct UpdateStarter: Sendable {
     }
     private var hasCeph: Bool { (try? volumes.config())?.engine == .ceph }
 
-    /// - Returns: whether an update has begun, or waits for something that may pass any moment.
+    /// - Returns: whether an update has started, or is blocked by a condition that may clear at any moment.
     func pass() async throws -> Bool {
         let units = try await store.units()
         guard !units.isEmpty, try await choiceWithoutStatus().needsStatus(for: units) else { return false }
@@ -54,19 +54,19 @@ struct UpdateStarter: Sendable {
         return UpdateChoice(memory: memory, now: Date(), zone: LocalZone.offset(at: Date()))
     }
 
-    /// People go first.
+    /// Whether no operator command and no rebalancing is running. Both take priority over automatic updates.
     private var isFree: Bool { get async { await !store.isMoving && ApplyLock.holder == nil } }
 
-    /// With all that the estate says.
+    /// Builds an ``UpdateChoice`` that includes the estate's current health and backup status.
     func choice() async throws -> UpdateChoice {
         var choice = try await choiceWithoutStatus()
         guard !choice.memory.offers.isEmpty else { return choice }
         async let answer = try? agent.get(BackupsAPI.estate)
         let status = try await agent.get(StatusAPI.estate)
         let backups = await answer
-        choice.gate = ApplyLock.holder.map { "\($0.who) runs `\($0.what)`" } ?? status.gate
+        choice.gate = ApplyLock.holder.map { "\($0.who) is running `\($0.what)`" } ?? status.gate
         if backups?.records.contains(where: { $0.isRunning && $0.job.isRestore }) == true {
-            choice.gate = "a restore is under way"
+            choice.gate = "a restore is in progress"
         }
         choice.unsettled = status.unsettled
         for item in backups?.items ?? [] where backups?.shelf?.problem == nil {
@@ -82,8 +82,8 @@ struct UpdateStarter: Sendable {
     }
 
     private func begin(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer) async throws {
-        await store.note("the image is pulled", of: unit.name)
-        // It may have been withdrawn while it waited.
+        await store.note("pulling the image", of: unit.name)
+        // Check the registry again, because the image may have been withdrawn during the waiting period.
         await watch.look(at: [unit])
         if let problem = await watch.problems[unit.name] { throw Planning.Failure(.unreachable, problem) }
         guard await store.known?.offer(for: unit)?.image == offer.image else { return }
@@ -104,14 +104,14 @@ struct UpdateStarter: Sendable {
         run.errorsBefore = if let baseline { baseline } else { await errors.count(run.routes, within: 600) }
         run.mark = try await restorePoint(of: unit.settings)
         run.known = try await context.docker.tasks(filters: ["service": unit.services.map(\.id)]).map(\.id)
-        // A pull takes minutes.
+        // The pull may have taken minutes, so check the preconditions again.
         guard try await store.units().contains(where: { $0.name == unit.name && $0.image == unit.image }), await isFree,
             offer.isAsked || context.suspects.current.isEmpty
         else { return }
         try await store.change { [run] in $0.begin(run, of: unit.name) }
     }
 
-    /// The image that runs, by a name that every host can get it by.
+    /// Returns a reference to the running image that every host can pull, for use in a rollback.
     private func wayBack(of unit: UpdateUnit, isAsked: Bool) async throws -> String {
         let running = unit.lead.image
         guard !context.peers.all.isEmpty, await !watch.has(ImageReference(running)) else { return running }
@@ -119,16 +119,17 @@ struct UpdateStarter: Sendable {
         if isAsked { return running }
         throw Planning.Failure(
             .refused,
-            "the image that runs is in no registry, so there would be no way back; --now updates it all the same"
+            "the running image is not in any registry, so a rollback would be impossible; use --now to update anyway"
         )
     }
 
-    /// Of the whole stack: an application changes the files of its database's container too.
+    /// Creates a restore point for the whole stack, because an application also changes the data of its database
+    /// container.
     private func restorePoint(of stack: StackUpdates) async throws -> RestorePoint? {
         let services = try await context.docker.services(filters: ["label": ["\(Labels.stack)=\(stack.stack)"]])
         let time = Date(timeIntervalSince1970: Date().timeIntervalSince1970.rounded(.up))
         var point = RestorePoint(time: time, volumes: [], databases: [], hasSnapshots: false)
-        // Databases come last, because the snapshots are then made while they would wait for the next second.
+        // Capture databases last. They must wait for the next whole second, and the snapshots can use that time.
         for store in AllStores.all.reversed() {
             try await store.capture(stack, services: services, in: &point, on: storeHost)
         }

@@ -5,19 +5,19 @@ import Hosts
 import Logging
 import Systems
 
-/// Keeps ``UpdateMemory`` in a config of the Swarm. Each change makes the one with the next number, which the Swarm gives once: a leader that
-/// was replaced overwrites nothing.
+/// Stores ``UpdateMemory`` in a numbered Swarm config. Each change creates the config with the next number. Swarm
+/// rejects duplicate names, so a former leader cannot overwrite newer state.
 actor UpdateStore {
     nonisolated let docker: Docker.Client
     private let registry: String?
     private let directory: String
-    /// As last read; nil since this host did not lead.
+    /// The state as last read, or nil if it has not been read since this host became the Swarm leader.
     private(set) var known: UpdateMemory?
     private var knownUnits: [UpdateUnit] = []
     private let lock = KeyedLock()
-    /// By unit, what its update does now.
+    /// The progress message of each running update, keyed by the name of the ``UpdateUnit``.
     private(set) var progress: [String: String] = [:]
-    /// A task moves for balance.
+    /// Whether rebalancing is currently moving a task.
     private(set) var isMoving = false
 
     init(docker: Docker.Client, registry: String?, directory: String = ImageUpdatesSystem.directory) {
@@ -88,7 +88,7 @@ actor UpdateStore {
 
     func note(_ words: String?, of unit: String) { progress[unit] = words }
 
-    /// - Returns: false while an update or another move is under way.
+    /// Blocks updates while rebalancing moves a task. Returns false if an update or another move is in progress.
     func beginMove() -> Bool {
         guard !isMoving, progress.isEmpty, known?.active.isEmpty ?? true else { return false }
         isMoving = true
@@ -97,7 +97,7 @@ actor UpdateStore {
 
     func endMove() { isMoving = false }
 
-    /// For `status`, without a question to anybody.
+    /// Each service's update information for `trivet status`, computed from cached state only.
     var images: [String: ServiceStatus.Images]? {
         guard let known else { return nil }
         return knownUnits.reduce(into: [:]) { all, unit in

@@ -5,12 +5,13 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// What the leader's agent does about alerts: it writes their starts and ends into the journal, and keeps those of a drained host quiet.
+/// Records in the journal when alerts fire and resolve, and silences the alerts of drained hosts. Runs on the Swarm
+/// leader.
 struct AlertKeeper: Service {
     let alertmanagers: Alertmanagers
     let docker: Docker.Client
     let journal: Journal
-    /// What status says too: nothing but alerts knows of it.
+    /// Problems that only alerts detect, published here so that `trivet status` shows them too.
     let problems: NewsBoard<[String]>
     let leader: LeaderTask
 
@@ -47,7 +48,9 @@ struct AlertKeeper: Service {
         var subject: String
     }
 
-    /// - Parameter before: nil when nobody looked yet: what fired before is in somebody else's journal.
+    /// Returns journal entries for the alerts that have fired or resolved since the last pass.
+    ///
+    /// - Parameter before: nil on the first pass. Alerts that were already firing are in the previous leader's journal.
     static func news(before: [String: String]?, now: [String: String]) -> [JournalNote] {
         guard let before else { return [] }
         let begun = now.filter { before[$0.key] == nil }.values.sorted()
@@ -56,7 +59,8 @@ struct AlertKeeper: Service {
             + over.map { JournalNote(what: JournalEntry.What.alertOver, subject: $0) }
     }
 
-    /// Engines, hosts and services are in status already.
+    /// Returns the summaries of watch and notification alerts. `trivet status` detects engine, host and service
+    /// problems itself.
     static func problems(_ alerts: [Alertmanager.Alert]) -> [String] {
         let own = [
             DefaultAlert.watchFailed, .watchStale, .watchUnreadable, .heartbeatMissed, .notificationsFailing,
@@ -65,7 +69,7 @@ struct AlertKeeper: Service {
             .compactMap { $0.annotations["summary"] }.sorted()
     }
 
-    /// A silence ends by itself when no agent renews it.
+    /// Creates or renews a silence for each drained host. The silences expire if no agent renews them.
     private func silenceDrainedHosts() async throws {
         guard let nodes = try? await docker.nodes() else { return }
         let drained = Set(nodes.filter { $0.spec?.availability == .drain }.map(\.name))

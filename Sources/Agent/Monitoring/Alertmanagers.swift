@@ -3,7 +3,7 @@ import Engines
 import Hosts
 import Systems
 
-/// The Alertmanagers: any that answers will do.
+/// A client for the estate's Alertmanagers that works as long as one of them responds.
 struct Alertmanagers: Sendable {
     let clients: [Alertmanager.Client]
 
@@ -13,7 +13,8 @@ struct Alertmanagers: Sendable {
         }
     }
 
-    /// All of them, as Prometheus does: only one sends a message at once, and the others wait for it.
+    /// Posts alerts to every Alertmanager, as Prometheus does. Only one of them notifies immediately, and the others
+    /// wait for it.
     func tell(_ alerts: [Alertmanager.Alert]) async throws {
         let problems = await withTaskGroup(of: (any Error)?.self) { group in
             for client in clients {
@@ -27,7 +28,7 @@ struct Alertmanagers: Sendable {
         throw problems.first ?? Unwatched()
     }
 
-    /// What all of them know. One on a host that is gone keeps nobody waiting.
+    /// Queries all Alertmanagers and returns the first response, so that a host that is down causes no delay.
     func first<Value: Sendable>(_ question: @escaping @Sendable (Alertmanager.Client) async throws -> Value)
         async throws -> Value
     {
@@ -36,7 +37,7 @@ struct Alertmanagers: Sendable {
         return answer
     }
 
-    /// An order, which only one of them is to carry out.
+    /// Tries the Alertmanagers in turn until one succeeds. Use this for changes that must be made only once.
     @discardableResult
     func any<Value>(_ body: (Alertmanager.Client) async throws -> Value) async throws -> Value {
         var last: any Error = Unwatched()

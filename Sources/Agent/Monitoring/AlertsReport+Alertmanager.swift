@@ -6,7 +6,7 @@ import Planning
 import Systems
 
 extension AlertsReport {
-    /// What Alertmanager says, beside what is known to be so now.
+    /// Combines Alertmanager's alerts and silences with the current state of routes and watches.
     init(
         _ alerts: [Alertmanager.Alert],
         _ silences: [Alertmanager.Silence],
@@ -17,8 +17,8 @@ extension AlertsReport {
         let words = active.reduce(into: [:]) { $0[$1.id ?? ""] = "silenced by \($1.createdBy): \($1.comment)" }
         let shown = alerts.filter { ["critical", "warning"].contains($0.labels["severity"]) }.map { alert in
             let silence = alert.status?.silencedBy.first.map { words[$0] ?? "silenced" }
-            let follows = alert.status?.inhibitedBy.isEmpty == false ? "it follows from another" : nil
-            let isOver = alert.isOver(routes, watches) ? "it is well again, and the alert ends within a minute" : nil
+            let follows = alert.status?.inhibitedBy.isEmpty == false ? "suppressed by another alert" : nil
+            let isOver = alert.isOver(routes, watches) ? "healthy again; the alert resolves within a minute" : nil
             return Alert(
                 name: alert.labels["alertname"] ?? "",
                 severity: alert.labels["severity"] ?? "",
@@ -45,7 +45,8 @@ extension AlertsReport {
 }
 
 extension Alertmanager.Alert {
-    /// Prometheus looks twice a minute. Somebody who has just brought a page back would read that it is down.
+    /// Whether the route or watch has already recovered. Prometheus scrapes only twice a minute, so a page that was
+    /// just fixed would still be shown as down.
     fileprivate func isOver(_ routes: [RoutingTable.Route], _ watches: [AlertsReport.Watch]) -> Bool {
         switch labels["alertname"].flatMap(DefaultAlert.init) {
         case .routeDown: routes.contains { $0.host == labels["route"] && !$0.upstreams.isEmpty }
@@ -54,7 +55,8 @@ extension Alertmanager.Alert {
         }
     }
 
-    /// The message says `trivet alerts`, which tells why a page fails. Here the next step is the page's own way.
+    /// Returns the command to suggest. Alerts about pages suggest `trivet alerts`, which is useless in that command's
+    /// own output, so this substitutes a command that tests the page.
     fileprivate func next(_ routes: [RoutingTable.Route]) -> String {
         let next = annotations["next"] ?? ""
         guard next == AlertsReport.command, let target = labels["target"], let host = URL(string: target)?.host() else {

@@ -4,13 +4,15 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// What disks say of themselves, once an hour: SMART, by smartctl.
-/// Debian's collectors for Prometheus need five timers and four more packages, and leave failed units on hosts without such disks. Sectors
-/// that an old disk has replaced are not counted, only its own verdict.
+/// Reads the SMART health of the disks with smartctl once an hour. It uses each disk's own assessment and ignores
+/// reallocated sectors.
+///
+/// Debian's Prometheus collectors would need five timers and four more packages, and leave failed units on hosts
+/// without SMART disks.
 struct DiskHealth: Service {
     struct Disk: Sendable, Equatable {
         var name: String
-        /// After the disk's name; nil while it has no complaint.
+        /// A description that follows the disk's name in an alert, or nil if the disk is healthy.
         var problem: String?
     }
 
@@ -30,39 +32,39 @@ struct DiskHealth: Service {
         guard let scan = await answer(Scan.self, "--scan") else { return [] }
         var disks: [Disk] = []
         for device in scan.devices ?? [] {
-            // One that sleeps goes on sleeping: then it says nothing.
+            // `-n standby` avoids waking a sleeping disk, which then reports nothing.
             guard let report = await answer(Report.self, "-n", "standby", "-H", "-A", device.name) else { continue }
             if let disk = report.disk(device.name) { disks.append(disk) }
         }
         return disks
     }
 
-    /// Its exit code is a set of bits, most of which say something of the disk.
+    /// Runs smartctl and decodes its JSON. Ignores the exit code, which is a bit mask that mostly describes the disk.
     private func answer<Value: Decodable>(_ type: Value.Type, _ arguments: String...) async -> Value? {
         let result = try? await Shell.run(Command("smartctl", ["-j"] + arguments, timeout: 60))
         return result.flatMap { try? JSONDecoder().decode(type, from: Data($0.output.utf8)) }
     }
 
-    /// The part of smartctl's answer that says whether a disk will last.
+    /// The health fields of smartctl's JSON output.
     struct Report: Decodable {
         struct Status: Decodable { var passed: Bool }
         struct Log: Decodable {
             var critical_warning: Int?
-            /// Of the writes that its maker expects it to bear; it may be above 100.
+            /// The percentage of the rated write endurance that has been used. It can exceed 100.
             var percentage_used: Int?
         }
         var smart_status: Status?
         var nvme_smart_health_information_log: Log?
 
-        /// Nil for what keeps no such record, as a virtual disk.
+        /// Returns the disk's health, or nil for a device without SMART data, such as a virtual disk.
         func disk(_ name: String) -> Disk? {
             guard let smart_status else { return nil }
             let log = nvme_smart_health_information_log
             if !smart_status.passed || log?.critical_warning ?? 0 > 0 {
-                return Disk(name: name, problem: "says itself that it is failing")
+                return Disk(name: name, problem: "reports a SMART failure")
             }
             let isWorn = log?.percentage_used ?? 0 >= 90
-            return Disk(name: name, problem: isWorn ? "has borne 90 % of the writes that it is made for" : nil)
+            return Disk(name: name, problem: isWorn ? "has used 90 % of its rated write endurance" : nil)
         }
     }
 }

@@ -3,12 +3,13 @@ import Hosts
 import ServiceLifecycle
 import Systems
 
-/// Looks how old things are that must change now and then. What cannot be read is a failure, never silence.
+/// Checks the age of the files, pages and tables that must change regularly. An unreadable source is reported as a
+/// failure.
 struct FreshnessKeeper: Service {
     struct Reading: Sendable, Equatable {
         var name: String
         var within: Int
-        /// Seconds since 1970.
+        /// The time of the last change, in seconds since 1970.
         var changed: Int?
         var problem: String?
     }

@@ -1,10 +1,11 @@
 import FoundationEssentials
 
-/// Points in time as other programs write them.
+/// Parses timestamps in the formats that other programs write.
 extension FreshnessSources {
-    /// Seconds or milliseconds since 1970, `2026-12-18 07:00:00`, RFC 3339 and the form of HTTP; without a zone in UTC.
+    /// Parses seconds or milliseconds since 1970, `2026-12-18 07:00:00`, RFC 3339 or an HTTP date. The default time
+    /// zone is UTC.
     ///
-    /// - Returns: nil where anything is left over: a zone that is ignored makes an alert hours late.
+    /// - Returns: nil if any text remains unparsed, because an ignored time zone could delay an alert by hours.
     static func time(_ text: String) -> Int? {
         if let number = Double(text) {
             let seconds = number > latest ? number / 1000 : number
@@ -17,13 +18,13 @@ extension FreshnessSources {
         return seconds("\(words[3])-\(month + 1)-\(words[1]) \(words[4]) \(words[5])")
     }
 
-    /// In the year 5138; as milliseconds in 1973.
+    /// Larger timestamps are read as milliseconds. This value is the year 5138 in seconds, and 1973 in milliseconds.
     private static let latest = 100_000_000_000.0
     private static let months: [Substring] = [
         "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
     ]
 
-    /// Of `2026-12-18T07:00:00.5+02:00`, where the seconds and what comes after them may be missing.
+    /// Parses a time such as `2026-12-18T07:00:00.5+02:00`. The seconds, fraction and time zone are optional.
     private static func seconds(_ text: Substring) -> Int? {
         var rest = text
         func number(_ range: ClosedRange<Int>, after marks: String? = nil) -> Int? {
@@ -46,7 +47,7 @@ extension FreshnessSources {
         return Calendar(identifier: .gregorian).date(from: parts).map { Int($0.timeIntervalSince1970) - ahead }
     }
 
-    /// Seconds by which a zone is ahead of UTC: of `Z`, `+02:00`, `-0500`, `+0200 CEST`, or of none.
+    /// Returns the UTC offset in seconds for `Z`, `+02:00`, `-0500`, `+0200 CEST` or an empty string.
     private static func zone(_ text: Substring) -> Int? {
         let words = text.split(separator: " ")
         guard let first = words.first, !["Z", "z", "UTC", "GMT"].contains(first) else {

@@ -5,7 +5,7 @@ import Hosts
 import Planning
 import Systems
 
-/// When a file, a page or a table last changed.
+/// Finds out when a file, a web page or a database table last changed.
 struct FreshnessSources: Sendable {
     struct Unreadable: Error, CustomStringConvertible { var description: String }
 
@@ -17,7 +17,7 @@ struct FreshnessSources: Sendable {
         }
     }
 
-    /// By a program of its own: files that hang hold nobody else up.
+    /// Reads a file's modification time in a subprocess, so that a hung file system cannot block the agent.
     private func file(_ path: String) async throws -> Int {
         let result = try await Shell.run(Command("stat", ["-L", "-c", "%Y", "--", path], timeout: 5))
         guard result.succeeded, let time = result.lines.first.flatMap({ Int($0) }) else {
@@ -31,39 +31,40 @@ struct FreshnessSources: Sendable {
         return try Self.time(of: value, in: try await Shell.run(Self.curl(options, address, seconds: 10)))
     }
 
-    /// As nobody.
+    /// Builds a curl command that runs as the unprivileged user `nobody`.
     private static func curl(_ options: [String], _ address: String, seconds: Int) -> Command {
         let asNobody = ["--reuid=65534", "--regid=65534", "--clear-groups", "--no-new-privs", "curl", "-sS"]
         let arguments = asNobody + ["--max-time", "\(seconds)"] + options + ["--", address]
         return Command("setpriv", arguments, timeout: Double(seconds + 5))
     }
 
-    /// Why a page does not answer, in curl's words.
+    /// Requests a failing page again and returns curl's error message.
     ///
-    /// - Parameter internalNames: of pages with a certificate of the estate's own authority.
+    /// - Parameter internalNames: the host names whose certificates come from the estate's certificate authority.
     static func silence(of address: String, internalNames: [String]) async -> String? {
         let isInternal = URL(string: address)?.host().map(internalNames.contains) ?? false
         let trust = isInternal ? ["--cacert", MonitoringSystem.authority] : []
         return (try? await Shell.run(curl(["--output", "/dev/null"] + trust, address, seconds: 3))).flatMap(silence)
     }
 
-    /// `curl: (60) SSL certificate problem: certificate has expired`, and lines of advice.
+    /// Extracts the message from output such as `curl: (60) SSL certificate problem: certificate has expired`, without
+    /// the advice that follows.
     static func silence(_ result: CommandResult) -> String? {
-        if result.succeeded { return "answers, and did not in time" }
+        if result.succeeded { return "responds now, but timed out in the last check" }
         let words = result.errors.split(separator: "\n").first { $0.hasPrefix("curl: (") }
         return words.flatMap { $0.split(separator: ")", maxSplits: 1).last }.map { String($0.drop { $0 == " " }) }
     }
 
-    /// - Parameter value: the path to a time in its JSON; nil for its header.
+    /// - Parameter value: the key path of a timestamp in the JSON response, or nil to use the Last-Modified header.
     static func time(of value: String?, in result: CommandResult) throws -> Int {
         guard result.succeeded else { throw Unreadable(description: Planning.Failure.tail(result.errors, lines: 1)) }
-        // curl knows no limit for an answer that does not say how long it is.
+        // curl does not enforce `--max-filesize` on a response without Content-Length.
         guard result.output.utf8.count <= Self.longest else {
-            throw Unreadable(description: "it answers more than \(Self.longest / 1_000_000) MB")
+            throw Unreadable(description: "the response is larger than \(Self.longest / 1_000_000) MB")
         }
         let text = value.map { Self.value($0, in: result.output) } ?? Self.lastModified(result.lines)
         guard let text, let time = Self.time(text) else {
-            throw Unreadable(description: value.map { "there is no time at \($0)" } ?? "it has no Last-Modified")
+            throw Unreadable(description: value.map { "no valid timestamp at \($0)" } ?? "no Last-Modified header")
         }
         return time
     }
@@ -77,11 +78,12 @@ struct FreshnessSources: Sendable {
         guard result.succeeded, let text = result.lines.first else {
             throw Unreadable(description: Planning.Failure.tail(result.errors, lines: 1))
         }
-        guard let time = Self.time(text) else { throw Unreadable(description: "`\(text)` is no time") }
+        guard let time = Self.time(text) else { throw Unreadable(description: "`\(text)` is not a valid timestamp") }
         return time
     }
 
-    /// MariaDB gives a `TIMESTAMP` in the zone of the session, which is the host's unless it is told another.
+    /// Wraps a query to run in UTC with a time limit. MariaDB returns a `TIMESTAMP` in the session's time zone, which
+    /// defaults to the host's.
     static func statements(_ sql: String) -> String {
         "SET time_zone = '+00:00'; SET STATEMENT max_statement_time = 5 FOR \(sql)"
     }
@@ -92,7 +94,7 @@ struct FreshnessSources: Sendable {
         }
     }
 
-    /// `run.time` in `{"run":{"time":…}}`.
+    /// Returns the value at a dotted key path in JSON text, such as `run.time` in `{"run":{"time":…}}`.
     static func value(_ path: String, in text: String) -> String? {
         guard var found = try? JSONDecoder().decode(JSONValue.self, from: Data(text.utf8)) else { return nil }
         for key in path.split(separator: ".") { found = found[String(key)] }

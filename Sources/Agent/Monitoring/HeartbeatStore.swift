@@ -15,13 +15,13 @@ extension [String: JobRecord]: SharedContent {
 }
 
 extension JobRecord {
-    /// Hosts' clocks may differ, but not by more than an hour.
+    /// Checks that no timestamp is in the future, allowing one hour of clock skew between hosts.
     fileprivate func isPossible(at now: Int) -> Bool {
         [since, started, succeeded, failed].compactMap(\.self).allSatisfy { (0...now + 3600).contains($0) }
     }
 }
 
-/// What jobs have said, the same on all hosts: the newest counts.
+/// Stores the heartbeats that jobs send and replicates them to all hosts. The newest report wins.
 struct HeartbeatStore: Service {
     struct State: Sendable, Equatable {
         var watch: HeartbeatWatch
@@ -57,7 +57,7 @@ struct HeartbeatStore: Service {
 
     func run() async throws { try await state.run() }
 
-    /// False when no job has the secret.
+    /// Records a report for the job with this secret. Returns false if there is no such job.
     func take(_ report: JobRecord.Report, secret: String) async -> Bool {
         guard let watch = watches().first(where: { $0.secret == secret }) else { return false }
         await take(report, of: watch.name)
@@ -68,11 +68,12 @@ struct HeartbeatStore: Service {
         let time = now()
         var record = JobRecord(since: time)
         record.take(report, at: time)
-        // Merged as another host's would be: the same report within one second changes nothing, and is not handed on.
+        // Merge the record like one from a peer. A duplicate within the same second then changes nothing and is not
+        // replicated.
         await state.change { [record] heard in heard.merge([name: record]) }
     }
 
-    /// What another agent sent.
+    /// Merges the heartbeat records that another agent has sent.
     func hear(_ body: [UInt8]) async { await state.hear(body) }
 
     func states() async -> [State] {

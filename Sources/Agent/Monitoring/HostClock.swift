@@ -1,8 +1,9 @@
 import Hosts
 
-/// Whose clock this host goes by.
+/// Detects whether this host controls its own clock.
 enum HostClock {
-    /// Whether chrony may only look at it: a container's clock is that of the machine below, which answers for it.
+    /// Whether chrony runs with `-x` and cannot set the clock. This happens in a container, which uses the underlying
+    /// machine's clock.
     static func isForeign(pidFile: String = "/run/chrony/chronyd.pid", processes: String = "/proc") -> Bool {
         guard let process = HostFile.text(pidFile)?.trimmed, !process.isEmpty,
             let words = HostFile.text("\(processes)/\(process)/cmdline")

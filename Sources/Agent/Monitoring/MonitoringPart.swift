@@ -11,8 +11,8 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// Alerts of the estate as this host can tell of them, and what no exporter looks at: whether things are fresh, jobs report
-/// and disks will last.
+/// The part of the agent that serves the estate's alerts and runs the checks that no exporter covers: data freshness,
+/// job heartbeats and disk health.
 struct MonitoringPart: AgentPart {
     let system = MonitoringSystem.name
     let services: [any Service]
@@ -72,7 +72,7 @@ struct MonitoringPart: AgentPart {
         }
         router.serve(MonitoringAPI.day) { _ in
             guard let day = await watches.day(now: Date()) else {
-                throw Answers.Refusal(.serviceUnavailable, "no Prometheus answers")
+                throw Answers.Refusal(.serviceUnavailable, "no Prometheus server responds")
             }
             return day
         }
@@ -82,7 +82,7 @@ struct MonitoringPart: AgentPart {
         }
         router.accept(MonitoringAPI.silence) { call in
             guard let order = try? await call.body() else {
-                throw Answers.Refusal(.badRequest, "label, what, seconds, why and who are needed")
+                throw Answers.Refusal(.badRequest, "`label`, `what`, `seconds`, `why` and `who` are required")
             }
             try await alertmanagers.any { try await $0.put(Self.silence(order, now: Date())) }
         }
@@ -96,7 +96,7 @@ struct MonitoringPart: AgentPart {
                 labels: [
                     "alertname": "Test", "severity": "critical", "instance": "\(Int(now.timeIntervalSince1970))",
                 ],
-                annotations: ["summary": "this is a test: messages get through", "next": "trivet alerts"],
+                annotations: ["summary": "this is a test: notifications work", "next": "trivet alerts"],
                 startsAt: now,
                 endsAt: now.addingTimeInterval(60)
             )
@@ -110,15 +110,15 @@ struct MonitoringPart: AgentPart {
         router.get(RouterPath("\(MonitoringAPI.prometheus.path)/**")) { request, _ in
             let path = request.uri.path.dropFirst(MonitoringAPI.prometheus.path.utf8.count)
             guard let login = HostFile.text(MonitoringSystem.login), request.headers[.authorization] == login else {
-                return Answers.text("who asks must log in\n", status: .unauthorized)
+                return Answers.text("authentication is required\n", status: .unauthorized)
             }
             guard path.hasBytePrefix("/api/v1/") else {
-                return Answers.text("there is no such question\n", status: .notFound)
+                return Answers.text("there is no such API endpoint\n", status: .notFound)
             }
             let query = request.uri.query.map { "?\($0)" } ?? ""
             let question = path.dropFirst("/api/v1".utf8.count) + query
             guard let answer = await watches.pass(String(question)) else {
-                return Answers.text("no Prometheus answers\n", status: .badGateway)
+                return Answers.text("no Prometheus server responds\n", status: .badGateway)
             }
             return Response(
                 status: .init(code: answer.status),
@@ -131,12 +131,12 @@ struct MonitoringPart: AgentPart {
                 guard let report = JobRecord.Report(try? call.parameter("word")) else {
                     throw Answers.Refusal(
                         .badRequest,
-                        "say nothing more, `start`, `fail` or an exit code\n",
+                        "the optional suffix of a heartbeat URL must be `start`, `fail` or an exit code\n",
                         isPlainText: true
                     )
                 }
                 guard await heartbeats.take(report, secret: try call.parameter("secret")) else {
-                    throw Answers.Refusal(.notFound, "no job has this address\n", isPlainText: true)
+                    throw Answers.Refusal(.notFound, "no job has this heartbeat URL\n", isPlainText: true)
                 }
                 return "ok\n"
             }
@@ -159,20 +159,20 @@ struct MonitoringPart: AgentPart {
         page.family(
             "trivet_certificate_end_timestamp_seconds",
             "gauge",
-            "When the first certificate ends, by what renews it."
+            "Earliest certificate expiry time, by the command that renews the certificate."
         )
         for (next, end) in AgentTLS.ends().sorted(by: { $0.key < $1.key }) { page.sample([("renewed_by", next)], end) }
         if let files = files.value, files.isCeph {
-            page.family("trivet_ceph_health", "gauge", "0 all is well, 1 something is amiss, 2 files cannot be used.")
+            page.family("trivet_ceph_health", "gauge", "Ceph health: 0 healthy, 1 warning, 2 data unavailable.")
             page.sample([], files.severity)
-            page.family("trivet_ceph_used_bytes", "gauge", "Used bytes of all disks.")
+            page.family("trivet_ceph_used_bytes", "gauge", "Used bytes on all Ceph disks.")
             if let space = files.space { page.sample([], space.used) }
-            page.family("trivet_ceph_size_bytes", "gauge", "Bytes of all disks.")
+            page.family("trivet_ceph_size_bytes", "gauge", "Total size of all Ceph disks in bytes.")
             if let space = files.space { page.sample([], space.total) }
         }
-        page.family("trivet_clock_foreign", "gauge", "1 where the machine below keeps the time, not this host.")
+        page.family("trivet_clock_foreign", "gauge", "1 if the underlying machine controls this host's clock.")
         page.sample([], HostClock.isForeign() ? 1 : 0)
-        page.family("trivet_disk_health_problem", "gauge", "1 while a disk says that it will not last.")
+        page.family("trivet_disk_health_problem", "gauge", "1 while a disk reports a SMART failure or heavy wear.")
         for disk in disks.value {
             page.sample([("disk", disk.name), ("problem", disk.problem ?? "")], disk.problem == nil ? 0 : 1)
         }

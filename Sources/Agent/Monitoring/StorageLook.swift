@@ -1,7 +1,7 @@
 import ServiceLifecycle
 import Systems
 
-/// How the files are, for the numbers: the leader's agent looks once a minute.
+/// Reads the status of the shared storage once a minute, for metrics. Runs on the Swarm leader.
 struct StorageLook: Service {
     let board: NewsBoard<StorageStatus?>
     let leader: LeaderTask

@@ -3,7 +3,7 @@ import Logging
 import ServiceLifecycle
 import Systems
 
-/// Tells this host's Prometheus where the tasks are that give their own numbers.
+/// Writes the service discovery file from which the local Prometheus learns which tasks expose metrics.
 struct TaskTargets: Service {
     let path: String
     let table: TableKeeper
@@ -12,7 +12,7 @@ struct TaskTargets: Service {
         await cancelWhenGracefulShutdown {
             var written: String?
             repeat {
-                // Without a manager that answers the last list stays.
+                // Keep the last list while no Swarm manager responds.
                 guard let view = await table.lastReading()?.view else { continue }
                 let text = MetricsTargets.text(of: view)
                 if text != written,

@@ -4,14 +4,14 @@ import FoundationEssentials
 import Hosts
 import Systems
 
-/// How everything is that the estate file watches: the prober asks for pages, ports and names, the leader's agent how old things
-/// are, and all agents hear of jobs.
+/// Collects the status of all watches in the estate file. The blackbox exporter probes pages, ports and DNS names. The
+/// agent on the Swarm leader checks freshness, and all agents receive job heartbeats.
 struct WatchReader: Sendable {
     let freshness = NewsBoard<[FreshnessKeeper.Reading]>([])
     let heartbeats: HeartbeatStore
     private let prometheuses: [Prometheus.Client]
     private let peers: Peers
-    /// Where jobs report.
+    /// The base URL to which jobs send heartbeats.
     private let base: String
     private let internalNames: [String]
 
@@ -30,12 +30,12 @@ struct WatchReader: Sendable {
     func all() async -> [AlertsReport.Watch] {
         async let probed = probed()
         async let others = peers.ask(MonitoringAPI.watches)
-        // One host is the leader; right after a change two may have looked.
+        // Only the Swarm leader has freshness results, but two hosts may have them just after an election.
         let looked = await [local()] + others.compactMap { $0.value }
         return await probed + (looked.max { $0.count < $1.count } ?? []) + jobs()
     }
 
-    /// What this host's agent looks at itself.
+    /// Returns the results of the freshness checks that this agent runs.
     func local() -> [AlertsReport.Watch] {
         freshness.value.map { reading in
             let last = reading.changed.map { Date(timeIntervalSince1970: Double($0)) }
@@ -62,7 +62,7 @@ struct WatchReader: Sendable {
         }
     }
 
-    /// To the first Prometheus that answers: all hold the same numbers.
+    /// Forwards an API query to the first Prometheus server that responds. All of them hold the same metrics.
     func pass(_ question: String) async -> Wire.Answer? {
         for prometheus in prometheuses {
             if let answer = try? await prometheus.ask(question) { return answer }
@@ -70,7 +70,7 @@ struct WatchReader: Sendable {
         return nil
     }
 
-    /// Nil where no Prometheus answers.
+    /// Returns the metrics of the last 24 hours, or nil if no Prometheus server responds.
     func day(now: Date) async -> EstateDay? {
         for prometheus in prometheuses {
             var day = EstateDay(now: now)
@@ -113,11 +113,11 @@ struct WatchReader: Sendable {
 
     func metrics(_ page: inout MetricsPage) async {
         let readings = freshness.value
-        page.family("trivet_watch_changed_timestamp_seconds", "gauge", "When what is watched last changed.")
+        page.family("trivet_watch_changed_timestamp_seconds", "gauge", "Time at which the watched data last changed.")
         for reading in readings { if let at = reading.changed { page.sample([("watch", reading.name)], at) } }
-        page.family("trivet_watch_within_seconds", "gauge", "How old it may be.")
+        page.family("trivet_watch_within_seconds", "gauge", "Maximum allowed age of the watched data.")
         for reading in readings { page.sample([("watch", reading.name)], reading.within) }
-        page.family("trivet_watch_failing", "gauge", "1 while nobody can tell how old it is.")
+        page.family("trivet_watch_failing", "gauge", "1 while the age of the watched data cannot be read.")
         for reading in readings { page.sample([("watch", reading.name)], reading.problem == nil ? 0 : 1) }
         let jobs = await heartbeats.states()
         page.family("trivet_heartbeat_timestamp_seconds", "gauge", "When a job last succeeded.")

@@ -9,7 +9,7 @@ import ServiceLifecycle
 import Synchronization
 import Systems
 
-/// Cloudflare's connector on this host, which runs only while the host's Caddy answers.
+/// The part of the agent that runs the Cloudflare Tunnel connector while the local Caddy responds.
 struct TunnelPart: AgentPart {
     let system = TunnelSystem.name
     let services: [any Service]
@@ -66,7 +66,7 @@ struct TunnelPart: AgentPart {
     }
 }
 
-/// Starts and stops the connector.
+/// Starts and stops the Cloudflare Tunnel connector (cloudflared) according to Caddy's health.
 struct ConnectorKeeper: Service {
     private struct Ready: Decodable {
         var readyConnections: Int
@@ -78,9 +78,10 @@ struct ConnectorKeeper: Service {
     let connector: Wire
     let journal: Journal
     var run: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
-    /// Only once `trivet apply` has brought the tunnel's token.
+    /// Whether the connector should run at all. This is false until `trivet apply` has installed the tunnel token.
     var isWanted: @Sendable () -> Bool
-    /// Whether another host is connected. The last connector stays: it may be the operator's own way in.
+    /// Whether another host is connected to Cloudflare. The last connector is never stopped, because the operator's own
+    /// access may depend on it.
     var othersServe: @Sendable () async -> Bool
 
     func run() async throws {
@@ -95,14 +96,14 @@ struct ConnectorKeeper: Service {
     func pass(_ gate: inout ConnectorGate) async {
         guard let order = gate.next(caddyAnswers: await caddyAnswers()) else { return }
         if order == .stop, await !othersServe() { return gate.failed() }
-        // The end of a connector takes as long as the requests that it still has.
+        // Do not block, because a stopping connector first finishes its open requests.
         let command = Command("systemctl", [order.rawValue, "--no-block", TunnelSystem.unit], timeout: 10)
         guard await run(command)?.succeeded == true else { return gate.failed() }
         guard order == .stop else { return }
         await journal.note(
             what: JournalEntry.What.connectorStopped,
             subject: host,
-            detail: "Caddy does not answer; requests from the Internet go to the other hosts"
+            detail: "Caddy does not respond; requests from the Internet go to the other hosts"
         )
     }
 
@@ -112,18 +113,18 @@ struct ConnectorKeeper: Service {
             return TunnelStatus(
                 host: host,
                 connections: 0,
-                problem: "Caddy does not answer, so it gets no requests from the Internet"
+                problem: "Caddy does not respond, so this host receives no requests from the Internet"
             )
         }
         let answer = try? await connector.send(.get, "/ready")
         let ready = answer.flatMap { try? JSONDecoder().decode(Ready.self, from: Data($0.body)) }
         let count = ready?.readyConnections ?? 0
         let problem =
-            count > 0 ? nil : "it has no connection to Cloudflare: see `journalctl -u \(TunnelSystem.unit)` there"
+            count > 0 ? nil : "no connection to Cloudflare: see `journalctl -u \(TunnelSystem.unit)` on that host"
         return TunnelStatus(host: host, connections: count, connector: ready?.connectorId, problem: problem)
     }
 
-    /// Any answer will do.
+    /// Whether Caddy sends an HTTP response, regardless of its status code.
     private func caddyAnswers() async -> Bool {
         (try? await caddy.send(.get, "/", headers: [("Host", "edge.trivet")])) != nil
     }
