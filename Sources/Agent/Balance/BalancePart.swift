@@ -67,7 +67,7 @@ struct BalancePart: AgentPart, Service {
         return Set(nodes.filter { $0.state != .down && $0.availability == .active }.map(\.name))
     }
 
-    /// The previous leader may have been lost in the middle of a move.
+    /// Cleans up unfinished moves. The previous leader may have failed in the middle of one.
     private func endAbandonedMoves() async {
         guard await !store.isMoving, let reading = await context.table.lastReading() else { return }
         for service in reading.balancing {
@@ -152,7 +152,7 @@ struct BalancePart: AgentPart, Service {
 
     private func perform(_ move: Balance.Move) async throws {
         guard await store.beginMove() else {
-            throw Planning.Failure(.locked, "an update or another move is under way", next: "trivet update")
+            throw Planning.Failure(.locked, "an update or another move is in progress", next: "trivet update")
         }
         let result = await Result.of {
             try await store.change { $0.moved[move.service] = Date() }
@@ -202,7 +202,7 @@ struct BalancePart: AgentPart, Service {
         let wanted = known.count(where: \.isServing) + (move.way == .oneMore ? 1 : 0)
         try await Stopwatch().poll(within: .seconds(Self.moveTimeoutMinutes * 60), every: .milliseconds(500)) {
             () -> PollResult<Void> in
-            guard context.suspects.current.isEmpty else { throw failure("a host does not answer") }
+            guard context.suspects.current.isEmpty else { throw failure("a host does not respond") }
             let tasks = try await context.docker.tasks(filters: ["service": [move.service]])
             let new = tasks.filter { task in !known.contains { $0.id == task.id } }
             if let task = new.first(where: { $0.hasFailed || $0.waiting?.words != nil }) {

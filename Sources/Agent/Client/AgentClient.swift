@@ -4,18 +4,18 @@ import FoundationEssentials
 import NIOCore
 import Systems
 
-/// The agent of this very host, through its Unix socket.
+/// An HTTP client for the local agent's Unix socket.
 package struct AgentClient: Sendable {
     package enum Failure: Error, Sendable, CustomStringConvertible {
-        /// Nobody listens on the socket, or nobody answers there.
+        /// The connection failed or the request timed out.
         case unreachable(String)
-        /// In the agent's own words.
+        /// The agent responded with an error status and this message.
         case refused(status: Int, message: String)
 
         package var description: String {
             switch self {
             case .unreachable(let words):
-                "the agent does not answer: \(words); see `systemctl status trivet-agent` on that host"
+                "the agent does not respond: \(words); see `systemctl status trivet-agent` on that host"
             case .refused(_, let message): message
             }
         }
@@ -23,13 +23,14 @@ package struct AgentClient: Sendable {
 
     private let wire: Wire
 
-    /// Logs that are followed each hold a connection, and may be silent for days: the library's own shared client ends them after 90 seconds.
+    /// Allows many connections and sets no read timeout. Each followed log holds a connection and may be idle for days,
+    /// but the library's shared client would close it after 90 seconds.
     static var configuration: HTTPClient.Configuration {
         var configuration = HTTPClient.Configuration()
         configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = 256
         return configuration
     }
-    /// Lives as long as the process, so that nothing need be shut down.
+    /// The default HTTP client. It lives as long as the process, so it needs no shutdown.
     private static let patient = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
 
     package init(
@@ -40,17 +41,17 @@ package struct AgentClient: Sendable {
         wire = Wire(http: http ?? Self.patient, socket: socket, deadline: deadline)
     }
 
-    /// The body of the answer; `path` with its query, such as `/v1/events?limit=20`.
+    /// Returns the response body. `path` includes the query, such as `/v1/events?limit=20`.
     package func get(_ path: String) async throws -> [UInt8] { try await send(.get, path, nil) }
 
     package func post(_ path: String, body: [UInt8]) async throws -> [UInt8] { try await send(.post, path, body) }
 
-    /// Decoded as the agent writes its values.
+    /// Sends a GET request and decodes the JSON response.
     package func get<Value: Decodable & Sendable>(_ path: String, as type: Value.Type) async throws -> Value {
         try StatusCoding.read(type, from: Data(try await get(path)))
     }
 
-    /// Chunks as they come, until the agent or the caller ends it.
+    /// Passes on each chunk of the response as it arrives, until the agent or the caller ends the stream.
     package func stream(_ path: String, onChunk: ([UInt8]) async throws -> Void) async throws {
         let response = try await translating { try await wire.open(path) }
         guard response.status == 200 else {
@@ -69,7 +70,7 @@ package struct AgentClient: Sendable {
         do {
             return try await body()
         } catch Wire.Failure.timedOut {
-            throw Failure.unreachable("no answer in time")
+            throw Failure.unreachable("the request timed out")
         } catch Wire.Failure.unreachable(let words) {
             throw Failure.unreachable(words)
         }

@@ -9,7 +9,7 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// The console that this host serves: who may open it, and what they may change.
+/// Handles logins and permissions for the web console on this host.
 struct ConsolePart: AgentPart {
     let system = ConsoleSystem.name
     let peerOrders: Set<String> = [ConsoleAPI.sharePeople.path, ConsoleAPI.order.path]
@@ -47,7 +47,7 @@ struct ConsolePart: AgentPart {
             guard let invitation = try? await call.body(),
                 ConsolePeople.isName(invitation.person)
             else {
-                throw Answers.Refusal(.badRequest, "a person has a name of letters, digits, - and _, and a role")
+                throw Answers.Refusal(.badRequest, "an invitation needs a role and a name of letters, digits, - and _")
             }
             return "https://\(sessions.name)/join#\(await sessions.link(for: invitation.person, invitation.role))"
         }
@@ -71,7 +71,7 @@ struct ConsolePart: AgentPart {
         }
         router.serve(ConsoleAPI.logIn) { call in
             guard let answer = try? await call.body() else {
-                throw Answers.Refusal(.badRequest, "this is no passkey's answer", isPlainText: true)
+                throw Answers.Refusal(.badRequest, "this is not a valid passkey response", isPlainText: true)
             }
             do throws(ConsoleSessions.Refusal) {
                 return try await sessions.enter(answer)
@@ -81,7 +81,7 @@ struct ConsolePart: AgentPart {
         }
         router.serve(ConsoleAPI.visitor) { call in
             guard let visitor = await sessions.visitor(try call.parameter("session")) else {
-                throw Answers.Refusal(.unauthorized, "this session is over", isPlainText: true)
+                throw Answers.Refusal(.unauthorized, "this session has expired", isPlainText: true)
             }
             return visitor
         }
@@ -94,12 +94,14 @@ struct ConsolePart: AgentPart {
         addOrders(to: router, sessions)
     }
 
-    /// The agent of the host that carries it out looks at the session again.
+    /// Adds the route that runs console commands. The agent that runs a forwarded command checks the session again.
     private func addOrders(to router: Router<BasicRequestContext>, _ sessions: ConsoleSessions) {
         router.serve(ConsoleAPI.order) { call in
             guard let order = try? await call.body(), order.isAllowed,
                 let visitor = await sessions.visitor(order.session), visitor.role == .operate
-            else { throw Answers.Refusal(.forbidden, "this session may not do that", isPlainText: true) }
+            else {
+                throw Answers.Refusal(.forbidden, "this session is not allowed to run this command", isPlainText: true)
+            }
             return try await orders.perform(order, as: visitor.person)
         }
     }

@@ -5,11 +5,12 @@ import Systems
 
 extension ConsolePeople: SharedContent {}
 
-/// Knows people by their passkeys. What decides is here, and not in the process that strangers talk to: a hole there lets nobody in.
+/// Authenticates console users by their passkeys. This runs in the agent, so that a vulnerability in the public console
+/// process cannot grant access.
 struct ConsoleSessions: Sendable {
     struct Refusal: Error { var words: String }
 
-    /// The console's name, such as `console.weather.example`.
+    /// The console's host name, such as `console.weather.example`.
     let name: String
     let seal: Seal
     let people: SharedState<ConsolePeople>
@@ -17,16 +18,16 @@ struct ConsoleSessions: Sendable {
 
     private static let month = 30 * 86400
 
-    /// What a device is let in by, once, within fifteen minutes.
+    /// Creates an invitation token that registers one device. It expires after fifteen minutes.
     func link(for person: String, _ role: ConsolePeople.Role) async -> String {
         let round = await people.content.rounds[person, default: 0]
         return seal.write("link", [person, role.rawValue, "\(round)", "\(now() + 900)", Self.number()])
     }
 
-    /// What a passkey signs, once, within five minutes.
+    /// Creates a single-use challenge for a passkey to sign. It expires after five minutes.
     func challenge() -> String { seal.write("challenge", ["\(now() + 300)", Self.number()]) }
 
-    /// A link as it was written.
+    /// The decoded contents of an invitation link.
     private struct Link {
         var person: String
         var role: ConsolePeople.Role
@@ -34,34 +35,41 @@ struct ConsoleSessions: Sendable {
         var end: Int
         var number: String
 
-        /// Whether it still lets in a device.
+        /// Whether the invitation is still valid: not expired, revoked or used.
         func holds(in people: ConsolePeople, at now: Int) -> Bool {
             end > now && people.rounds[person, default: 0] == round
                 && !people.devices.values.contains { $0.link == number }
         }
 
         var refusal: Refusal {
-            Refusal(words: "this link was used or is too old; `trivet console --add \(person)` prints another")
+            Refusal(
+                words:
+                    "this link has expired or was already used; create a new one with `trivet console --add \(person)`"
+            )
         }
     }
 
     private func read(_ link: String) throws(Refusal) -> Link {
         guard let words = seal.read("link", link), words.count == 5, let role = ConsolePeople.Role(rawValue: words[1]),
             let round = Int(words[2]), let end = Int(words[3])
-        else { throw Refusal(words: "this link is not one of this console's") }
+        else { throw Refusal(words: "this link is not a valid invitation to this console") }
         return Link(person: words[0], role: role, round: round, end: end, number: words[4])
     }
 
-    /// Throws when a link lets in no device any more. Browsers ask before they make a passkey for it.
+    /// Throws if the invitation link is no longer valid. Browsers call this before they create a passkey.
     func check(_ link: String) async throws(Refusal) {
         let link = try read(link)
         guard link.holds(in: await people.content, at: now()) else { throw link.refusal }
     }
 
-    /// - Returns: a session.
+    /// Logs in with a passkey, or registers a new one from an invitation.
+    ///
+    /// - Returns: the session token.
     func enter(_ answer: PasskeyAnswer) async throws(Refusal) -> String {
         guard let challenge = answer.challenge(of: name) else {
-            throw Refusal(words: "this passkey was asked by another page, or did not ask who you are")
+            throw Refusal(
+                words: "the passkey response is for another site, or your device did not verify your identity"
+            )
         }
         if answer.link.isEmpty { try await login(answer, challenge) } else { try await join(answer, challenge) }
         return await session(of: answer.device)
@@ -70,22 +78,24 @@ struct ConsoleSessions: Sendable {
     private func login(_ answer: PasskeyAnswer, _ challenge: String) async throws(Refusal) {
         guard let words = seal.read("challenge", challenge), let end = words.first.flatMap({ Int($0) }), end > now()
         else {
-            throw Refusal(words: "that took too long: load the page again")
+            throw Refusal(words: "the login timed out: reload the page")
         }
         guard let device = await people.content.devices[answer.device], !device.isRemoved,
             answer.isSigned(by: device.key)
         else {
-            throw Refusal(words: "this passkey is not known here; a link from `trivet console --add NAME` lets it in")
+            throw Refusal(
+                words: "this passkey is not registered; get an invitation link with `trivet console --add NAME`"
+            )
         }
         let isFirst = await people.change { $0.answered.updateValue(end, forKey: words[1]) == nil }
-        guard isFirst else { throw Refusal(words: "that was answered before: load the page again") }
+        guard isFirst else { throw Refusal(words: "this login challenge was already used: reload the page") }
     }
 
     private func join(_ answer: PasskeyAnswer, _ challenge: String) async throws(Refusal) {
         let link = try read(answer.link)
         let time = now()
         guard challenge == answer.link, answer.isKey else {
-            throw Refusal(words: "this passkey was not made for this link: open the link again")
+            throw Refusal(words: "this passkey was not created for this link: open the link again")
         }
         let device = ConsolePeople.Device(
             person: link.person,
@@ -108,7 +118,7 @@ struct ConsoleSessions: Sendable {
         return seal.write("session", [device, round, "\(now())"])
     }
 
-    /// Nil when the session is over, or never was.
+    /// Returns the session's user, or nil if the session is invalid or has expired.
     func visitor(_ session: String) async -> ConsoleVisitor? {
         let people = await people.content
         guard let words = seal.read("session", session), words.count == 3, let device = people.devices[words[0]],
@@ -123,7 +133,7 @@ struct ConsoleSessions: Sendable {
         )
     }
 
-    /// On this device, or on all of the person's.
+    /// Logs the user out of this device, or out of all their devices.
     func leave(_ session: String, everywhere: Bool) async {
         guard let person = await visitor(session)?.person, let device = seal.read("session", session)?.first else {
             return

@@ -6,7 +6,7 @@ import FoundationEssentials
 import Planning
 
 extension PasskeyAnswer {
-    /// By which it is known here, whatever stands in its id.
+    /// The key under which the device is stored. It is a hash, because the credential ID can contain anything.
     var device: String { String(Digest.sha256(id).prefix(32)) }
 
     private struct Client: Decodable {
@@ -15,8 +15,8 @@ extension PasskeyAnswer {
         var origin: String
     }
 
-    /// The challenge that was answered on our own page by a person who is there; nil when it is another site's, or nobody was asked for
-    /// a finger or a code.
+    /// Returns the WebAuthn challenge that this response is for. Returns nil if the response belongs to another site,
+    /// or if the authenticator did not verify the user by fingerprint or PIN.
     func challenge(of name: String) -> String? {
         guard let client = Data(base64Encoded: client), let said = try? JSONDecoder().decode(Client.self, from: client),
             let authenticator = Data(base64Encoded: authenticator), authenticator.count >= 37,
@@ -29,7 +29,7 @@ extension PasskeyAnswer {
         return Data(base64Encoded: text + padding).map { String(decoding: $0, as: UTF8.self) }
     }
 
-    /// Some authenticators of Windows have RSA alone.
+    /// A passkey's public key. RSA is needed because some Windows authenticators support nothing else.
     private enum Key {
         case curve(P256.Signing.PublicKey)
         case rsa(_RSA.Signing.PublicKey)
@@ -62,10 +62,10 @@ extension PasskeyAnswer {
         }
     }
 
-    /// Whether the proof is a public key that signatures can be checked with.
+    /// Whether `proof` holds a supported public key.
     var isKey: Bool { Key(proof) != nil }
 
-    /// - Parameter key: the public half, DER in base64.
+    /// - Parameter key: the public key, as base64-encoded DER.
     func isSigned(by key: String) -> Bool {
         guard let key = Key(key), let signature = Data(base64Encoded: proof), let client = Data(base64Encoded: client),
             let authenticator = Data(base64Encoded: authenticator)

@@ -6,8 +6,8 @@ import Planning
 import Platform
 import Systems
 
-/// What people ask of services on the console: the command that they would type, on the host that leads the Swarm, so that two cannot
-/// change one service at once.
+/// Runs the `trivet` command behind a service action in the console. It always runs on the Swarm leader, so that two
+/// users cannot change one service at the same time.
 struct ServiceOrders: Sendable {
     private static let estate = "/run/trivet/console.yaml"
 
@@ -15,14 +15,15 @@ struct ServiceOrders: Sendable {
     let peers: Peers
     let table: TableKeeper
 
-    /// - Parameter person: for the journal.
+    /// - Parameter person: the user name to record in the journal.
     func perform(_ order: ConsoleOrder, as person: String) async throws -> ConsoleOutcome {
         guard await table.isLeader(settings.address) else { return try await passOn(order) }
-        // To the command this host is all there is: it needs one manager, and has no way to the others.
+        // The command gets an estate file with only this host. It needs just one manager, and cannot log in to the
+        // others.
         let text =
             "estate: \(settings.estate)\nhosts: { \(settings.host): { ssh: local, address: \(settings.address) } }\n"
         try HostFile.write(Self.estate, Array(text.utf8))
-        // Outside of the agent's unit: what has begun is finished when the agent restarts.
+        // Run outside the agent's systemd unit, so that the command survives a restart of the agent.
         let result = try await Shell.run(
             Command(
                 "systemd-run",
@@ -37,12 +38,12 @@ struct ServiceOrders: Sendable {
         )
     }
 
-    /// Once: what nobody answered may have been done all the same.
+    /// Forwards the command to the Swarm leader. It never retries, because a request without a response may have run.
     private func passOn(_ order: ConsoleOrder) async throws -> ConsoleOutcome {
         let hosts = await peers.ask(StatusAPI.host)
         guard !order.isPassedOn, let leader = hosts.first(where: { $0.value?.swarm?.leader == true })
         else {
-            return ConsoleOutcome(status: 1, lines: ["no host leads the Swarm now; `trivet status` tells more"])
+            return ConsoleOutcome(status: 1, lines: ["the Swarm has no leader; run `trivet status` for details"])
         }
         var order = order
         order.isPassedOn = true
@@ -52,7 +53,7 @@ struct ServiceOrders: Sendable {
             guard answer.status == 200 else { return ConsoleOutcome(status: 1, lines: [answer.text]) }
             return try JSONDecoder().decode(ConsoleOutcome.self, from: Data(answer.body))
         } catch {
-            let words = "\(leader.peer.name) did not say how it ended; the events will tell"
+            let words = "\(leader.peer.name) did not report the result; check the events"
             return ConsoleOutcome(status: 1, lines: [words])
         }
     }

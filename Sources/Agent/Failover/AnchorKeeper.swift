@@ -7,8 +7,9 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// Keeps every host in the networks of the estate's services, so that none has to join one when it takes over a task. Docker keeps a
-/// host in a network only while a container there uses it. See docs/internals/failover.md.
+/// Maintains the anchor, an idle global service that keeps every host attached to the services' overlay networks. A
+/// host then need not join a network during a failover. Docker keeps a host in a network only while a container on it
+/// uses that network. See docs/internals/failover.md.
 struct AnchorKeeper: Service {
     let context: AgentContext
 
@@ -16,7 +17,7 @@ struct AnchorKeeper: Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            await context.leader.run("keeping the anchor service, without which failovers take longer") {
+            await context.leader.run("maintaining the anchor service, without which failovers take longer") {
                 try await context.table.doze(.seconds(5))
             } leading: {
                 try await unlessDockerIsDown {
@@ -24,22 +25,22 @@ struct AnchorKeeper: Service {
                     if await isCalm { try await tend() }
                 }
             } following: {
-                await context.logger.attempt("making the anchor's image") { try await unlessDockerIsDown(makeImage) }
+                await context.logger.attempt("building the anchor image") { try await unlessDockerIsDown(makeImage) }
             }
         }
     }
 
-    /// `trivet status` already reports a Docker that is down or has no quorum.
+    /// Ignores errors from a Docker that is down or has no quorum, because `trivet status` already reports that.
     private func unlessDockerIsDown(_ body: () async throws -> Void) async throws {
         do { try await body() } catch let failure as Docker.Failure
             where [.unreachable, .timedOut, .notManager].contains(failure.code)
         {}
     }
 
-    /// With fewer than three hosts nothing moves early.
+    /// Whether the estate has at least three hosts. Smaller estates have no fast failover, so they need no anchor.
     private var isWanted: Bool { context.peers.all.count > 1 }
 
-    /// Its joins must not meet those of tasks.
+    /// Whether no update, apply or host failure is in progress. The anchor must not join networks while tasks do.
     private var isCalm: Bool {
         get async {
             await context.table.lastReading()?.isUpdating == false && context.suspects.current.isEmpty
@@ -47,7 +48,7 @@ struct AnchorKeeper: Service {
         }
     }
 
-    /// The host's own `sleep` with its libraries.
+    /// Builds the anchor image from the host's `sleep` binary and its libraries, if the image is missing.
     private func makeImage() async throws {
         guard isWanted, try await docker.config(image: Docker.Anchor.image) == nil else { return }
         let script = #"files=$(ldd "$1" | grep -o '/[^ ]*') && tar -ch "$1" $files | docker import - "$2""#
@@ -58,7 +59,7 @@ struct AnchorKeeper: Service {
         let wanted =
             isWanted ? try await Self.networks(of: docker.services(), among: docker.overlayNetworks()) : []
         guard let anchor = try await docker.anchor() else {
-            // Without networks at first: a new service starts on all hosts at once, an update on one after the other.
+            // Add the networks later: a new service starts on all hosts at once, but an update goes host by host.
             if !wanted.isEmpty { try await docker.create(service: Self.spec(networks: [])) }
             return
         }
@@ -69,7 +70,8 @@ struct AnchorKeeper: Service {
         }
     }
 
-    /// Those of services that move between hosts. One that was given few addresses keeps them for its tasks.
+    /// Returns the networks of the estate's replicated services. It skips subnets smaller than /24, which need their
+    /// addresses for tasks.
     static func networks(of services: [Docker.Service], among overlays: [Docker.Network]) -> Set<String> {
         let moving = services.filter { $0.spec.labels?[Labels.estate] != nil && $0.spec.mode?.replicated != nil }
         let roomy = overlays.filter { network in
@@ -84,7 +86,7 @@ struct AnchorKeeper: Service {
         let container: JSONValue = [
             "Image": .string(Docker.Anchor.image), "Command": [.string(program), "infinity"],
             "User": "65534:65534", "ReadOnly": true, "CapabilityDrop": ["ALL"], "StopSignal": "SIGKILL",
-            // It would else lead from each stack's network into all others.
+            // With forwarding on, the anchor would route between the networks of different stacks.
             "Sysctls": ["net.ipv4.ip_forward": "0"],
         ]
         return [

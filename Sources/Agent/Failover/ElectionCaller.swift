@@ -2,7 +2,8 @@ import Logging
 import Planning
 import Systems
 
-/// Calls an election on this host's manager. It learns the manager's ID in Raft beforehand, because that needs a leader.
+/// Triggers a leader election on this host's Swarm manager. It looks up the manager's Raft ID in advance, because the
+/// lookup needs a leader.
 actor ElectionCaller {
     /// After this many failures in a row, `trivet status` reports the refusal and the attempts slow down.
     private static let toleratedFailures = 5
@@ -10,7 +11,7 @@ actor ElectionCaller {
     private let lead: SwarmLead
     private let logger: Logger
     private var raftID: UInt64?
-    /// The node and the start of Docker that the ID belongs to.
+    /// Identifies the node and the Docker process for which `raftID` was looked up.
     private var identified: String?
     private var failures = 0
     /// The reason why no election can be called.
@@ -31,8 +32,8 @@ actor ElectionCaller {
             failures = 0
             refusal = nil
         } catch {
-            let failure = Failure.of(error, while: "the call")
-            logger.warning("elections cannot be called yet", metadata: ["cause": "\(failure)"])
+            let failure = Failure.of(error, while: "looking up the Raft ID")
+            logger.warning("cannot trigger Swarm leader elections yet", metadata: ["cause": "\(failure)"])
             guard failure.kind == .refused else { return }
             failures += 1
             if failures >= Self.toleratedFailures { refusal = failure.what }
@@ -40,7 +41,7 @@ actor ElectionCaller {
     }
 
     func call() async throws {
-        guard let raftID else { throw Failure(.refused, refusal ?? "this manager's ID in Raft is not known yet") }
+        guard let raftID else { throw Failure(.refused, refusal ?? "this manager's Raft ID is not known yet") }
         try await lead.callElection(raftID: raftID)
     }
 }

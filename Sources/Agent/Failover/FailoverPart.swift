@@ -22,7 +22,7 @@ struct FailoverPart: AgentPart, Service {
         elections = ElectionCaller(lead: lead, logger: context.logger)
     }
 
-    /// Fewer than three hosts have no majority without one of them.
+    /// Failover runs only with three or more hosts. A smaller estate loses its quorum when a host fails.
     var services: [any Service] { context.peers.all.count > 1 ? [self] : [] }
 
     private var settings: AgentSettings { context.settings }
@@ -50,13 +50,13 @@ struct FailoverPart: AgentPart, Service {
         var health = SystemHealth(
             notes: await elections.refusal.map {
                 [
-                    "Docker on \(settings.host) refuses the call for an election (\($0)): a lost leader costs 10 to 20 s more"
+                    "Docker on \(settings.host) refuses to start a leader election (\($0)): a failover of the Swarm leader will take 10 to 20 s longer"
                 ]
             } ?? []
         )
         for node in await marked() where node.state == .ready && !context.suspects.gone.value.contains(node.address) {
             health.problems.append(
-                "\(node.name) is still marked as lost, and takes few services until its agent and its files work"
+                "\(node.name) is still marked as lost, so most services avoid it until its agent and its shared storage work"
             )
             health.refusal = "\(node.name) is marked as lost"
             health.next =
@@ -65,7 +65,7 @@ struct FailoverPart: AgentPart, Service {
         return health == SystemHealth() ? nil : health
     }
 
-    /// None but on the leader.
+    /// Returns the nodes that are marked as lost. The list is empty unless this host is the Swarm leader.
     private func marked() async -> [HostStatus.Node] {
         guard await context.leader.isLeader(), let reading = await context.table.lastReading() else {
             return []
@@ -84,7 +84,7 @@ struct FailoverPart: AgentPart, Service {
         )
     }
 
-    /// The ID in Raft is looked up again after the node has rejoined or its Docker has restarted.
+    /// Keeps this manager's Raft ID current. It is looked up again after the node rejoins or Docker restarts.
     private func prepareElections() async {
         while (try? await Beat.wait(elections.pause)) != nil {
             let own = await context.table.lastReading()?.nodes.first { $0.address == settings.address && $0.reachable }

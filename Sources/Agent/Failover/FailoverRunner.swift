@@ -16,7 +16,7 @@ struct FailoverRunner: Sendable {
     let elections: ElectionCaller
     let journal: Journal
     let logger: Logger
-    /// Has the agent read the Swarm again.
+    /// Makes the agent read the Swarm's state again.
     let refresh: @Sendable () async -> Void
     var time = Stopwatch()
 
@@ -49,7 +49,7 @@ struct FailoverRunner: Sendable {
         case .mark(let nodes, let host): for node in nodes { await mark(node, of: host) }
         case .unmark(let nodes):
             for node in nodes {
-                await logger.attempt("removing the mark of node \(node)") {
+                await logger.attempt("removing the lost-host label from node \(node)") {
                     try await docker.setLabel(Labels.lost, to: nil, node: node)
                 }
             }
@@ -71,12 +71,13 @@ struct FailoverRunner: Sendable {
             await journal.note(
                 what: "host lost",
                 subject: host,
-                detail: "no other host hears its agent or its kernel, so its services move"
+                detail: "no other host can reach its agent or its kernel, so its services move"
             )
         }
     }
 
-    /// A request that waits for a lost leader hangs even after the election, so new requests start beside it.
+    /// Polls the node list until it meets the condition, or returns nil on timeout. A request to a dead leader hangs
+    /// even after the election, so this starts another request every 100 ms.
     private func nodes(meeting condition: Failover.NodeCondition, within timeout: Duration) async -> [Failover.Node]? {
         let found = await answer(within: timeout / .seconds(1)) {
             await withTaskGroup(of: [Failover.Node]?.self) { group -> [Failover.Node]? in

@@ -2,7 +2,8 @@ import FoundationEssentials
 import Planning
 import Systems
 
-/// Reports why earlier agents of this host ended. The agent's unit writes that down, because a killed agent cannot.
+/// Reports why earlier agent processes on this host exited. The systemd unit records the cause, because a killed agent
+/// cannot.
 struct AgentStops: AgentPart {
     private struct Stop {
         var at: Date

@@ -1,16 +1,16 @@
 import FoundationEssentials
 import Hosts
 
-/// What a container takes of its host, as the kernel counts it.
+/// A container's CPU and memory usage, read from its cgroup.
 struct ContainerUsage: Sendable, Equatable {
-    /// Processor time since its start, in nanoseconds.
+    /// The CPU time since the container started, in nanoseconds.
     var processorTime: Int
-    /// Bytes, without files that the kernel keeps for later.
+    /// The memory usage in bytes, excluding the inactive page cache.
     var memory: Int
 
-    /// Nil where the kernel has no such container.
+    /// Returns nil if the container has no cgroup.
     init?(of id: String, below root: String = "/sys/fs/cgroup") {
-        // systemd's groups or Docker's own; one tree of them, or one for each kind of resource on older kernels.
+        // Try the paths of the systemd and cgroupfs drivers, each for cgroup v2 and then v1.
         for group in ["system.slice/docker-\(id).scope", "docker/\(id)"] {
             if let time = Self.value("usage_usec", in: "\(root)/\(group)/cpu.stat"),
                 let memory = Self.number("\(root)/\(group)/memory.current")

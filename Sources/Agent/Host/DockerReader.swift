@@ -4,26 +4,27 @@ import Planning
 import Platform
 import Systems
 
-/// What this host's Docker says of itself and of the Swarm.
+/// Reads the state of the local Docker daemon and the Swarm for the host's status.
 struct DockerReader: Sendable {
     let docker: Docker.Client
     let settings: AgentSettings
-    /// Seconds. Less than peers wait for the whole answer: what hangs must not make its host look dead.
+    /// The timeout for Docker requests, in seconds. It is shorter than the peers' timeout for the whole status, so that
+    /// a hanging Docker does not make the host appear dead.
     var patience = 1.4
-    /// Seconds for what it answers even then.
+    /// The timeout in seconds for the version request, which works even during a leader election.
     var versionPatience = 1.4
-    /// Seconds for what a Swarm without a leader does not answer.
+    /// The timeout in seconds for the node list, which hangs while the Swarm has no leader.
     var swarmPatience = 1.4
 
     func write(to status: inout HostStatus, by keeper: TableKeeper? = nil) async {
-        async let containers = within(patience, "Docker does not say what runs") {
+        async let containers = within(patience, "Docker did not list its containers in time") {
             if let keeper { try await keeper.containers() } else { try await docker.containers() }
         }
-        async let nodes = within(swarmPatience, "the Swarm's managers do not answer; they may be electing a leader") {
+        async let nodes = within(swarmPatience, "the Swarm managers do not respond; they may be electing a leader") {
             try await docker.nodes()
         }
         async let version = within(versionPatience, "") { try await docker.version() }
-        switch await within(patience, "Docker does not answer", { try await docker.info() }) {
+        switch await within(patience, "Docker does not respond", { try await docker.info() }) {
         case .success(let info):
             status.docker = info.serverVersion
             // Docker's own count goes wrong after a power cut.
@@ -31,7 +32,7 @@ struct DockerReader: Sendable {
             status.containersRunning = running ?? info.containersRunning
             status.swarm = swarm(info, await nodes)
         case .failure(let error):
-            // While the Swarm elects a leader Docker says nothing of itself but its version.
+            // During a leader election `docker info` hangs, but the version request still works.
             guard let version = try? await version.get() else {
                 return status.problem = "\(error)"
             }

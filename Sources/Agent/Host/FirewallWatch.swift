@@ -4,7 +4,7 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// Brings the firewall back when somebody flushed its rules, such as another program's start.
+/// Reloads the firewall when its rules have been flushed, for example by another program at startup.
 struct FirewallWatch: Service {
     let journal: Journal
     var manifest: @Sendable () -> [Facts.Record] = { HostManifest.records() }
@@ -24,7 +24,8 @@ struct FirewallWatch: Service {
             _ = await run(Command("systemctl", ["restart", Firewall.unit], timeout: 20))
             let detail =
                 isGone(table)
-                ? "its table \(table) was gone, and cannot be loaded" : "its table \(table) was gone"
+                ? "the nftables table \(table) was missing and cannot be loaded"
+                : "the nftables table \(table) was missing"
             await journal.note(what: "firewall loaded again", subject: table, detail: detail)
         }
     }

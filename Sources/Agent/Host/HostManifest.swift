@@ -1,7 +1,7 @@
 import Hosts
 import Planning
 
-/// What Trivet has made on this host, read again only after an apply has changed it.
+/// The list of resources that Trivet has created on this host. It is cached until an apply changes it.
 enum HostManifest {
     private static let memo = FileMemo<[Facts.Record]>()
 

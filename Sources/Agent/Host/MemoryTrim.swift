@@ -2,14 +2,15 @@ import Glibc
 import Hosts
 import ServiceLifecycle
 
-/// Lets go of the pages of the program that its start and rare work have brought in. Those in use come back from the kernel's cache.
+/// Periodically releases the code pages that startup and rare work have loaded, to reduce resident memory. Pages that
+/// are still needed are reloaded from the page cache.
 struct MemoryTrim: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             var pause = Duration.seconds(60)
             while (try? await Beat.wait(pause)) != nil {
                 pause = .seconds(600)
-                // The program's code is the first that may be run, and is never written to.
+                // The first executable mapping is the program's code. It is read-only, so dropping its pages is safe.
                 let code = HostFile.text("/proc/self/maps")?.split(separator: "\n").first { $0.contains(" r-xp ") }
                 let ends = code?.prefix { $0 != " " }.split(separator: "-").compactMap { Int($0, radix: 16) } ?? []
                 guard ends.count == 2 else { continue }

@@ -4,14 +4,14 @@ import ServiceLifecycle
 import Systemd
 import Timeouts
 
-/// Tells systemd that the agent does its work. When that stops, systemd restarts the agent.
+/// Sends watchdog notifications to systemd while the agent is healthy. When they stop, systemd restarts the agent.
 struct Watchdog: Service {
-    /// A starting agent asks for more time for this long. One that is not ready by then is stuck, not slow.
+    /// How long a starting agent keeps extending systemd's start timeout. Beyond this, it counts as stuck.
     private static let longestStart = Duration.seconds(300)
     private static let startPause = Duration.milliseconds(200)
 
     let isAlive: @Sendable () async -> Bool
-    /// Half the time after which systemd restarts a silent agent.
+    /// The time between notifications, which is half of systemd's watchdog timeout.
     let interval: Duration
     let tell: @Sendable (String) -> Void
     let logger: Logger
@@ -25,7 +25,8 @@ struct Watchdog: Service {
         tell("STOPPING=1")
     }
 
-    /// A slow host gets more time as long as the agent keeps trying, so that a start that is nearly done is not thrown away.
+    /// Waits until the agent is healthy, then notifies systemd. It extends the start timeout meanwhile, so that a slow
+    /// start is not aborted just before it finishes.
     func awaitReadiness() async throws {
         let start = ContinuousClock.now
         while await !isAlive() {
@@ -35,12 +36,13 @@ struct Watchdog: Service {
         tell("READY=1\nWATCHDOG=1")
     }
 
-    /// A failed check is repeated at once. Waiting a whole interval would let a single slow answer end the agent.
+    /// Notifies systemd after each successful health check. A failed check is retried after a second, because waiting a
+    /// whole interval would let one slow response kill the agent.
     func keepReporting() async throws {
         while true {
             try await wait(interval)
             while await !isAlive() {
-                logger.error("the agent does not do its work")
+                logger.error("the agent failed its own health check")
                 try await wait(.seconds(1))
             }
             tell("WATCHDOG=1")
@@ -52,7 +54,7 @@ extension Watchdog {
     init(keeper: TableKeeper, client: AgentClient, environment: [String: String], logger: Logger) {
         self.init(
             isAlive: {
-                // The longest pass over a Docker that does not answer takes three deadlines.
+                // If Docker does not respond, one refresh of the routing table can take three request timeouts.
                 guard await .now - keeper.lastPass < TimeoutFactor.stretch(Duration.seconds(60)) else { return false }
                 return (try? await client.get(StatusAPI.health)) != nil
             },

@@ -5,7 +5,7 @@ import Logging
 import ServiceLifecycle
 import Systems
 
-/// Starts jobs at their times and sees them to their ends, while this host's Docker leads the Swarm.
+/// Starts scheduled jobs and records their results. Only the agent on the Swarm leader does this.
 struct JobClock: Service {
     let runner: JobRunner
     let table: TableKeeper
@@ -30,7 +30,7 @@ struct JobClock: Service {
         }
     }
 
-    /// - Parameter begun: the last turn of each job that is known to have begun, so that the Swarm is not asked again.
+    /// - Parameter begun: the last schedule slot that was handled for each job, which avoids repeated Swarm queries.
     private func pass(_ begun: inout [String: Int]) async throws {
         let jobs = jobs
         let now = Date()
@@ -48,7 +48,7 @@ struct JobClock: Service {
                 ), begun[job.name] != turn
             else { continue }
             let runs = try await runner.runs().filter { $0.job == job.name }
-            // A turn at which the run before still goes on is left out.
+            // Skip this slot if it already has a run, or if the previous run is still in progress.
             if !runs.contains(where: { $0.id == "\(turn)" || $0.state == .running }) {
                 let run = try await runner.start(job, id: "\(turn)", now: now)
                 if run.state != .running { await ended(run) }
@@ -58,7 +58,8 @@ struct JobClock: Service {
         }
     }
 
-    /// The turn that is due. One that was missed is made up for within two hours, unless the job was applied after it.
+    /// Returns the schedule slot that is due, if any. A missed slot stays due for two hours, unless the job was applied
+    /// after it.
     static func turn(of job: Job, now: Int, zone: Int, since: Int) -> Int? {
         let last = job.schedule.last(before: now, zone: zone)
         return last.time >= since && now - last.time < 7200 ? last.turn : nil

@@ -4,15 +4,16 @@ import FoundationEssentials
 import Planning
 import Systems
 
-/// Keeps runs in the Swarm: one that runs is a service, one that has ended a config. The Swarm gives each name once, so no second
-/// leader begins the same run.
+/// Starts job runs and stores them in the Swarm: an active run is a service, and a finished run is a config. Swarm
+/// names are unique, so two leaders cannot start the same run.
 struct JobRunner: Sendable {
     static let prefix = "trivet-job-"
     private static let kept = 10
 
     let docker: Docker.Client
 
-    /// The running ones are read first: a run gets its config before its service goes.
+    /// Lists all runs. It reads services before configs, because a finishing run gets its config before its service is
+    /// removed.
     func runs() async throws -> [JobRun] {
         let running = try await services().map(Self.run)
         let ended = try await docker.configs(labelled: Labels.job).values.compactMap {
@@ -21,13 +22,13 @@ struct JobRunner: Sendable {
         return running.filter { run in !ended.contains { Self.name(of: $0) == Self.name(of: run) } } + ended
     }
 
-    /// - Returns: the run, which has ended already where it cannot begin.
+    /// - Returns: the new run. If the job cannot start, the run is already marked as failed or skipped.
     func start(_ job: Job, id: String, now: Date) async throws -> JobRun {
         var run = JobRun(job: job.name, id: id, start: now)
         let name = "\(job.stack)_\(job.service)"
         let deployed = try await docker.services()
         let model = deployed.first { $0.spec.name == name }
-        // The job of a deployment has no hold of its own.
+        // Deployment jobs are not paused while their data is being replaced, so check the pending swaps too.
         let swap = PendingSwap.all(among: deployed).first { model.map($0.affects) ?? false }
         guard let model, model.spec.labels?[Labels.paused] == nil, swap == nil else {
             run.state = model == nil ? .failed : .skipped
@@ -37,7 +38,7 @@ struct JobRunner: Sendable {
             try await record(run)
             return run
         }
-        // Beside the service: that host has its volumes, and its image without a login.
+        // Prefer a host that runs the service. It has the volumes and the image, so it needs no registry login.
         let beside = try await docker.tasks(filters: ["service": [model.id], "desired-state": ["running"]]).compactMap(
             \.node
         ).randomElement()
@@ -50,7 +51,8 @@ struct JobRunner: Sendable {
         return run
     }
 
-    /// Like the service, but nobody can take it for that: without its ports, names, labels and health check.
+    /// Builds the job's spec from the service's spec. It omits ports, aliases, labels and the health check, so that the
+    /// job is never mistaken for the service.
     static func spec(of job: Job, run: String, like model: JSONValue, on node: String?) -> JSONValue {
         var task = model["TaskTemplate"]
         task["RestartPolicy"] = ["Condition": "none"]
@@ -100,7 +102,7 @@ struct JobRunner: Sendable {
         } else if let timeout, age > Double(timeout) {
             run.reason = "it was stopped after \(Periods.text(timeout))"
         } else if task?.node == nil, age > 120 {
-            run.reason = "no host took it: \(task?.status?.error ?? "Swarm gives no reason")"
+            run.reason = "it could not be scheduled on any host: \(task?.status?.error ?? "Swarm gives no reason")"
         } else {
             return run
         }
@@ -109,7 +111,8 @@ struct JobRunner: Sendable {
         return run
     }
 
-    /// Removes old runs, and those of jobs that have left the estate. Runs that people asked for push out none of the clock's.
+    /// Removes old runs, and all runs of deleted jobs. Manual runs are counted separately, so that they never evict
+    /// scheduled ones.
     func forget(keeping jobs: [Job]) async throws {
         let groups = Dictionary(grouping: try await runs().filter { $0.state != .running }) {
             "\($0.job) \(Int($0.id) == nil)"
@@ -124,7 +127,7 @@ struct JobRunner: Sendable {
 
     private func record(_ run: JobRun) async throws {
         let content = Array(try StatusCoding.encoder().encode(run))
-        // The leader before may have come so far.
+        // The previous leader may have recorded this run already.
         do {
             try await docker.create(config: Self.name(of: run), content, labels: [Labels.job: .string(run.job)])
         } catch let failure as Docker.Failure where failure.code == .conflict {}

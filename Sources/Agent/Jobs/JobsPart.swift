@@ -7,7 +7,7 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// Jobs by the clock.
+/// Runs scheduled jobs, and serves the API that lists and starts them.
 struct JobsPart: AgentPart {
     let system = JobsSystem.name
     private let clock: JobClock
@@ -20,7 +20,7 @@ struct JobsPart: AgentPart {
             table: context.table,
             leader: context.leader
         ) { run in
-            // Somebody who pauses a service needs no alert about its jobs.
+            // A skipped run counts as a success, so that pausing a service raises no alert about its jobs.
             await heartbeats.take(
                 run.state == .failed ? .failed(code: run.exitCode) : .succeeded,
                 of: Job.watch(run.job)

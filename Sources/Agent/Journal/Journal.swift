@@ -2,14 +2,14 @@ package import FoundationEssentials
 import Logging
 package import Systems
 
-/// The host's history in SQLite: who did what to what, and when. Only the newest entries are kept.
+/// The host's event log, stored in SQLite. Only the newest entries are kept.
 package actor Journal {
     let database: SQLite
     private let host: String
     private let limit: Int
     let now: @Sendable () -> Date
 
-    /// Opens the file, or sets a damaged one aside and begins again.
+    /// Opens the journal. A corrupt file is renamed and replaced with an empty journal.
     package init(
         path: String,
         host: String,
@@ -26,14 +26,14 @@ package actor Journal {
                 try? FileManager.default.moveItem(atPath: path + suffix, toPath: aside + suffix)
             }
             let database = try Self.open(path)
-            let words = "the old one lies in \(aside)"
+            let words = "the damaged journal was moved to \(aside)"
             let entry = JournalEntry(time: now(), host: host, what: JournalEntry.What.journalDamaged, detail: words)
             try Self.insert(entry, into: database)
             self.database = database
         }
     }
 
-    /// What the agent itself has seen; a disk that is full costs the entry, never the agent.
+    /// Records an event that the agent observed. Errors such as a full disk are only logged.
     package func note(what: String, subject: String = "", detail: String = "") {
         Logger.agent.attempt("recording an event") {
             try record(JournalNote(who: "agent", what: what, subject: subject, detail: detail))
@@ -55,7 +55,7 @@ package actor Journal {
         }
     }
 
-    /// The newest entries first.
+    /// Returns the entries, newest first.
     package func entries(since: Date? = nil, limit: Int = 100) throws -> [JournalEntry] {
         try database.rows(
             "SELECT id, time, host, who, what, subject, detail FROM entry WHERE time >= ? ORDER BY id DESC LIMIT ?",

@@ -1,6 +1,6 @@
 import CSQLite
 
-/// A connection to an SQLite file, for one task at a time.
+/// A connection to an SQLite file. It is not safe for concurrent use.
 @safe
 final class SQLite {
     enum Value {
@@ -19,11 +19,11 @@ final class SQLite {
             self.description = description
         }
 
-        /// What a check of the file found.
+        /// Creates a corruption error from the output of an integrity check.
         init(damage: String) { self.init(code: SQLITE_CORRUPT, description: damage) }
     }
 
-    /// What a query found; columns count from 0.
+    /// One row of a query result. Columns are numbered from 0.
     @safe
     struct Row {
         fileprivate let statement: OpaquePointer
@@ -43,14 +43,14 @@ final class SQLite {
 
     private let connection: OpaquePointer
 
-    /// Makes the file if there is none.
+    /// Opens the database, and creates the file if it is missing.
     init(path: String) throws {
         var opened: OpaquePointer?
         let code = unsafe sqlite3_open(path, &opened)
         guard let connection = unsafe opened else {
-            throw Failure(code: code, description: "SQLite has no memory for \(path)")
+            throw Failure(code: code, description: "SQLite ran out of memory while opening \(path)")
         }
-        // From here on it is closed with this object.
+        // Store the handle before checking for errors, so that `deinit` closes it.
         unsafe self.connection = connection
         guard code == SQLITE_OK else { throw failure(code) }
         unsafe sqlite3_busy_timeout(connection, 5000)
@@ -58,7 +58,7 @@ final class SQLite {
 
     deinit { unsafe sqlite3_close_v2(connection) }
 
-    /// Runs statements that take no values.
+    /// Runs one or more SQL statements without parameters.
     func run(script: String) throws {
         let code = unsafe sqlite3_exec(connection, script, nil, nil, nil)
         guard code == SQLITE_OK else { throw failure(code) }
@@ -70,7 +70,7 @@ final class SQLite {
         try query(statement, values, read)
     }
 
-    /// All of it is written, or nothing.
+    /// Runs `body` in a transaction, and rolls back if it throws.
     func transaction<Result>(_ body: () throws -> Result) throws -> Result {
         try run(script: "BEGIN IMMEDIATE")
         do {
@@ -102,7 +102,7 @@ final class SQLite {
     private func bind(_ value: Value, at place: Int32, of statement: OpaquePointer) {
         switch value {
         case .text(let text):
-            // SQLite copies it.
+            // -1 is SQLITE_TRANSIENT, which makes SQLite copy the string.
             let copying = unsafe unsafeBitCast(-1, to: sqlite3_destructor_type.self)
             unsafe sqlite3_bind_text(statement, place, text, -1, copying)
         case .integer(let number): unsafe sqlite3_bind_int64(statement, place, Int64(number))

@@ -9,8 +9,8 @@ import Planning
 import Platform
 import Systems
 
-/// Drains nodes for hosts that upgrade themselves, and makes them active again. Only the Swarm's leader does it, one host at a
-/// time: so two never go at once.
+/// Drains and reactivates Swarm nodes for automatic package upgrades. Only the Swarm leader does this, which ensures
+/// that one host upgrades at a time.
 actor NodeKeeper {
     private let docker: any Docker.SwarmSource
     private let run: @Sendable (Command) async -> CommandResult?
@@ -23,8 +23,10 @@ actor NodeKeeper {
         self.run = run
     }
 
-    /// Nil where this host is not the leader's, and when Docker refuses it. Peers may ask for it: a host that a person drained stays
-    /// drained, and a reboot that a command has begun is not touched.
+    /// Performs one upgrade step on a node. Peers may request this, so it never undoes a drain or a reboot that an
+    /// operator started.
+    ///
+    /// - Returns: the node's new state, or nil if this host is not the leader or the step is refused.
     func perform(_ order: OwnUpgrade.Order) async -> OwnUpgrade.Node? {
         guard let own = try? await docker.info().swarm?.nodeID, let nodes = try? await docker.nodes(),
             nodes.contains(where: { $0.manager?.leader == true && $0.id == own }),
@@ -65,7 +67,7 @@ actor NodeKeeper {
             guard let order = try? await call.body(),
                 let node = await self.perform(order)
             else {
-                let message = "the Swarm's leader is elsewhere, or it refuses"
+                let message = "this host is not the Swarm leader, or it refused the upgrade step"
                 throw Answers.Refusal(.serviceUnavailable, message)
             }
             return node

@@ -9,8 +9,8 @@ import Platform
 import ServiceLifecycle
 import Systems
 
-/// Upgrades this host at the estate's time, as `trivet host upgrade` does: the same steps, asked for by its own agent. What is
-/// noted in the Swarm outlives a restart of the agent and of the host.
+/// Upgrades this host's packages during the estate's upgrade window, with the same steps as `trivet host upgrade`.
+/// Progress is stored in the Swarm, so it survives agent restarts and reboots.
 struct OwnUpgrades: Service {
     /// A local time. Sunday is weekday 0, and minutes count from midnight.
     struct TimeOfWeek {
@@ -27,13 +27,13 @@ struct OwnUpgrades: Service {
     var run: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
     var time: @Sendable () -> TimeOfWeek = Self.localTime
 
-    /// What the agent remembers while it runs.
+    /// The upgrade state that is kept in memory between passes.
     struct Memory {
-        /// What APT said, while it still holds.
+        /// The cached list of pending updates from APT, or nil if it must be read again.
         var updates: PackageUpdates?
         var hasBegun = false
         var hasDownloaded = false
-        /// It failed, or somebody gave it up: not again before the next time.
+        /// Whether the upgrade failed or was abandoned. It is then not retried until the next upgrade window.
         var isOver = false
     }
 
@@ -48,7 +48,7 @@ struct OwnUpgrades: Service {
         }
     }
 
-    /// Does all that can be done now.
+    /// Performs upgrade steps until one has to wait.
     func pass(_ memory: inout Memory, isOpen: Bool) async {
         if !isOpen {
             memory.isOver = false
@@ -57,7 +57,7 @@ struct OwnUpgrades: Service {
         guard let estate = await status() else { return }
         guard OwnUpgrade.isTurn(of: settings.host, in: estate, isOpen: isOpen && !memory.isOver) else { return }
         while let step = await next(estate, memory), await perform(step, estate, &memory) {}
-        // The next pass may be days later, and must not decide about a drain by an old list.
+        // The next pass may be days later, and must not decide on a drain from a stale package list.
         if !memory.hasBegun { memory.updates = nil }
     }
 
@@ -69,7 +69,7 @@ struct OwnUpgrades: Service {
         guard let id = node(estate), let node = await ask(OwnUpgrade.Order(node: id, .look)),
             node.note?.isItsOwn ?? !memory.hasBegun
         else { return nil }
-        // The status may be older than the last upgrade, and nothing is drained for that.
+        // The status may predate the last upgrade, so confirm with APT before draining the host.
         if node.note == nil, await run(PackageUpdates.look).map(PackageUpdates.init)?.isComplete ?? true { return nil }
         let own = estate.hosts.first { $0.name == settings.host }
         let isBack = own.map { $0.docker != nil && $0.files?.state ?? .working == .working } ?? false
@@ -83,7 +83,7 @@ struct OwnUpgrades: Service {
         )
         seen.needsDownload = !memory.hasDownloaded
         seen.isAlone = estate.hosts.count == 1
-        // Ceph makes the copies of a host's disks again after ten minutes only, and then it should.
+        // Leave Ceph alone: it re-replicates a host's data only after ten minutes of downtime, and by then it should.
         return HostReboot.next(seen, hasCeph: false, followsServices: estate.hosts.count > 1, upgrades: true)
             .deferred(for: estate.database?.awaitedWork(beforeStopping: settings.host))
     }
@@ -116,7 +116,7 @@ struct OwnUpgrades: Service {
                 return true
             }
             await giveUp(after: result, &memory)
-            // A single host may not have been drained for it.
+            // In a single-host estate, the upgrade may have run without a drain.
             if let node = await ask(OwnUpgrade.Order(node: id, .look)), node.note == nil { return false }
             return await perform(.finish(resuming: true), estate, &memory)
         case .reboot:
@@ -137,7 +137,7 @@ struct OwnUpgrades: Service {
         memory.isOver = true
     }
 
-    /// The leader of the Swarm, wherever it is.
+    /// Sends the request to the Swarm leader, by trying this host and then each peer.
     private func ask(_ order: OwnUpgrade.Order) async -> OwnUpgrade.Node? {
         if let node = await nodes.perform(order) { return node }
         for peer in peers.all {

@@ -6,15 +6,16 @@ import Platform
 import ServiceLifecycle
 import Systems
 
-/// Asks APT which updates wait: when the agent starts, and whenever Debian's package lists or the installed packages have
-/// changed, so once a day and after each upgrade.
+/// Queries APT for pending updates at startup, and whenever the package lists or the installed packages change. In
+/// practice, that is once a day and after each upgrade.
 actor PackageUpdateWatch: Service {
     nonisolated let news = NewsBoard<PackageUpdates?>(nil)
     private let path: String
     private let look: @Sendable () async -> CommandResult?
     private let times: @Sendable () -> [Double]
     private let now: @Sendable () -> Date
-    /// Since when something urgent has been waiting; kept on the disk, since agents restart more often than hosts are upgraded.
+    /// When a security update or a reboot first became pending. It is saved to disk, because agents restart more often
+    /// than hosts are upgraded.
     private var since: Date?
     private var before: [Double] = []
     private var answered: [Double] = []
@@ -40,11 +41,11 @@ actor PackageUpdateWatch: Service {
         }
     }
 
-    /// Looks when all has been at rest since the last pass: an APT at work is left alone.
+    /// Queries APT once its files have stopped changing between passes, so that a running APT is not disturbed.
     func pass() async {
         let current = times()
         defer { before = current }
-        // One that a signal ended, such as with the host, has said nothing.
+        // A status of 128 or more means that a signal killed the query, for example at shutdown. Ignore that result.
         guard current == before, current != answered, let result = await look(), result.status < 128 else { return }
         answered = current
         var updates = PackageUpdates(result)
@@ -53,7 +54,7 @@ actor PackageUpdateWatch: Service {
         news.put(updates)
         guard updates.since != since else { return }
         since = updates.since
-        // Without it the time of waiting begins again, and no more.
+        // A failed write is harmless: the waiting time only starts over after a restart.
         Logger.agent.attempt("writing \(path)") {
             try HostFile.write(path, Array((since.map { "\($0.timeIntervalSince1970)" } ?? "").utf8))
         }

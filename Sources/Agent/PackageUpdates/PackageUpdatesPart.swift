@@ -6,7 +6,7 @@ import Platform
 import ServiceLifecycle
 import Systems
 
-/// Debian's updates: which wait, and their installation at the estate's time.
+/// Reports pending Debian updates, and installs them during the estate's upgrade window.
 struct PackageUpdatesPart: AgentPart {
     let system = BaseSystem.name
     let services: [any Service]
@@ -19,7 +19,7 @@ struct PackageUpdatesPart: AgentPart {
         let watch = PackageUpdateWatch(path: context.paths.updates)
         let agent = AgentClient(socket: context.paths.socket, http: context.http)
         news = watch.news
-        // Hosts that do not upgrade themselves have nothing to ask of the Swarm's leader.
+        // Without automatic upgrades, peers have no reason to request a drain.
         peerOrders = context.settings.upgradeWindow == nil ? [] : [PackageUpdatesAPI.node.path]
         services = [
             watch,
@@ -38,10 +38,10 @@ struct PackageUpdatesPart: AgentPart {
 
     func metrics(_ page: inout MetricsPage) async {
         guard let updates = news.value else { return }
-        page.family("trivet_updates_waiting", "gauge", "Packages of which Debian has a newer one.")
+        page.family("trivet_updates_waiting", "gauge", "Debian packages with a pending update.")
         page.sample([("security", "true")], updates.security.count)
         page.sample([("security", "false")], updates.packages.count - updates.security.count)
-        page.family("trivet_reboot_required", "gauge", "1 while something runs what an update has replaced.")
+        page.family("trivet_reboot_required", "gauge", "1 if the host needs a reboot to finish an update.")
         page.sample([], updates.needsReboot ? 1 : 0)
     }
 }

@@ -7,18 +7,19 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// One system's part of the agent: what runs, what it answers, and how it is. The agent is the sum of its parts.
+/// A component of the agent for one system, such as backups. It provides background services, API routes, a health
+/// report and metrics.
 protocol AgentPart: Sendable {
     var system: SystemName { get }
     var services: [any Service] { get }
-    /// Paths of POST requests that agents send each other; all others are taken on the root-only socket alone.
+    /// The POST paths that other agents may call. All other POST requests are accepted only on the root-only socket.
     var peerOrders: Set<String> { get }
     func addRoutes(to router: Router<BasicRequestContext>)
-    /// The same, for a part that takes fewer orders from peers than from root.
+    /// Adds the part's API routes. Implement this variant if peers may do less than local root.
     func addRoutes(to router: Router<BasicRequestContext>, isForPeers: Bool)
-    /// What the console's process may ask, which reads strangers' bytes.
+    /// Adds the routes that the console process may call. That process handles untrusted input.
     func addConsoleRoutes(to router: Router<BasicRequestContext>)
-    /// Nil while there is nothing to say.
+    /// Returns the system's problems and notes, or nil if there are none.
     func health() async -> SystemHealth?
     func metrics(_ page: inout MetricsPage) async
 }
@@ -34,22 +35,22 @@ extension AgentPart {
 }
 
 extension AgentPart {
-    /// Of one that is late it is noted that nothing is known.
+    /// Returns the part's health, or a note that the health check timed out.
     func health(within seconds: Double, of host: String) async -> SystemHealth? {
-        let late = SystemHealth(notes: ["\(host) is busy, and did not say in time how its \(system) is"])
+        let late = SystemHealth(notes: ["\(host) is busy: its \(system) health check timed out"])
         return await answer(within: seconds) { await health() } ?? late
     }
 }
 
-/// Nil for an answer that is late.
+/// Runs an operation with a timeout. Returns nil if it throws or times out.
 func answer<Value: Sendable>(
     within seconds: Double,
     _ question: @escaping @Sendable () async throws -> Value
 ) async -> Value? {
-    try? await withDeadline(seconds: seconds, question) { Failure(.timeout, "no answer in time") }
+    try? await withDeadline(seconds: seconds, question) { Failure(.timeout, "the request timed out") }
 }
 
-/// What parts are made of.
+/// The settings, clients and state that all parts of the agent share.
 struct AgentContext: Sendable {
     let settings: AgentSettings
     let paths: AgentPaths

@@ -1,6 +1,6 @@
 import Escaping
 
-/// Prometheus' text format.
+/// Builds a page in the Prometheus text format.
 struct MetricsPage {
     private(set) var text = ""
     private var name = ""
@@ -10,7 +10,7 @@ struct MetricsPage {
         text += "# HELP \(name) \(help)\n# TYPE \(name) \(type)\n"
     }
 
-    /// Whole families, as another program wrote them.
+    /// Appends complete metric families that another program has formatted.
     mutating func add(_ page: String) { text += page }
 
     mutating func sample(_ labels: [(String, String)], _ value: Int) {

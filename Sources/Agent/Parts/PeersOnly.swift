@@ -4,7 +4,7 @@ import Hummingbird
 import NIOCore
 import Systems
 
-/// Refuses orders that no agent gives another.
+/// Restricts other agents to GET requests and an allowlist of POST paths.
 struct PeersOnly: RouterMiddleware {
     typealias Context = BasicRequestContext
 
@@ -21,5 +21,5 @@ struct PeersOnly: RouterMiddleware {
         return try await next(request, context)
     }
 
-    static let refusal = Answers.Refusal(.forbidden, "orders are taken on the host's own socket alone")
+    static let refusal = Answers.Refusal(.forbidden, "this request is accepted only on the agent's local socket")
 }

@@ -33,7 +33,7 @@ extension Router<BasicRequestContext> {
         }
     }
 
-    /// The same for a route whose response has no body.
+    /// Registers a handler whose response has no body (204 No Content).
     func accept<Body: SendableMetatype>(
         _ route: AgentRoute<Body, NoContent>,
         _ handler: @escaping @Sendable (AgentCall<Body>) async throws -> Void
@@ -44,7 +44,7 @@ extension Router<BasicRequestContext> {
         }
     }
 
-    /// For responses that are streamed, or need headers of their own.
+    /// Registers a handler that builds its own response, for streaming or custom headers.
     func serveRaw<Body: SendableMetatype, Value>(
         _ route: AgentRoute<Body, Value>,
         _ handler: @escaping @Sendable (AgentCall<Body>) async throws -> Response

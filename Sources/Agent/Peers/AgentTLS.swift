@@ -12,19 +12,20 @@ import SwiftASN1
 import Systems
 import X509
 
-/// Mutual TLS among the agents: both sides show an agent's certificate. Those of other services are refused, but where their numbers are
-/// given out.
+/// Configures mutual TLS between agents. Both sides must present an agent certificate. Only the metrics port accepts
+/// the certificate of another service.
 enum AgentTLS {
     struct Unreadable: Error, CustomStringConvertible {
         var path: String
         var reason: String
         var description: String {
-            "the agent's certificates cannot be read (\(path): \(reason)); run `trivet apply` to have them rewritten"
+            "the agent's certificates cannot be read (\(path): \(reason)); run `trivet apply` to rewrite them"
         }
     }
 
+    /// Builds a server configuration that accepts only clients with a certificate for `system`.
     ///
-    /// - Parameter older: those that may still show a certificate in their host's name.
+    /// - Parameter older: the peers that may still present a legacy certificate, named after their host.
     static func server(_ paths: AgentPaths, for system: SystemName = AgentsSystem.name, older: OlderPeers? = nil) throws
         -> TLSChannelConfiguration
     {
@@ -53,7 +54,7 @@ enum AgentTLS {
 
     private static func name(_ text: String) throws -> DistinguishedName { try DistinguishedName { CommonName(text) } }
 
-    /// Those in the certificate that the other end has shown.
+    /// Returns the DNS names in the certificate that the remote end presented.
     static func names(of channel: any Channel) async throws -> [String] {
         try await channel.nioSSL_peerCertificate().get().map(certificate).map(dnsNames) ?? []
     }
@@ -63,7 +64,7 @@ enum AgentTLS {
         return names.compactMap { if case .dnsName(let name) = $0 { name } else { nil } }
     }
 
-    /// Verifies the name in the peer's certificate too, which is an agent's.
+    /// Builds the client configuration. It also verifies that the server's certificate has the agent's name.
     static func client(_ paths: AgentPaths) throws -> TLSConfiguration {
         var configuration = TLSConfiguration.makeClientConfiguration()
         configuration.certificateChain = try chain(paths.certificate)
@@ -73,17 +74,17 @@ enum AgentTLS {
         return configuration
     }
 
-    /// What ends within sixty days of all that services on this host show or trust, one clause each.
+    /// Returns a warning for each kind of certificate on this host that expires within sixty days.
     static func endings(in directory: String = "/etc/trivet", now: Date = Date()) -> [String] {
         ends(in: directory).sorted { $0.key < $1.key }.compactMap { next, end in
             let days = Int((Double(end) - now.timeIntervalSince1970) / 86400)
             guard days < 60 else { return nil }
-            let what = next == "apply" ? "a certificate of its services" : "the estate's authority"
-            return "\(what) \(days < 0 ? "has ended" : "ends in \(days) days"): `trivet \(next)` renews it"
+            let what = next == "apply" ? "a service certificate" : "the estate's certificate authority"
+            return "\(what) \(days < 0 ? "has expired" : "expires in \(days) days"): renew it with `trivet \(next)`"
         }
     }
 
-    /// The first end, in seconds since 1970, by the command that renews it.
+    /// Returns the earliest certificate expiry as Unix time, keyed by the command that renews the certificate.
     static func ends(in directory: String = "/etc/trivet") -> [String: Int] {
         var ends: [String: Int] = [:]
         let files = FileManager.default

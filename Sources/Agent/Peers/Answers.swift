@@ -4,14 +4,14 @@ import Hummingbird
 import NIOCore
 import Systems
 
-/// How the agent answers: JSON, and `{"message": …}` when something is wrong.
+/// Builds the agent's HTTP responses. Errors have the JSON form `{"message": …}`.
 enum Answers {
     struct Message: Codable { var message: String }
     /// Ends a request with this status and message.
     struct Refusal: Error {
         let status: HTTPResponse.Status
         let message: String
-        /// The console passes a plain text on to its visitor as it is.
+        /// Whether to send plain text instead of JSON. The console shows plain text to the user unchanged.
         let isPlainText: Bool
 
         init(_ status: HTTPResponse.Status, _ message: String, isPlainText: Bool = false) {
@@ -34,7 +34,7 @@ enum Answers {
         Response(status: status, headers: [.contentType: type], body: .init(byteBuffer: ByteBuffer(string: text)))
     }
 
-    /// What the engine could not say becomes its message, not an empty 500.
+    /// Turns an error thrown by `body` into a response with its message, instead of an empty 500.
     static func guarded(_ body: () async throws -> Response) async throws -> Response {
         do {
             return try await body()

@@ -8,16 +8,17 @@ import Synchronization
 import Systems
 import Timeouts
 
-/// An agent tells each peer that listens every second that it lives, by a line; a line that is not empty says what has
-/// changed on its host. That costs both sides far less than questions and answers.
-/// Datagrams would need signatures of their own; this connection is authenticated already.
+/// The heartbeat stream between agents: one line per second to each listening peer. A line is empty unless something
+/// has changed on the host.
+///
+/// A stream is much cheaper than polling. Unlike UDP, it needs no signatures, because the connection is authenticated.
 enum Heartbeats {
-    /// As long as two questions in a row would take, a second apart, that wait 700 ms for their answers.
+    /// How long a peer may go without a heartbeat. It equals two polls, each with a 1 s pause and a 700 ms timeout.
     static let patience = Duration.milliseconds(3400)
 
-    /// Tells until the reader goes away or the agent ends.
+    /// Writes heartbeats until the reader disconnects or the agent stops.
     ///
-    /// - Parameter wait: until the next sign is due.
+    /// - Parameter wait: returns when the next heartbeat is due.
     @concurrent static func tell(
         _ status: @Sendable () async -> Heartbeat,
         wait: @concurrent () async throws -> Void,
@@ -37,11 +38,11 @@ enum Heartbeats {
     }
 }
 
-/// What a heartbeat says; nothing of what has not changed.
+/// The payload of a heartbeat. Fields that have not changed since the previous heartbeat are nil.
 struct Heartbeat: Sendable, Equatable {
-    /// How its host's files are.
+    /// The state of the sender's shared storage mount.
     var files: FilesStatus?
-    /// How its host's way to the database is.
+    /// The state of the sender's database routing.
     var routing: RoutingNews?
 
     func news(since told: Heartbeat) -> Heartbeat {
@@ -49,7 +50,7 @@ struct Heartbeat: Sendable, Equatable {
     }
 }
 
-/// The files' state stands at the top, where agents of earlier versions have all of it.
+/// Encodes the fields of `files` at the top level, where older agents expect them.
 extension Heartbeat: Codable {
     private enum Key: CodingKey { case routing }
 
@@ -65,23 +66,23 @@ extension Heartbeat: Codable {
     }
 }
 
-/// Hears one peer's heartbeats.
+/// Receives one peer's heartbeats.
 struct HeartbeatListener: Sendable {
     enum End: Sendable, Equatable {
-        /// Nobody answered, or gave a single sign.
+        /// The request failed, or the stream closed before the first heartbeat.
         case absent
-        /// It ended, or the connection did.
+        /// The stream or its connection closed after at least one heartbeat.
         case ended
-        /// Nothing was heard for too long.
+        /// The stream is open, but heartbeats have stopped arriving.
         case silent
-        /// Its kernel does not answer either.
+        /// Heartbeats have stopped, and the host does not respond to TCP probes either.
         case gone
     }
 
     let peers: Peers
     var patience = Heartbeats.patience
 
-    /// - Parameter heard: called with each sign.
+    /// Listens until the stream closes or stalls, and calls `heard` for each heartbeat.
     func listen(to peer: Peers.Peer, heard: @escaping @Sendable (Heartbeat) async -> Void) async -> End {
         let body: Wire.Body
         do {
@@ -114,7 +115,8 @@ struct HeartbeatListener: Sendable {
         }
     }
 
-    /// Woken only when the last heartbeat is late. A host is gone 3 s after it, which is at least 2 s after the next one was due.
+    /// Returns when heartbeats have stopped. It wakes only when one could be overdue. A host counts as gone 3 s after
+    /// its last heartbeat, which is at least 2 s after the next one was due.
     private func silence(of peer: Peers.Peer, after last: LastHeartbeat) async -> End {
         let late = TimeoutFactor.stretch(min(patience, .milliseconds(2300)))
         let silent = TimeoutFactor.stretch(patience)
@@ -132,7 +134,7 @@ struct HeartbeatListener: Sendable {
 private final class LastHeartbeat: Sendable {
     private let state = Mutex((at: ContinuousClock.now, isHeard: false))
     var at: ContinuousClock.Instant { state.withLock { $0.at } }
-    /// Whether there was one at all.
+    /// Whether at least one heartbeat has arrived.
     var isHeard: Bool { state.withLock { $0.isHeard } }
     func note() { state.withLock { $0 = (.now, true) } }
 }

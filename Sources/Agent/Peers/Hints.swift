@@ -3,7 +3,8 @@ import FoundationEssentials
 import ServiceLifecycle
 import Synchronization
 
-/// Collects hints and sends them at once; those that come while one is under way go together in the next.
+/// Notifies peers immediately when local containers change. Changes that occur during a send are batched into the next
+/// one.
 struct HintSender: Service {
     let peers: Peers
     let outbox: Outbox

@@ -6,16 +6,17 @@ import NIOCore
 import Systems
 import Timeouts
 
-/// The agents on the other hosts.
+/// An HTTP client for the agents on the other hosts.
 struct Peers: Sendable {
     struct Peer: Sendable {
         var name: String
         var address: String
-        /// Scheme, name and port; the client knows the address that belongs to the name.
+        /// The base URL with scheme, name and port. The HTTP client maps the name to the peer's address.
         var base: String
         var older: OlderPeers?
 
-        /// A certificate of format 1 has the address, and not the agent's name.
+        /// The base URL for requests. It uses the IP address if the peer has a legacy certificate, which lacks the
+        /// agent's name.
         var origin: String {
             guard older?.contains(name) ?? false, let port = base.split(separator: ":").last else { return base }
             return "https://\(address):\(port)"
@@ -52,11 +53,11 @@ struct Peers: Sendable {
         var peer: Peer
         var answer: Result<Value, Failure>
 
-        /// Nil when the peer has not responded.
+        /// The decoded response, or nil if the request failed.
         var value: Value? { try? answer.get() }
     }
 
-    /// Asks all peers in parallel, and returns their replies in the order of the estate.
+    /// Queries all peers in parallel, and returns their replies in the order of the estate's hosts.
     func ask<Value: Decodable & Sendable>(_ route: AgentRoute<NoContent, Value>) async -> [Reply<Value>] {
         await withTaskGroup(of: Reply<Value>.self) { group in
             for peer in all { group.addTask { Reply(peer: peer, answer: await ask(peer, route, NoContent())) } }
@@ -76,12 +77,12 @@ struct Peers: Sendable {
         }
     }
 
-    /// Sends news to all peers. A peer that misses it finds out later by itself.
+    /// Sends a notification to all peers, without retries. A peer that misses it detects the change later.
     func tell<Body: Encodable & Sendable, Value: Sendable>(_ route: AgentRoute<Body, Value>, _ body: Body) async {
         await withDiscardingTaskGroup { group in
             for peer in all {
                 group.addTask {
-                    await Logger.agent.attempt("sending news to \(peer.name)") {
+                    await Logger.agent.attempt("notifying \(peer.name)") {
                         try await send(route, body, to: peer, within: .seconds(1))
                     }
                 }
@@ -89,7 +90,7 @@ struct Peers: Sendable {
         }
     }
 
-    /// Returns the response whatever its status is.
+    /// Sends a request to one peer. An HTTP error status is returned, not thrown.
     func send<Body: Encodable, Value>(
         _ route: AgentRoute<Body, Value>,
         _ body: Body,
@@ -105,16 +106,19 @@ struct Peers: Sendable {
 
     func stream(from peer: Peer, _ path: String) async throws -> HTTPClientResponse.Body {
         let response = try await wire(to: peer, .seconds(5)).open(path)
-        guard response.status == 200 else { throw Failure(description: "its agent answers \(response.status)") }
+        guard response.status == 200 else {
+            throw Failure(description: "its agent responded with HTTP \(response.status)")
+        }
         return response.body
     }
 
-    /// The answer's head within the time that a peer which is there needs for it.
+    /// Opens a streaming response. The headers must arrive within 700 ms, which is enough for a live peer.
     func open(_ peer: Peer, _ path: String) async throws -> Wire.StreamedAnswer {
         try await wire(to: peer, .milliseconds(700)).open(path)
     }
 
-    /// Whether not even its kernel answers: an agent that hangs or restarts does not make a host gone.
+    /// Whether the peer's host ignores TCP connection attempts. Its kernel responds even if the agent hangs or
+    /// restarts.
     func isGone(_ peer: Peer) async -> Bool {
         guard let port = peer.base.split(separator: ":").last.flatMap({ Int($0) }) else { return false }
         // Three tries within 0.7 s: a lost packet proves nothing.
@@ -145,15 +149,15 @@ struct Peers: Sendable {
         do {
             let answer = try await send(route, body, to: peer, within: deadline)
             guard answer.status < 300 else {
-                return .failure(Failure(description: "its agent answers \(answer.status): \(answer.text)"))
+                return .failure(Failure(description: "its agent responded with HTTP \(answer.status): \(answer.text)"))
             }
             return .success(try AgentBody.decode(answer.body))
         } catch Wire.Failure.timedOut {
-            return .failure(Failure(description: "its agent did not answer within \(deadline)"))
+            return .failure(Failure(description: "its agent did not respond within \(deadline)"))
         } catch Wire.Failure.unreachable(let words) {
             return .failure(Failure(description: "its agent cannot be reached: \(words)"))
         } catch {
-            return .failure(Failure(description: "its agent's answer cannot be read: \(error)"))
+            return .failure(Failure(description: "its agent's response cannot be read: \(error)"))
         }
     }
 }

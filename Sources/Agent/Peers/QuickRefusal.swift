@@ -2,16 +2,17 @@ import Hosts
 import Logging
 import Planning
 
-/// Refuses connections to the gossip port of a silent peer at once, instead of letting them hang.
+/// Rejects Docker's gossip connections to and from an unresponsive peer, so that they fail instead of hanging.
 ///
-/// Docker starts no container on an overlay network that is new to its host before it has asked every other member of
-/// it for what it knows, and it gives a dead one 10 s to answer: an outage three times as long as it need be. The rules
-/// stand in a table of their own and end by themselves when nobody renews them.
-/// Its own questions are refused too: it would wait 30 s for an answer that cannot leave this host.
-/// Price: a host whose agent alone is dead hears later of new networks, by UDP.
+/// Before Docker starts a host's first container on an overlay network, it syncs with every other member. It waits 10 s
+/// for a dead one, which triples the outage. Incoming connections are rejected too, because the peer would wait 30 s
+/// for a response that cannot leave this host.
+///
+/// The rules have their own nftables table, and expire unless they are renewed. The drawback is that a host on which
+/// only the agent is down learns of new networks later, over UDP.
 struct QuickRefusal: Sendable {
     private static let table = "inet trivet_agent"
-    /// Docker's gossip among nodes, TCP and UDP (docs.docker.com/engine/swarm/swarm-tutorial).
+    /// The TCP and UDP port for gossip between Swarm nodes (docs.docker.com/engine/swarm/swarm-tutorial).
     private static let gossipPort = 7946
 
     static let rules = """
@@ -31,13 +32,13 @@ struct QuickRefusal: Sendable {
 
     var run: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
 
-    /// Empties what an earlier agent left. Without nftables connections simply hang as they always did.
+    /// Recreates the nftables table, which clears an earlier agent's entries. Without nftables, connections just hang.
     func prepare() async {
         let script = "table \(Self.table)\ndelete table \(Self.table)\n\(Self.rules)"
         _ = await run(Command("nft", ["-f", "-"], input: script, timeout: 5))
     }
 
-    /// Somebody may have flushed all rules since the agent started: then the table is made again.
+    /// Rejects gossip with this address for 60 s. It recreates the nftables table if the rules have been flushed.
     func refuse(_ address: String) async {
         let element = "\(address) timeout 60s"
         guard let answer = await change("add", element), !answer.succeeded else { return }

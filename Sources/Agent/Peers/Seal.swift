@@ -3,20 +3,20 @@ import Estate
 import FoundationEssentials
 import Planning
 
-/// Words that a host of this estate alone can have written, such as `a1b2.3.1766260000.MAC`.
+/// Signs and verifies tokens, such as `a1b2.3.1766260000.MAC`, with an HMAC key that only the estate's hosts have.
 struct Seal: Sendable {
     let key: Secret
 
     /// - Parameters:
-    ///   - kind: what they are for; they are worth nothing elsewhere.
-    ///   - words: without dots.
+    ///   - kind: the token's purpose. The signature is not valid for any other purpose.
+    ///   - words: the fields to sign, which must not contain dots.
     func write(_ kind: String, _ words: [String]) -> String {
         let text = words.joined(separator: ".")
         return
             "\(text).\(Digest.hex(HMAC<SHA256>.authenticationCode(for: Data("\(kind) \(text)".utf8), using: secret)))"
     }
 
-    /// Nil when somebody else wrote them.
+    /// Returns the token's fields, or nil if its signature is invalid.
     func read(_ kind: String, _ sealed: String) -> [String]? {
         let words = sealed.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
         let text = words.dropLast().joined(separator: ".")

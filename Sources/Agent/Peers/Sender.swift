@@ -2,25 +2,25 @@ import Hummingbird
 import NIOCore
 import Systems
 
-/// The host whose agent gives an order over the network, by the certificate that it has shown. It speaks for its own host alone: a thief of
-/// one host's certificate disturbs that host, and no other.
+/// Identifies the host that sent the current request, by its client certificate. An agent may act only for its own
+/// host, so a stolen certificate affects no other host.
 enum Sender {
-    /// The names in the certificate; nil for what arrives on this host's own socket.
+    /// The DNS names in the client certificate, or nil for a request on the local socket.
     @TaskLocal static var names: [String]?
 
     static func isHost(_ name: String) -> Bool {
         guard let names else { return true }
-        // Certificates of format 1 are called after their host.
+        // Legacy (format 1) certificates contain the plain host name.
         return names.contains(AgentSettings.Peer(name: name, address: "").certifiedName) || names.contains(name)
     }
 
-    /// Of its host; empty for one that is in the estate no more.
+    /// Returns the sending host's private address, or an empty string if that host has left the estate.
     static func address(in settings: AgentSettings) -> String {
         names == nil ? settings.address : settings.peers.first { isHost($0.name) }?.address ?? ""
     }
 }
 
-/// Answers as the router does, which learns who sends an order.
+/// Wraps the router, and sets ``Sender/names`` from the client certificate for every request other than GET.
 struct SenderResponder: HTTPResponder {
     struct Context: InitializableFromSource {
         let channel: any Channel

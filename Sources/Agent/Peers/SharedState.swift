@@ -4,16 +4,17 @@ import Logging
 import ServiceLifecycle
 import Systems
 
-/// What two agents know of the same thing becomes one.
+/// A value whose copies from different agents can be merged.
 protocol SharedContent: Codable, Sendable, Equatable {
     init()
     mutating func merge(_ other: Self)
 }
 
-/// A page that all agents have alike: each hands on what it hears, and who was away hears all of it within a minute.
+/// A value that is replicated to all agents. Each agent broadcasts its copy after a change and once a minute, so an
+/// agent that was offline catches up within a minute.
 actor SharedState<Content: SharedContent>: Service {
     private let path: String
-    /// Where peers take it.
+    /// The API route on which peers receive the value.
     private let route: AgentRoute<String, NoContent>
     private let peers: Peers
     private let seal: Seal?
@@ -21,8 +22,8 @@ actor SharedState<Content: SharedContent>: Service {
     private(set) var content: Content
 
     /// - Parameters:
-    ///   - seal: where a host's certificate alone must not be enough to add to it.
-    ///   - tidy: leaves out what nobody asks for any more and what cannot be, of what is handed on and of what others send.
+    ///   - seal: signs the value, for state that a host certificate alone must not be able to change.
+    ///   - tidy: removes obsolete and invalid entries, both before sending and after receiving.
     init(
         path: String,
         route: AgentRoute<String, NoContent>,
@@ -49,12 +50,12 @@ actor SharedState<Content: SharedContent>: Service {
     @discardableResult func change<Result: Sendable>(_ body: @Sendable (inout Content) -> Result) async -> Result {
         let before = content
         let result = body(&content)
-        // Strangers may say the same as often as they like.
+        // Broadcast only real changes, because untrusted clients can repeat a request any number of times.
         if content != before { await handOn() }
         return result
     }
 
-    /// What another agent sent.
+    /// Merges a copy that another agent sent. Invalid data is ignored.
     func hear(_ body: [UInt8]) {
         let sealed = seal.map {
             $0.read(route.path, String(decoding: body, as: UTF8.self))?.first.flatMap { Data(base64Encoded: $0) }
@@ -76,7 +77,7 @@ actor SharedState<Content: SharedContent>: Service {
         await peers.tell(route, String(decoding: sealed ?? body, as: UTF8.self))
     }
 
-    /// Without the file the others still know.
+    /// Writes the value to disk. A failure is only logged, because the peers still have their copies.
     private func save() {
         guard Self.read(path) != content, let data = try? JSONEncoder().encode(content) else { return }
         Logger.agent.attempt("writing \(path)") { try HostFile.write(path, Array(data), mode: "0600") }

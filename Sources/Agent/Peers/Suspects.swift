@@ -1,23 +1,23 @@
 import Synchronization
 
-/// Private addresses of hosts whose agent has stopped answering. Swarm needs many seconds to call a host down; until then each dial to it
-/// would cost a request its time.
+/// The private addresses of hosts whose agent has stopped responding. Swarm takes many seconds to mark a host as down,
+/// and requests routed to it would hang until then.
 final class Suspects: Sendable {
     private let addresses = Mutex<Set<String>>([])
-    /// All others, while this host keeps apart from them.
+    /// The addresses of all other hosts while this host is isolating itself. Otherwise it is empty.
     private let isolated = Mutex<Set<String>>([])
 
-    /// Those of whom not even the kernel answers.
+    /// The addresses of hosts that do not even respond to TCP probes.
     let gone = NewsBoard<Set<String>>([])
-    /// The names of those that all others miss too.
+    /// The names of hosts that no other host can reach either.
     let lost = NewsBoard<Set<String>>([])
 
     var current: Set<String> { silent.union(isolated.withLock { $0 }) }
-    /// Those that are silent by themselves.
+    /// The addresses of unresponsive hosts, without those that are only avoided because this host is isolated.
     var silent: Set<String> { addresses.withLock { $0 } }
     func isolate(from others: Set<String>) { isolated.withLock { $0 = others } }
 
-    /// True when that is news.
+    /// Updates a host's state, and returns whether it changed.
     func set(_ address: String, isSuspect: Bool, isGone: Bool = false) -> Bool {
         addresses.withLock { addresses in
             let before = gone.value

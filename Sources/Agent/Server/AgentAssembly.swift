@@ -7,7 +7,7 @@ import Platform
 import ServiceLifecycle
 import Systems
 
-/// An agent: what all systems share, and the part of each.
+/// Creates the agent's shared state, parts and listeners, and wires them together.
 struct AgentAssembly {
     let logger = Logger.agent
     let journal: Journal

@@ -8,7 +8,8 @@ import ServiceLifecycle
 import Systems
 import Timeouts
 
-/// What runs on every host: watches Docker, feeds Caddy, answers for the host and the estate.
+/// The entry point of the agent, which runs on every host. It watches Docker, configures Caddy and serves the status
+/// API.
 package enum AgentMain {
     package struct Misconfigured: Error, CustomStringConvertible {
         package var description: String
@@ -16,9 +17,9 @@ package enum AgentMain {
 
     /// Returns after SIGTERM or SIGINT.
     package static func run(settingsPath: String, version: String = "0.1.0") async throws {
-        // All the agent writes is its own: the socket, the journal, the last table.
+        // Keep the agent's files private: its socket, its journal and the saved routing table.
         umask(0o077)
-        // One loop carries all of it; a thread for each core would be memory for nothing.
+        // One event loop is enough. A thread per core would only waste memory.
         NIOSingletons.groupLoopCountSuggestion = 1
         NIOSingletons.blockingPoolThreadCountSuggestion = 1
         let settings = try read(settingsPath)
@@ -60,11 +61,11 @@ package enum AgentMain {
     private static func configuration(_ paths: AgentPaths, _ settings: AgentSettings) throws -> HTTPClient.Configuration
     {
         var configuration = HTTPClient.Configuration(tlsConfiguration: try AgentTLS.client(paths))
-        // What answers at a peer's address must have the certificate of its agent.
+        // Connect to peers by name, so that TLS verifies that each address presents the right agent's certificate.
         for peer in settings.peers { configuration.dnsOverride[peer.certifiedName] = peer.address }
         configuration.timeout.connect = TimeAmount(TimeoutFactor.stretch(Duration.seconds(2)))
         configuration.connectionPool.idleTimeout = .seconds(60)
-        // A refusal is an answer: whoever asks has a pace of its own for asking again.
+        // Report a refused connection immediately. Callers have their own retry intervals.
         configuration.connectionPool.retryConnectionEstablishment = false
         // Logs that are followed each hold a connection to the same socket.
         configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = 256
@@ -100,7 +101,7 @@ package enum AgentMain {
             services: assembly.services.map { .init(service: $0) },
             logger: assembly.logger
         )
-        // Logs that somebody follows, and connections that peers keep open, would otherwise hold the agent.
+        // Followed logs and open peer connections would otherwise delay the shutdown.
         configuration.maximumGracefulShutdownDuration = .milliseconds(500)
         try await Signals.run(ServiceGroup(configuration: configuration))
     }

@@ -1,6 +1,6 @@
 import Systems
 
-/// The part of each system, connected to the parts that it needs.
+/// Creates every ``AgentPart`` and passes it the parts that it depends on.
 struct AgentParts {
     let fence: Fence
     let storage: StorageReader
@@ -8,7 +8,7 @@ struct AgentParts {
     let database: DatabasePart
     let packageUpdates: PackageUpdatesPart
     let imageUpdates: ImageUpdatesPart
-    /// In the order in which they start. A new system adds its part here.
+    /// All parts, in start order. A new system adds its part here.
     let all: [any AgentPart]
 
     init(_ context: AgentContext) {

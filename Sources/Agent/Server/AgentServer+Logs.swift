@@ -2,7 +2,8 @@ import Hummingbird
 import NIOCore
 
 extension AgentServer {
-    /// A reader that goes away while nothing is logged would otherwise hold its connection to Docker for ever.
+    /// Streams a log, and stops when the client disconnects. An idle log would otherwise hold its Docker connection
+    /// forever.
     @concurrent func send(
         _ found: LogSource.Found,
         isLive: Bool,

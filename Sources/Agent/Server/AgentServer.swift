@@ -6,7 +6,7 @@ import NIOCore
 import Platform
 import Systems
 
-/// What an agent answers, on its Unix socket and to its peers alike.
+/// The agent's HTTP API, served on its Unix socket and to its peers.
 struct AgentServer: Sendable {
     let status: StatusReader
     let keeper: TableKeeper
@@ -15,8 +15,10 @@ struct AgentServer: Sendable {
     let metrics: Metrics
     let parts: [any AgentPart]
 
-    /// - Parameter isForPeers: over the network nothing changes a host but what agents tell each other, and that is little: docs/internals/security.md,
-    ///   "What a stolen host certificate can do", lists it. All other orders arrive on the socket, which root alone may open.
+    /// Builds the API router.
+    ///
+    /// - Parameter isForPeers: allows only the few changes that agents request from each other. All others need the
+    ///   root-only socket. See docs/internals/security.md, "What a stolen host certificate can do".
     func router(isForPeers: Bool) -> Router<BasicRequestContext> {
         let router = Router()
         if isForPeers {
@@ -34,7 +36,7 @@ struct AgentServer: Sendable {
         return router
     }
 
-    /// For a process that strangers talk to: what its pages show, and what the parts have for it.
+    /// Builds the restricted API for the public console process: the data for its pages, and the parts' console routes.
     func routerForConsole() -> Router<BasicRequestContext> {
         let router = Router()
         for part in parts { part.addConsoleRoutes(to: router) }
@@ -64,7 +66,7 @@ struct AgentServer: Sendable {
             guard let report = await status.storageReport() else {
                 throw Answers.Refusal(
                     .serviceUnavailable,
-                    "this host does not know of volumes yet; `trivet apply` tells it"
+                    "volumes are not configured on this host yet; run `trivet apply`"
                 )
             }
             return report
@@ -84,7 +86,7 @@ struct AgentServer: Sendable {
             guard call.query("check") == "true" else { return table.statuses }
             return await UpstreamCheck(patience: 0).statuses(of: table)
         }
-        // Only a manager's table is worth handing on: a worker's is handed on already.
+        // Only managers serve their routing table to peers, because a worker's table is itself a copy.
         router.serve(EdgeAPI.table) { call in
             guard let table = await keeper.current(), await keeper.lastReading() != nil || !call.request.isLocal else {
                 throw Answers.Refusal(.serviceUnavailable, "not a manager")
@@ -112,7 +114,7 @@ struct AgentServer: Sendable {
         }
         router.accept(JournalAPI.record) { call in
             guard let note = try? await call.body() else {
-                throw Answers.Refusal(.badRequest, "who, what, subject and detail are needed")
+                throw Answers.Refusal(.badRequest, "an event needs the fields who, what, subject and detail")
             }
             try await journal.record(note)
         }
@@ -135,13 +137,13 @@ struct AgentServer: Sendable {
 
     private func follow(_ request: Request) async throws -> Response {
         let query = request.uri.queryParameters
-        // They become a part of Docker's addresses.
+        // Validate the names, because they become part of Docker API URLs.
         guard
             [query["service"], query["container"]].allSatisfy({ $0.map { ConsolePeople.isPlain(String($0)) } ?? true })
         else {
             throw Answers.Refusal(.notFound, "there is no service or container of this name")
         }
-        // Command lines of older versions hand on what people wrote.
+        // Older CLI versions send the time as the operator typed it.
         let since = query["since"].flatMap { LogTime(asked: String($0), now: Date()) }
         guard since != nil || query["since"] == nil else {
             return try Answers.json(Answers.Message(message: "since= takes seconds since 1970"), status: .badRequest)
@@ -174,10 +176,10 @@ struct AgentServer: Sendable {
 }
 
 extension Request {
-    /// A peer asks; an answer that would need other peers is not wanted.
+    /// Whether the request must be served from this host alone. Peers set this to prevent further forwarding.
     var isLocal: Bool { uri.queryParameters["local"] == "true" }
 
-    /// `since=` seconds since 1970.
+    /// The `since` query parameter, which is given as Unix time.
     var since: Date? {
         uri.queryParameters["since"].flatMap { Double($0) }.flatMap {
             (0...1e11).contains($0) ? Date(timeIntervalSince1970: $0) : nil

@@ -2,10 +2,10 @@ import NIOCore
 import NIOTLS
 import Synchronization
 
-/// The connections to the agent that have not shown a certificate yet.
+/// Limits the number of unfinished TLS handshakes, per address and in total.
 ///
-/// One address may have few of them, and so may all together. The oldest makes room for a new one: a peer, whose handshake takes
-/// milliseconds, gets in however many others say nothing.
+/// At the limit, the oldest connection is closed. A real peer finishes in milliseconds, so idle connections cannot lock
+/// it out.
 final class Handshakes: Sendable {
     private struct Handshake {
         var channel: any Channel
@@ -38,7 +38,7 @@ final class Handshakes: Sendable {
     }
 }
 
-/// Ends a connection that shows no certificate in time.
+/// Closes a connection that does not complete its TLS handshake in time.
 final class HandshakeLimit: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = NIOAny
 

@@ -3,17 +3,22 @@ import FoundationEssentials
 package import Planning
 import Systems
 
-/// Answers what a session asks about a host's engines, in the session's own process.
+/// Serves an SSH session's queries about Docker, MariaDB and Ceph in the session's own process, without the agent.
 package enum HostLooks {
     private static let docker = Docker.Client(deadline: .seconds(20))
 
-    /// JSON; nil for a request to the agent.
+    /// Returns the response as JSON, or nil if the request must go to the agent.
     package static func answer(_ request: AgentRequest) async throws -> String? {
         switch request.receiver {
         case .agent: return nil
         case .docker:
             do { return try await docker.relay(request.path) } catch let failure as Docker.Failure {
-                throw Failure(.refused, "Docker does not tell what runs", words: "\(failure)", next: "trivet status")
+                throw Failure(
+                    .refused,
+                    "the request to the Docker API failed",
+                    words: "\(failure)",
+                    next: "trivet status"
+                )
             }
         case .database: return try text(await MemberLook().read())
         case .ceph:

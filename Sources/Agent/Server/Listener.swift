@@ -12,17 +12,17 @@ import SwiftASN1
 import Systems
 import X509
 
-/// One place where the agent listens; when it cannot be bound yet, such as an address that is not there, it tries on.
-/// Its queue stays at the 256 connections of the library: in a longer one more peers would wait in vain behind silent clients.
+/// Serves the API on one socket or port. It retries if binding fails, for example because the address is not up yet.
+///
+/// The backlog stays at the library's default of 256. In a longer one, more peers would wait behind idle clients.
 struct Listener: Service {
     enum Place: Sendable {
-        /// Its owner alone may connect, and root.
+        /// A Unix socket to which only its owner and root may connect.
         case socket(String, owner: String = "root")
         case network(address: String, port: Int, tls: TLSChannelConfiguration)
     }
 
     let place: Place
-    /// What it answers.
     let router: @Sendable () -> Router<BasicRequestContext>
     let logger: Logger
     var clock: any Clock<Duration> = ContinuousClock()
@@ -58,7 +58,7 @@ struct Listener: Service {
                 router: router(),
                 configuration: .init(address: .unixDomainSocket(path: path)),
                 onServerRunning: { _ in
-                    Logger.agent.attempt("giving \(path) to its owner") {
+                    Logger.agent.attempt("setting the owner of \(path)") {
                         try HostFile.give(path, mode: "0600", owner: owner, group: "root")
                     }
                 },
@@ -66,7 +66,7 @@ struct Listener: Service {
             )
         case .network(let address, let port, let tls):
             let handshakes = Handshakes()
-            // Peers close their idle connections sooner.
+            // The idle timeout is longer than the peers' own, so that the client closes first.
             let http = HTTP1Channel.Configuration(
                 additionalChannelHandlers: [HandshakeLimit(handshakes)],
                 idleTimeout: .seconds(90)
@@ -80,7 +80,7 @@ struct Listener: Service {
         }
     }
 
-    /// The server logs each connection that breaks; that is news for nobody.
+    /// A logger for critical messages only. The HTTP server would otherwise log every broken connection.
     private var quiet: Logger {
         var logger = logger
         logger.logLevel = .critical

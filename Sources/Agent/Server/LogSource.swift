@@ -8,15 +8,15 @@ import NIOCore
 import Synchronization
 import Systems
 
-/// Log lines of a service or a container, wherever they run, as JSON lines.
+/// Streams the log of a service or container from any host, as JSON lines.
 struct LogSource: Sendable {
     struct Request: Sendable {
         var service: String?
         var container: String?
         var options: Docker.LogOptions
-        /// Who cannot follow misses lines, and is not behind.
+        /// Whether to drop lines for a slow reader, so that it never falls behind.
         var isLive = false
-        /// A peer asks: do not ask others in turn.
+        /// Whether the request comes from a peer, and must not be forwarded again.
         var isLocal: Bool
 
         func path(service: String? = nil, container: String? = nil) -> String {
@@ -29,17 +29,17 @@ struct LogSource: Sendable {
         }
     }
 
-    /// A log that was found; each case knows how to write itself.
+    /// An open log stream.
     enum Found: Sendable {
         case service(Log, name: String, Tasks)
         case container(Log, name: String)
-        /// That host leaves out what is too much.
+        /// A stream relayed from a peer. That peer drops lines if necessary.
         case elsewhere(HTTPClientResponse.Body)
     }
 
     struct Log: Sendable {
         var lines: Docker.Logs
-        /// From the last lines on; nil where none may be missed.
+        /// Reopens the log at its newest lines. It is nil if no lines may be skipped.
         var newest: (@Sendable () async throws -> Docker.Logs)?
 
         init(_ request: Request, _ open: @escaping @Sendable (Docker.LogOptions) async throws -> Docker.Logs)
@@ -72,7 +72,7 @@ struct LogSource: Sendable {
     func find(_ request: Request) async throws -> Found {
         if let name = request.service { return try await service(name, request) }
         if let id = request.container { return try await container(id, request) }
-        throw Answers.Refusal(.notFound, "say which service or which container")
+        throw Answers.Refusal(.notFound, "specify a service or a container")
     }
 
     private func service(_ name: String, _ request: Request) async throws -> Found {
@@ -118,13 +118,13 @@ struct LogSource: Sendable {
                     return .elsewhere(found)
                 }
             }
-            throw Answers.Refusal(.notFound, "no host that answers has a container \(id)")
+            throw Answers.Refusal(.notFound, "no reachable host has a container \(id)")
         } catch let failure as Docker.Failure where failure.code == .notFound {
             throw Answers.Refusal(.notFound, failure.message)
         }
     }
 
-    /// - Parameter isLive: who cannot follow misses lines, and is not behind.
+    /// - Parameter isLive: whether to drop lines for a slow reader, so that it never falls behind.
     @concurrent func write(
         _ found: Found,
         isLive: Bool,
@@ -137,7 +137,7 @@ struct LogSource: Sendable {
         }()
         for await _ in outbox.news {
             let lines = outbox.take()
-            // An empty chunk would be the end.
+            // An empty chunk would end the HTTP response.
             if lines.readableBytes > 0 { try await write(lines) }
         }
         try await reading
@@ -159,7 +159,7 @@ struct LogSource: Sendable {
         }
     }
 
-    /// Skips to the newest lines of a program that says more than can be read, where they are looked at as they come.
+    /// Passes each line to `write`. In live mode, it skips ahead when a program logs faster than its lines can be read.
     private func follow(_ log: Log, _ write: (Docker.LogLine) async throws -> Void) async throws {
         var next: Docker.Logs? = log.lines
         while let lines = next {
@@ -169,7 +169,7 @@ struct LogSource: Sendable {
             for try await var line in lines {
                 try await write(line)
                 count += 1
-                // Those of before are old, however soon they are read.
+                // Lines written before the log was opened are always old, so they do not indicate lag.
                 guard let newest = log.newest, count.isMultiple(of: 1_000), line.time > opened,
                     line.time < time(ago: 3), let newer = try? await newest()
                 else { continue }
@@ -199,7 +199,7 @@ struct LogSource: Sendable {
     }
 }
 
-/// Lines that come while others are on their way go together: a program may say 50,000 in a second.
+/// Batches the log lines that arrive during a write. A program may log 50,000 lines per second.
 private final class Outbox: Sendable {
     let news: AsyncStream<Void>
     private let signal: AsyncStream<Void>.Continuation
@@ -215,7 +215,7 @@ private final class Outbox: Sendable {
         (news, signal) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
-    /// Waits for a reader that is slower, or leaves out what it has not read.
+    /// Queues lines. When the buffer is full, live mode drops the unread lines, and normal mode waits for the reader.
     func add(_ lines: ByteBuffer) async throws {
         waiting.withLock { waiting in
             if isLive, waiting.readableBytes > 1 << 20 {

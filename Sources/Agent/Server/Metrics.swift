@@ -5,7 +5,8 @@ import Hummingbird
 import Synchronization
 import Systems
 
-/// What no exporter has, in Prometheus' text format. Every manager exports the Swarm's numbers: use `max`, not `sum`.
+/// Exports the Prometheus metrics that no standard exporter provides. Every manager exports the same Swarm metrics, so
+/// aggregate them with `max`, not `sum`.
 struct Metrics: Sendable {
     let keeper: TableKeeper
     let peers: Peers
@@ -13,7 +14,7 @@ struct Metrics: Sendable {
     let version: String
     let containers: @Sendable () async -> [ContainerStatus]
 
-    /// Where somebody may read the numbers and nothing else.
+    /// Builds a router that serves only the metrics endpoint.
     func router() -> Router<BasicRequestContext> {
         let router = Router()
         router.serveRaw(StatusAPI.metrics) { _ in await answer() }
@@ -37,13 +38,13 @@ struct Metrics: Sendable {
 
     private func services(_ reading: SwarmReader.Reading, _ failures: [String: TaskFailures], _ page: inout MetricsPage)
     {
-        page.family("trivet_service_running_tasks", "gauge", "Tasks of the service that run.")
+        page.family("trivet_service_running_tasks", "gauge", "Running tasks of the service.")
         for service in reading.services { page.sample(labels(service), service.running) }
-        page.family("trivet_service_desired_tasks", "gauge", "Tasks of the service that should run.")
+        page.family("trivet_service_desired_tasks", "gauge", "Desired tasks of the service.")
         for service in reading.services { page.sample(labels(service), service.desired) }
-        page.family("trivet_service_task_failures_total", "counter", "Tasks seen to fail since the agent started.")
+        page.family("trivet_service_task_failures_total", "counter", "Failed tasks since the agent started.")
         for service in reading.services { page.sample(labels(service), failures[service.name]?.all ?? 0) }
-        page.family("trivet_service_task_crashes_total", "counter", "Those of them that had begun to run.")
+        page.family("trivet_service_task_crashes_total", "counter", "Tasks that failed after they had started.")
         for service in reading.services { page.sample(labels(service), failures[service.name]?.crashes ?? 0) }
         page.family("trivet_service_update_state", "gauge", "1 for the state of the service's last update.")
         for service in reading.services {
@@ -61,8 +62,8 @@ struct Metrics: Sendable {
         }
         page.family("trivet_service_memory_bytes", "gauge", "Memory of the service's containers on this host.")
         for (name, own) in services { page.sample([("service", name)], own.reduce(0) { $0 + ($1.memory ?? 0) }) }
-        page.family("trivet_service_processor_seconds_total", "counter", "Processor time of its containers here.")
-        // One by one: a sum would fall when one of them ends.
+        page.family("trivet_service_processor_seconds_total", "counter", "CPU time of each container on this host.")
+        // Export one counter per container, because a sum would decrease when a container exits.
         for (name, own) in services {
             for container in own {
                 page.sample(
@@ -80,7 +81,7 @@ struct Metrics: Sendable {
     private func agent(_ page: inout MetricsPage) async {
         page.family("trivet_agent_info", "gauge", "The agent's version.")
         page.sample([("version", version)], 1)
-        page.family("trivet_agent_table_fresh", "gauge", "1 while the routing table comes from a manager that answers.")
+        page.family("trivet_agent_table_fresh", "gauge", "1 while the routing table comes from a reachable manager.")
         page.sample([], await keeper.problem == nil ? 1 : 0)
         page.family("trivet_agent_peers", "gauge", "Other hosts of the estate.")
         page.sample([], peers.all.count)

@@ -6,7 +6,7 @@ import Planning
 import Platform
 import Systems
 
-/// This host's own status, and the whole estate's.
+/// Collects the status of this host and of the whole estate.
 struct StatusReader: Sendable {
     let settings: AgentSettings
     let docker: Docker.Client
@@ -24,10 +24,10 @@ struct StatusReader: Sendable {
     var units = UnitHealth()
     var endings: @Sendable () -> [String] = { AgentTLS.endings() }
     let version: String
-    /// Seconds for each thing that a host says of itself: its peers wait for two.
+    /// The timeout for each status check, in seconds. Peers wait two seconds for the whole response.
     private static let patience = 1.4
 
-    /// All side by side: a host that is busy must not look gone.
+    /// Returns this host's status. The checks run in parallel, so that a busy host does not appear to be down.
     func host() async -> HostStatus {
         let facts = HostFacts.read()
         async let stopped = answer(within: Self.patience) { [units] in await units.problems() }
@@ -69,7 +69,7 @@ struct StatusReader: Sendable {
         }
     }
 
-    /// From the local manager, else from the first peer that is one.
+    /// Lists the services from the local Swarm manager, or from the fastest peer if that fails.
     func services() async throws -> [ServiceStatus] {
         do {
             return try await localServices()
@@ -81,12 +81,16 @@ struct StatusReader: Sendable {
         }
     }
 
-    /// Peers' answers after it included, the whole estate is told of within four and a half seconds.
+    /// Lists the services from the local Docker. The timeout keeps the estate's status under 4.5 s, including a
+    /// fallback to the peers.
     func localServices() async throws -> [ServiceStatus] {
         try await withDeadline(seconds: 2.5) {
             try await swarm.read(full: true).services
         } onExpiry: {
-            Planning.Failure(.timeout, "the Swarm's managers do not say what runs; they may be electing a leader")
+            Planning.Failure(
+                .timeout,
+                "the Swarm managers did not list the services in time; they may be electing a leader"
+            )
         }
     }
 
@@ -100,7 +104,8 @@ struct StatusReader: Sendable {
         }.sorted { ($0.name, $0.id) < ($1.name, $1.id) }
     }
 
-    /// - Parameter isFollowed: who asks each second hears of Ceph what it said last: asking it takes longer than all else.
+    /// - Parameter isFollowed: whether the caller polls every second. It then gets a cached Ceph status, because that
+    ///   query is the slowest.
     func estate(isFollowed: Bool) async -> EstateStatus {
         async let own = host()
         async let others = peers.ask(StatusAPI.host)

@@ -1,6 +1,6 @@
 import Systems
 
-/// Where the agent finds and leaves things; tests use a directory of their own.
+/// The paths of the agent's files and sockets. Tests point them to a temporary directory.
 struct AgentPaths: Sendable {
     var socket = HostPaths.agentSocket
     var journal = HostPaths.journal

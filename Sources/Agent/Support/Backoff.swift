@@ -1,4 +1,4 @@
-/// How long to wait before the next attempt: doubling from the first to the longest.
+/// An exponential retry delay that doubles from `first` up to `longest`.
 struct Backoff {
     let first: Duration
     let longest: Duration

@@ -1,20 +1,20 @@
 import Dispatch
 import Synchronization
 
-/// All that looks every second or two does so at the same instants and by one timer: the process is woken once for all of it, and
-/// that costs more than the looks themselves.
+/// A shared timer that aligns all periodic checks, so that the process wakes once for all of them. A wake-up costs more
+/// than the checks themselves.
 enum Beat {
     private static let start = ContinuousClock.now
     private static let alarms = Mutex<[ContinuousClock.Instant: [@Sendable () -> Void]]>([:])
 
-    /// Waits for the next instant that is a multiple of the length away from the first; by another clock than the real one
-    /// for the length.
+    /// Waits for the next tick, which is a multiple of `length` after the timer's start. With a test clock, it simply
+    /// sleeps for `length`.
     static func wait(_ length: Duration = .seconds(1), clock: any Clock<Duration> = ContinuousClock()) async throws {
         guard clock is ContinuousClock else { return try await clock.sleep(for: length) }
         try await wait(for: WakeSignal(), length)
     }
 
-    /// The same, or until the signal is raised.
+    /// Waits for the next tick or for the signal, whichever comes first.
     static func wait(for signal: WakeSignal, _ length: Duration = .seconds(1)) async throws {
         let due = next(length, after: .now)
         await signal.raised { alarm in

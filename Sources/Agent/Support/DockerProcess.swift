@@ -1,12 +1,12 @@
 import FoundationEssentials
 
-/// The Docker that runs.
+/// The start time of the running Docker daemon.
 struct DockerProcess {
     private static let path = "/run/docker.pid"
 
-    /// The date of the file that Docker writes once, when it starts.
+    /// The modification time of the PID file, which Docker writes once at startup.
     var noted: Date
-    /// Since the host's boot.
+    /// The host's uptime when Docker started.
     var started: Duration
 
     static var running: DockerProcess? {
@@ -17,8 +17,8 @@ struct DockerProcess {
         return DockerProcess(noted: noted, started: started)
     }
 
-    /// Whether it was started after a file was written. Files are dated by the wall clock, which may have been set since: only
-    /// what is older both by its date and by its age is of an earlier Docker.
+    /// Whether Docker started after a file was written. The wall clock may have been changed since, so the file must
+    /// both predate the PID file and be older than Docker's uptime.
     func isYounger(than file: Date, at date: Date = Date(), _ now: Duration = BootClock.now) -> Bool {
         file < noted && date.timeIntervalSince(file) > (now - started) / .seconds(1)
     }

@@ -1,6 +1,6 @@
 import FoundationEssentials
 
-/// Docker writes RFC 3339 with up to nine digits of fraction, always in UTC from its API.
+/// Parses timestamps from the Docker API, which are RFC 3339 in UTC with up to nine fractional digits.
 enum DockerTime {
     static func parse(_ text: String) -> Date? {
         let numbers = text.prefix(19).split(whereSeparator: { !$0.isNumber }).compactMap { Int($0) }

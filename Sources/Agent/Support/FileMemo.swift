@@ -1,7 +1,7 @@
 import Hosts
 import Synchronization
 
-/// What a file says, read again only once another was put in its place.
+/// Caches a value that is read from a file, until the file is replaced.
 final class FileMemo<Value: Sendable>: Sendable {
     private struct Entry {
         var stamp: FileStamp
@@ -11,7 +11,7 @@ final class FileMemo<Value: Sendable>: Sendable {
     private let last = Mutex<Entry?>(nil)
 
     func value(of path: String, read: () throws -> Value) rethrows -> Value {
-        // Looked at before it is read: what is written in between is seen the next time.
+        // Take the stamp before reading, so that the next call detects a write in between.
         let stamp = FileStamp(path)
         if let last = last.withLock({ $0 }), last.stamp == stamp { return last.value }
         let value = try read()

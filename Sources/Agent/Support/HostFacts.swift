@@ -4,7 +4,7 @@ import Glibc
 import Hosts
 import Systems
 
-/// What the kernel tells of this host.
+/// This host's OS version, uptime and resource usage.
 struct HostFacts: Sendable {
     var release: String?
     var kernel: String?
@@ -28,7 +28,7 @@ struct HostFacts: Sendable {
         HostFile.text(path)
     }
 
-    /// `PRETTY_NAME="Debian GNU/Linux 13 (trixie)"`
+    /// Extracts the release name from a line such as `PRETTY_NAME="Debian GNU/Linux 13 (trixie)"`.
     static func release(_ text: String) -> String? {
         let line = text.split(separator: "\n").first { $0.hasPrefix("PRETTY_NAME=") }
         return line.map { String($0.dropFirst("PRETTY_NAME=".count).replacingBytes("\"", with: "")) }
@@ -43,7 +43,7 @@ struct HostFacts: Sendable {
         return Amount(used: total - available, total: total)
     }
 
-    /// Nil for a file system that reports no limit, such as Btrfs.
+    /// Returns the inode usage, or nil for a file system that reports no limit, such as Btrfs.
     static func inodes(_ path: String) -> Amount? {
         var facts = statvfs()
         guard unsafe statvfs(path, &facts) == 0, facts.f_files > 0, facts.f_ffree <= facts.f_files else { return nil }
@@ -54,7 +54,7 @@ struct HostFacts: Sendable {
         var facts = statvfs()
         guard unsafe statvfs(path, &facts) == 0 else { return nil }
         let block = Int(facts.f_frsize)
-        // What only root may still write counts as used: programs stop there.
+        // Blocks reserved for root do not count as free, because ordinary programs cannot use them.
         let free = Int(facts.f_bavail) * block
         let total = Int(facts.f_blocks - facts.f_bfree + facts.f_bavail) * block
         return Amount(used: total - free, total: total)

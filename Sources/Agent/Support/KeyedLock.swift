@@ -20,7 +20,7 @@ actor KeyedLock {
         await withCheckedContinuation { waiting[key, default: []].append($0) }
     }
 
-    /// The turn goes from one to the next without being free in between.
+    /// Releases the lock. It passes directly to the next waiter, so that a new caller cannot jump the queue.
     private func leave(_ key: String) {
         guard var line = waiting[key], !line.isEmpty else {
             busy.remove(key)

@@ -3,7 +3,7 @@ import Engines
 import NIOCore
 
 extension Wire.Body {
-    /// Each line as it comes, without its end.
+    /// Calls `take` with each line as it arrives, without the newline.
     func forEachLine(_ take: ([UInt8]) async -> Void) async throws {
         var kept = ByteBuffer()
         for try await chunk in self {

@@ -3,7 +3,7 @@ import Glibc
 
 /// The time zone of this host.
 enum LocalZone {
-    /// Seconds east of Greenwich.
+    /// Returns the offset from UTC in seconds, positive to the east.
     static func offset(at now: Date) -> Int {
         var seconds = time_t(now.timeIntervalSince1970)
         var parts = unsafe tm()

@@ -19,7 +19,7 @@ extension Logger {
         }
     }
 
-    /// The same for an action that does not suspend.
+    /// Performs a synchronous action. If it fails, this logs the cause and returns nil.
     @discardableResult
     func attempt<Value>(_ action: @autoclosure () -> String, _ body: () throws -> Value) -> Value? {
         do {
@@ -30,7 +30,8 @@ extension Logger {
         }
     }
 
-    /// Runs a program, and logs its failure. A status without a message is not logged, because many programs answer "no" that way.
+    /// Runs a program, and logs its failure. A non-zero exit without error output is not logged, because many programs
+    /// use it to mean "no".
     ///
     /// - Returns: nil when the program could not start or has timed out.
     @discardableResult

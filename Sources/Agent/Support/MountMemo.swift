@@ -2,11 +2,11 @@ import Glibc
 import Hosts
 import Synchronization
 
-/// What one wants to know of this process's mounts. The kernel says by itself when they have changed, and only then they
-/// are read again: on a host with many containers the list is long.
+/// Caches a value derived from the mount table, until the kernel reports a change. The table is long on a host with
+/// many containers.
 final class MountMemo<Value: Sendable>: Sendable {
     private struct Known {
-        /// Open for as long as it holds, since what has changed is told to those that have the list open.
+        /// The open mount table. It stays open while the value is cached, because the kernel signals changes on it.
         var descriptor: Int32
         var value: Value
     }
@@ -26,7 +26,7 @@ final class MountMemo<Value: Sendable>: Sendable {
         known.withLock { known in
             if let known, !Self.hasChanged(known.descriptor) { return known.value }
             if let known { close(known.descriptor) }
-            // Opened before it is read: what is mounted in between is told of the next time.
+            // Open before reading, so that the next call detects a mount in between.
             let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
             let value = read(HostFile.text(path) ?? "")
             known = descriptor < 0 ? nil : Known(descriptor: descriptor, value: value)

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// A value that several wait for to change.
+/// A thread-safe value that notifies its subscribers when it changes.
 final class NewsBoard<Value: Sendable & Equatable>: Sendable {
     private struct State {
         var value: Value
@@ -28,7 +28,7 @@ final class NewsBoard<Value: Sendable & Equatable>: Sendable {
         var signal: WakeSignal
     }
 
-    /// A signal that is raised with every change, and the number by which it is given back.
+    /// Subscribes to changes. Pass the subscription's number to ``leave(_:)`` to unsubscribe.
     func enrol() -> Subscription {
         state.withLock { state in
             let signal = WakeSignal()

@@ -2,7 +2,7 @@ import Dispatch
 import Glibc
 import ServiceLifecycle
 
-/// Ends a service group gracefully when systemd, or somebody at the keyboard, asks for it.
+/// Shuts a service group down gracefully on SIGTERM or SIGINT.
 enum Signals {
     static func run(_ services: ServiceGroup) async throws {
         let (stream, continuation) = AsyncStream<Void>.makeStream()
@@ -19,8 +19,8 @@ enum Signals {
             group.addTask {
                 for await _ in stream {
                     await services.triggerGracefulShutdown()
-                    // Peers keep connections open and somebody may follow a log. Nothing of the agent's is lost when it
-                    // ends in the middle, and each second without it is one in which its peers take the host for dead.
+                    // Exit even if peer connections or followed logs are still open. The agent loses no data this way,
+                    // and its peers treat the host as dead until it has restarted.
                     try await Task.sleep(for: .milliseconds(700))
                     Glibc.exit(0)
                 }

@@ -4,15 +4,15 @@ import NIOCore
 import NIOPosix
 import Systems
 
-/// Does what a route leads to take connections? Swarm calls a task without a health check running as soon as its process
-/// is, whatever port it listens on.
+/// Checks whether the tasks behind a route accept TCP connections. Without a health check, Swarm reports a task as
+/// running even if it listens on the wrong port.
 struct UpstreamCheck: Sendable {
     var deadline = TimeAmount.milliseconds(500)
-    /// Seconds that a program may take until it listens.
+    /// The grace period for a new task to start listening, in seconds.
     var patience = 15
     var now: @Sendable () -> Date = { Date() }
 
-    /// The table's statuses, with a problem on each route that has an upstream which refuses.
+    /// Returns the status of each route, with a problem if one of its upstreams refuses connections.
     func statuses(of table: RoutingTable) async -> [RouteStatus] {
         let refusing = await refusing(table.routes.flatMap(\.upstreams))
         return zip(table.statuses, table.routes).map { status, route in
@@ -32,7 +32,7 @@ struct UpstreamCheck: Sendable {
         return "\(route.service) on \(place) refuses connections: does it listen on its route's port, on all addresses?"
     }
 
-    /// The tasks whose ports answer with a reset. Silence is no refusal: a host that is gone is told of elsewhere.
+    /// Returns the tasks that refuse connections. Timeouts do not count, because dead hosts are reported elsewhere.
     private func refusing(_ upstreams: [RoutingTable.Upstream]) async -> Set<String> {
         await withTaskGroup(of: String?.self) { group in
             for upstream in upstreams {
@@ -46,7 +46,7 @@ struct UpstreamCheck: Sendable {
 
     func refuses(_ address: String, _ port: Int) async -> Bool { await knock(address, port) == .refusal }
 
-    /// Neither an answer nor a refusal: not even a kernel is there.
+    /// Whether a connection is neither accepted nor refused, which means that the host itself is unreachable.
     func isSilent(_ address: String, _ port: Int) async -> Bool { await knock(address, port) == .silence }
 
     private enum Answer { case connection, refusal, silence }

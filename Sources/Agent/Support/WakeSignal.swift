@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Wakes one waiting loop. Raised any number of times while nobody waits, it wakes the next wait once.
+/// Wakes one waiting loop. Signals raised while the loop is busy are coalesced, and end its next wait immediately.
 final class WakeSignal: Sendable {
     private struct State {
         var isRaised = false
@@ -22,7 +22,7 @@ final class WakeSignal: Sendable {
         waiter?.resume()
     }
 
-    /// Returns when raised or after the duration.
+    /// Waits until the signal is raised or the duration has passed.
     func wait(upTo duration: Duration, clock: any Clock<Duration> = ContinuousClock()) async throws {
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await self.raised() }
@@ -33,7 +33,9 @@ final class WakeSignal: Sendable {
         try Task.checkCancellation()
     }
 
-    /// - Parameter setAlarm: is given what ends this wait, and no later one.
+    /// Waits until the signal is raised.
+    ///
+    /// - Parameter setAlarm: receives a callback that ends this wait early. It has no effect on later waits.
     func raised(or setAlarm: (@escaping @Sendable () -> Void) -> Void = { _ in }) async {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in

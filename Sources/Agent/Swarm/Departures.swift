@@ -1,15 +1,15 @@
-/// Tasks known to be ending before Swarm's store says so, named by task or container.
+/// The task and container IDs that are known to be stopping, although Swarm does not report it yet.
 struct Departures {
     private var ends: [String: ContinuousClock.Instant] = [:]
 
-    /// A signal need not end a container, and a hint may be wrong: after this long Swarm's word counts again.
+    /// How long an entry overrides Swarm's state. A container may survive a signal, and a peer's hint may be wrong.
     private static let belief = Duration.seconds(15)
 
     mutating func note(_ ids: [String], now: ContinuousClock.Instant) {
         for id in ids { ends[id] = now + Self.belief }
     }
 
-    /// A container that started again is back, whatever was said of it before.
+    /// Removes the entry of a container that has started again.
     mutating func forget(_ id: String) { ends[id] = nil }
 
     mutating func current(now: ContinuousClock.Instant) -> Set<String> {

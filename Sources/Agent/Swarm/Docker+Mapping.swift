@@ -17,7 +17,7 @@ extension Docker.Node {
             id: id,
             name: name,
             address: address,
-            // Right after an election every node is unknown for a moment, and its tasks serve all the same.
+            // Right after an election, every node is briefly `unknown`, although its tasks keep serving.
             ready: status?.state == .ready || status?.state == .unknown,
             leader: manager?.leader == true
         )
@@ -53,12 +53,12 @@ extension Docker.Service {
         )
     }
 
-    /// - Parameter running: its tasks on hosts that are up; Docker counts those on a dead host too.
+    /// - Parameter running: the number of running tasks on live hosts. Docker's own count includes dead hosts.
     func status(failed: [Docker.Task], running: Int) -> ServiceStatus {
         let last = failed.max { ($0.status?.timestamp ?? "") < ($1.status?.timestamp ?? "") }
         let desired = tasks?.desired ?? 0
         let state = updateStatus?.state
-        // What failed before an update began says nothing of it.
+        // A task that failed before the update started is not a problem of that update.
         let isNews = (last?.status?.timestamp ?? "") >= (updateStatus?.startedAt ?? "")
         let isTroubled = running < desired || (state != nil && state != .completed && isNews)
         return ServiceStatus(
@@ -81,14 +81,14 @@ extension Docker.Service {
         spec.name.hasPrefix(stack + "_") && !stack.isEmpty ? String(spec.name.dropFirst(stack.count + 1)) : spec.name
     }
 
-    /// Without the digest that Docker pins.
+    /// The image name without the digest that Docker pins.
     private var shortImage: String {
         String(ImageReference.origin(of: image).prefix { $0 != "@" })
     }
 }
 
 extension Docker.Task {
-    /// One that Swarm took from a lost host has not.
+    /// Whether the task failed or was rejected. A task that Swarm evicted from a lost host does not count.
     var hasFailed: Bool {
         status?.state == .failed || status?.state == .rejected && cause != .constraintNoLongerMet
     }
@@ -122,13 +122,13 @@ extension Docker.Task {
         )
     }
 
-    /// Docker writes nanoseconds, which nobody needs here.
+    /// The Unix time of the task's last status change, without Docker's nanoseconds.
     private var since: Int? {
         let time = status?.timestamp.map { "\($0.prefix(19))Z" }.flatMap { try? Date($0, strategy: .iso8601) }
         return time.map { Int($0.timeIntervalSince1970) }
     }
 
-    /// Ready, and held back until another task of its place has ended.
+    /// Returns the task if it is ready, but Swarm is holding it back until another task in its slot has stopped.
     func held(delay: Duration) -> HeldTasks.Task? {
         guard let service, desiredState == .ready, status?.state == .ready else { return nil }
         return HeldTasks.Task(id: id, service: service, delay: delay)
@@ -163,7 +163,8 @@ extension Docker.Container {
         )
     }
 
-    /// Docker's listing tells it in the text alone: `Up 2 hours (healthy)`, `Up 1 second (health: starting)`.
+    /// The health state, parsed from the status text, such as `Up 2 hours (healthy)` or `Up 1 second (health:
+    /// starting)`. Docker's container list has no field for it.
     private var health: Docker.Health? {
         guard let status else { return nil }
         if status.hasSuffix("(healthy)") { return .healthy }

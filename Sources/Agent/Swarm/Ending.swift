@@ -2,8 +2,8 @@ import Engines
 import Estate
 import FoundationEssentials
 
-/// A task that ended well, and that Swarm therefore does not replace. Most servers end well too when their Docker stops: those must
-/// run again. Pure.
+/// A task that exited with code 0, so Swarm does not replace it. Most servers also exit with 0 when Docker stops, and
+/// those must be restarted. This type only decides and has no side effects.
 struct Ending: Sendable {
     enum Verdict: Equatable { case unknown, finished, stopped }
 
@@ -11,7 +11,7 @@ struct Ending: Sendable {
     let task: Docker.Task
     private let node: Docker.Node?
 
-    /// Nil where there is none, or it is known to have finished.
+    /// Returns nil if the service has no completed task, or if that task is already recorded as finished.
     init?(of service: Docker.Service, tasks: [Docker.Task], nodes: [Docker.Node]) {
         guard let known = service.spec.labels?[Labels.ended], service.updateStatus?.state != .updating else {
             return nil
@@ -26,9 +26,10 @@ struct Ending: Sendable {
         node = nodes.first { $0.id == task.node }
     }
 
-    /// The task's end is reported before its Docker goes, or when that is back.
+    /// Decides whether the task finished by itself or was stopped with Docker. Docker reports the exit either before it
+    /// stops or after it has restarted.
     ///
-    /// - Parameter docker: when the one that runs on its host was started; nil when nobody says.
+    /// - Parameter docker: the start time of the Docker daemon on the task's host, or nil if it is unknown.
     func verdict(docker: Date?, now: Date) -> Verdict {
         guard let start = task.created.flatMap(DockerTime.parse),
             let end = task.status?.timestamp.flatMap(DockerTime.parse),

@@ -4,11 +4,11 @@ import Logging
 import ServiceLifecycle
 import Systems
 
-/// Listens to Docker's events for ever; a Docker that restarts is found again.
+/// Follows Docker's event stream, and reconnects when Docker restarts.
 struct EventWatcher: Service {
     static let filters: Docker.Filters = [
         "type": ["container", "node", "service"],
-        // Health checks run commands all the time; their events are left out at the source.
+        // Let Docker filter out the exec events, which health checks produce constantly.
         "event": ["create", "start", "die", "kill", "stop", "oom", "health_status", "update", "remove", "destroy"],
     ]
 
@@ -26,7 +26,7 @@ struct EventWatcher: Service {
             while !Task.isCancelled {
                 do {
                     let events = try await docker.events(filters: Self.filters)
-                    // What happened while nobody listened is found by looking at what is.
+                    // Read the current state, because events may have been missed while disconnected.
                     await keeper.stir()
                     backoff.reset()
                     for try await event in events { await handle(event, &deaths) }
@@ -60,10 +60,11 @@ struct EventWatcher: Service {
         await keeper.stir()
     }
 
-    /// Signals that by custom make a program read its files again or log, not end.
+    /// Signals that conventionally make a program reload its configuration or logs instead of exiting.
     private static let harmless: Set<String> = ["1", "10", "12", "HUP", "SIGHUP", "USR1", "SIGUSR1", "USR2", "SIGUSR2"]
 
-    /// A stop begins with a signal, whichever the image asks for; Docker tells of it before it waits.
+    /// Whether the event means that the container is stopping. Docker reports the image's stop signal as a `kill` event
+    /// before it waits for the exit.
     static func announcesEnd(_ event: Docker.Event) -> Bool {
         switch event.action {
         case "die", "stop", "oom", "destroy": true
@@ -74,7 +75,7 @@ struct EventWatcher: Service {
     }
 }
 
-/// Tells deaths nobody asked for from those that follow a signal.
+/// Distinguishes container crashes from exits that follow a signal.
 struct Deaths {
     private var signalled: Set<String> = []
     private var outOfMemory: Set<String> = []
@@ -100,7 +101,7 @@ struct Deaths {
         guard wasOutOfMemory || (!wasSignalled && code != "0") else { return nil }
         let subject = attributes["com.docker.swarm.service.name"] ?? attributes["name"] ?? String(id.prefix(12))
         let name = attributes["name"] ?? String(id.prefix(12))
-        let detail = wasOutOfMemory ? "\(name) ran out of memory" : "\(name) ended with exit code \(code)"
+        let detail = wasOutOfMemory ? "\(name) ran out of memory" : "\(name) exited with code \(code)"
         return SwarmChanges.Change(what: JournalEntry.What.died, subject: subject, detail: detail)
     }
 }

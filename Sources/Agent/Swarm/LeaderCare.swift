@@ -5,22 +5,23 @@ import Planning
 import Platform
 import ServiceLifecycle
 
-/// Restarts this host's Docker when it leads the Swarm in name alone, and makes hosts register again that the leader has overlooked.
+/// Restarts this host's Docker if it is the Swarm leader but dispatches no tasks. It also makes nodes register again
+/// that Swarm wrongly lists as down.
 ///
-/// A manager that loses the lead while it takes it can stop half way. Raft may make it the leader again, but then nobody hands out
-/// tasks or hears of hosts until its Docker is restarted (moby issue 42314): nothing is deployed, moved or restarted any more.
+/// A manager that loses the leadership while taking it can get stuck (moby issue 42314). If Raft elects it again, it
+/// neither assigns tasks nor tracks nodes. Nothing is deployed, moved or restarted until its Docker restarts.
 struct LeaderCare: Service {
     let journal: Journal
     let host: String
     var leader: LeaderTask
-    /// Those whose agents answer.
+    /// Returns the Swarm nodes whose agents respond.
     var nodes: @Sendable () async -> [HostStatus.Node]
     var run: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
     var pause: @Sendable () async throws -> Void = { try await Beat.wait(.seconds(20)) }
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            // Docker's complaints about the previous leader must not count.
+            // Skip the first passes as leader, because Docker's log may still have errors about the previous leader.
             var passesAsLeader = 0
             await leader.run("checking Docker's dispatcher") {
                 try await pause()
@@ -35,7 +36,8 @@ struct LeaderCare: Service {
         }
     }
 
-    /// A node that registers in the moment in which it is given up stays down for as long as its session lasts. That may pass through any manager.
+    /// Closes the Swarm connections of live nodes that are listed as down. A node that registers just as Swarm gives up
+    /// on it stays down until its session ends. That session may go through any manager.
     func recall() async {
         let all = await nodes()
         for node in all where all.allSatisfy({ $0.address != node.address || $0.state == .down }) {
@@ -44,13 +46,13 @@ struct LeaderCare: Service {
             await journal.note(
                 what: "connections ended",
                 subject: node.name,
-                detail: "the Swarm called it down while it was connected"
+                detail: "Swarm listed the node as down although it was connected"
             )
         }
     }
 
-    /// Docker's own agent asks the leader every few seconds, and writes down that it is refused. One that just begins to lead
-    /// refuses for a moment too.
+    /// Restarts Docker if it has logged "dispatcher is stopped" for more than 25 s. A stuck leader causes that error
+    /// every few seconds, but a new leader also causes it briefly.
     func pass() async {
         let complaints = Command(
             "journalctl",
@@ -60,13 +62,13 @@ struct LeaderCare: Service {
         guard let lines = await run(complaints)?.lines else { return }
         let times = lines.compactMap { $0.split(separator: " ").first.flatMap { Double($0) } }
         guard let first = times.first, let last = times.last, times.count > 2, last - first > 25 else { return }
-        // It would not end by itself, and systemd starts it again at once; containers hardly notice.
+        // A stuck Docker would not stop gracefully. systemd restarts it at once, and containers are barely affected.
         let end = Command("systemctl", ["kill", "--kill-whom=main", "--signal=KILL", "docker"], timeout: 20)
         guard await run(end)?.succeeded == true else { return }
         await journal.note(
             what: "docker restarted",
             subject: host,
-            detail: "it led the Swarm, but handed out no tasks"
+            detail: "it was the Swarm leader, but dispatched no tasks"
         )
     }
 }

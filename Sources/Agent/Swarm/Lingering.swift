@@ -1,15 +1,16 @@
 import Systems
 
-/// The last tasks of a route that were told to end serve on until shortly before they do. Docker begins a second after the
-/// order, and then gives a container's networks two seconds to hear of its end before it sends the signal: three seconds in
-/// which a route without another task would go unanswered for nothing.
+/// Keeps routing to the last tasks of a route for a moment after Swarm decides to stop them. Docker starts the shutdown
+/// after one second, and gives the container's networks two more before it sends the signal. Without this, the route
+/// would be down for those three seconds.
 struct Lingering {
     private struct FormerUpstreams {
         var upstreams: [RoutingTable.Upstream]
         var until: ContinuousClock.Instant
     }
 
-    /// So that they leave the table before the signal, however late the order was heard of.
+    /// How long stopping tasks stay in the routing table. It ends before their stop signal, even if the agent noticed
+    /// the shutdown late.
     static let length = Duration.milliseconds(2500)
 
     private var last: [String: FormerUpstreams] = [:]

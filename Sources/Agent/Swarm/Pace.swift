@@ -1,4 +1,4 @@
-/// How often the Swarm is asked: often while something moves, seldom while all is quiet.
+/// Chooses how often to poll the Swarm: frequently after an event, and rarely when nothing changes.
 struct Pace {
     static let rest = Duration.seconds(15)
 
@@ -6,7 +6,7 @@ struct Pace {
 
     mutating func note(_ event: ContinuousClock.Instant) { lastEvent = event }
 
-    /// - Parameter isSettled: all runs that should, so that any change comes as an event.
+    /// - Parameter isSettled: whether all desired tasks are running, so that any change will arrive as an event.
     func interval(now: ContinuousClock.Instant, isUpdating: Bool, isSettled: Bool = false) -> Duration {
         let quiet = lastEvent.map { now - $0 } ?? .seconds(3600)
         if isUpdating || quiet < .seconds(10) { return .milliseconds(250) }

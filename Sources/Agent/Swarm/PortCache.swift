@@ -2,8 +2,8 @@ import AgentAPI
 import Engines
 import Systems
 
-/// Which host ports tasks have. Swarm's store forgets them when its leadership changes: the tasks that go on running are
-/// reported again with an empty PortStatus. A task's ports never change, and its container knows them.
+/// Caches the published host ports of tasks. After a leader change, Swarm reports running tasks with an empty
+/// `PortStatus`. A task's ports never change, and can be read from its container.
 actor PortCache {
     typealias Ports = [String: [SwarmView.Task.Port]]
 
@@ -16,7 +16,7 @@ actor PortCache {
         self.peers = peers
     }
 
-    /// The same view with ports for every running task that anybody knows them of.
+    /// Returns the view with the missing ports of running tasks filled in, where any host knows them.
     func complete(_ view: SwarmView) async -> SwarmView {
         let running = view.tasks.filter(\.isRunning)
         for task in running where !task.ports.isEmpty { known[task.id] = task.ports }
@@ -32,7 +32,7 @@ actor PortCache {
         return complete
     }
 
-    /// Of this host's own containers, by task.
+    /// Returns the published ports of this host's containers, by task ID.
     nonisolated func local() async throws -> Ports {
         try await docker.containers().reduce(into: [:]) { ports, container in
             guard let task = container.labels?["com.docker.swarm.task.id"] else { return }
@@ -43,7 +43,7 @@ actor PortCache {
         }
     }
 
-    /// Of all hosts that answer.
+    /// Collects the published ports from all reachable hosts.
     func asked() async -> Ports {
         async let others = peers.ask(SwarmAPI.ports)
         var all = (try? await local()) ?? [:]

@@ -2,7 +2,7 @@ import EngineTypes
 import Platform
 import Systems
 
-/// What happened between two readings, for the journal.
+/// Derives journal events from the difference between two readings of the Swarm.
 enum SwarmChanges {
     struct Change: Equatable {
         var what: String
@@ -18,19 +18,23 @@ enum SwarmChanges {
     private static func nodes(_ old: [HostStatus.Node], _ new: [HostStatus.Node]) -> [Change] {
         let before = Dictionary(old.map { ($0.id, $0.state) }) { first, _ in first }
         return new.compactMap { node in
-            // A new leader calls every node unknown until it hears of it: that is no news of the host.
+            // Ignore `unknown`: a new leader reports every node that way until the node has checked in.
             guard let state = before[node.id], state != node.state, node.state != .unknown else { return nil }
             if node.state == .ready {
                 return state == .unknown ? nil : Change(what: JournalEntry.What.nodeUp, subject: node.name)
             }
-            return Change(what: JournalEntry.What.nodeDown, subject: node.name, detail: "Swarm says: \(node.state)")
+            return Change(
+                what: JournalEntry.What.nodeDown,
+                subject: node.name,
+                detail: "Swarm node state: \(node.state)"
+            )
         }
     }
 
     private static func leader(_ old: [HostStatus.Node], _ new: [HostStatus.Node]) -> [Change] {
         guard let now = new.first(where: \.leader), let before = old.first(where: \.leader), now.id != before.id
         else { return [] }
-        return [Change(what: JournalEntry.What.leader, subject: now.name, detail: "before: \(before.name)")]
+        return [Change(what: JournalEntry.What.leader, subject: now.name, detail: "previous leader: \(before.name)")]
     }
 
     private static func updates(_ old: [ServiceStatus], _ new: [ServiceStatus]) -> [Change] {

@@ -3,23 +3,23 @@ import Estate
 import Platform
 import Systems
 
-/// What a manager's Docker says of the Swarm, in Trivet's own values.
+/// Reads nodes, services and tasks from the local Swarm manager, and converts them to Trivet's types.
 struct SwarmReader: Sendable {
     struct Reading: Sendable {
         var view: SwarmView
         var nodes: [HostStatus.Node]
         var services: [ServiceStatus]
-        /// Failed tasks by service name; only in a full reading.
+        /// The IDs of failed tasks, by service name. Only a full reading includes them.
         var failures: [String: Set<String>]
-        /// Those of them that had begun to run.
+        /// The IDs of tasks that failed after they had started.
         var crashes: Set<String> = []
-        /// Tasks that are to run and have no host yet.
+        /// Pending tasks that have not been assigned to a host yet.
         var waiting: [StuckTasks.Task] = []
         /// Tasks that Swarm holds back until others have ended.
         var held: [HeldTasks.Task] = []
-        /// Of services that are not restarted when they end well.
+        /// The completed tasks of services that Swarm does not restart after exit code 0.
         var endings: [Ending] = []
-        /// Services of which a task moves for balance.
+        /// The IDs of services that have a rebalancing move in progress.
         var balancing: [String] = []
         /// Nodes that are marked as lost.
         var marked: [String] = []
@@ -33,16 +33,16 @@ struct SwarmReader: Sendable {
 
     let docker: Docker.Client
     let settings: AgentSettings
-    /// After so long without an answer the same is asked once more.
+    /// How long to wait for the node list before sending another request.
     var patience: Duration = .seconds(1)
     var clock: any Clock<Duration> = ContinuousClock()
 
-    /// - Parameter full: also the tasks that ended, for what they say of why.
+    /// - Parameter full: whether to read stopped tasks too, for their error messages.
     func read(full: Bool) async throws -> Reading {
         let nodes = try await nodes()
         async let services = docker.services()
         async let tasks = docker.tasks(filters: full ? [:] : ["desired-state": ["running", "ready"]])
-        // Whether these have done their work shows in tasks that ended.
+        // Only their stopped tasks show whether one-shot services have completed.
         let idle = try await services.filter { !full && $0.mayEnd && $0.tasks?.running ?? 0 < $0.tasks?.desired ?? 0 }
         let ended =
             idle.isEmpty
@@ -50,14 +50,14 @@ struct SwarmReader: Sendable {
         return try await Self.map(nodes: nodes, services: services, tasks: tasks + ended, settings: settings)
     }
 
-    /// While the Swarm elects a leader a question hangs, and goes on hanging when there is one; a later question is answered
-    /// at once. So it is asked again beside those that hang, and the first to end decides.
+    /// Lists the nodes. A request sent during a leader election keeps hanging afterwards, while a new one returns at
+    /// once. This therefore sends overlapping requests and uses the first result.
     private func nodes() async throws -> [Docker.Node] {
         try await withThrowingTaskGroup(of: [Docker.Node]?.self) { group in
             defer { group.cancelAll() }
             for _ in 0..<Self.attempts {
                 group.addTask { try await docker.nodes() }
-                // One timer at a time: one that is cancelled still goes off.
+                // Start only one timer at a time, because a cancelled timer still fires.
                 group.addTask {
                     try await clock.sleep(for: patience)
                     return nil
@@ -69,7 +69,7 @@ struct SwarmReader: Sendable {
         }
     }
 
-    /// Enough for as long as Docker's client waits for the first.
+    /// The maximum number of overlapping requests. Together they cover the timeout of the first one.
     private static let attempts = 8
 
     static func map(

@@ -7,10 +7,10 @@ import Synchronization
 import Systemd
 import Systems
 
-/// The table as the resolver sees it, without waiting for anybody.
+/// A copy of the routing table that the DNS resolver can read without awaiting an actor.
 final class TableBoard: Sendable {
     private let table = Mutex<RoutingTable?>(nil)
-    /// Raised with the first table.
+    /// Raised once a routing table is available.
     let isFilled = WakeSignal()
 
     var current: RoutingTable? { table.withLock { $0 } }

@@ -4,20 +4,21 @@ import Logging
 import Platform
 import Systems
 
-/// Knows the routing table: from the local manager, else from a peer, else what it was last.
+/// Maintains the routing table. It reads from the local Swarm manager, and falls back to a peer and then to the last
+/// known table.
 actor TableKeeper {
-    /// The table for those who cannot wait.
+    /// A copy of the routing table for synchronous readers.
     nonisolated let board = TableBoard()
-    /// Raised when the table may have changed; the edge feeder waits for it.
+    /// Raised when the routing table may have changed. ``EdgeFeeder`` then updates Caddy.
     nonisolated let changed = WakeSignal()
-    /// Raised when the Swarm should be asked now; the refresher waits for it.
+    /// Raised to make ``TableRefresher`` poll the Swarm immediately.
     nonisolated let wanted = WakeSignal()
-    /// Raised when the Swarm has told of itself; ``TaskCare`` waits for it.
+    /// Raised when a new reading of the Swarm is available, for ``TaskCare``.
     nonisolated let heard = WakeSignal()
     /// Raised after each reading of the Swarm, for ``VolumeGroupsPart``.
     nonisolated let snapshotTaken = WakeSignal()
 
-    /// When something happened last, here or on another host.
+    /// The time of the last event on this or another host.
     nonisolated let stirred = NewsBoard(ContinuousClock.now)
 
     private let reader: SwarmReader
@@ -28,7 +29,8 @@ actor TableKeeper {
     private let suspects: Suspects
     private let logger: Logger
     private var table: RoutingTable?
-    /// What was known before this start. Ports may have changed runner since, so nobody is sent there until it is confirmed.
+    /// The table saved by the previous agent. Its ports may belong to other containers by now, so they get no traffic
+    /// until they are confirmed.
     private var stored: RoutingTable?
     private var isTold = false
     private var departures = Departures()
@@ -41,7 +43,7 @@ actor TableKeeper {
     private var seenFailures: [String: Set<String>] = [:]
     private var published: RoutingTable?
     private(set) var lastPass: ContinuousClock.Instant = .now
-    /// Why the table is not fresh; nil when it is.
+    /// The reason why the routing table is stale, or nil if it is current.
     private(set) var problem: String?
 
     init(
@@ -64,14 +66,15 @@ actor TableKeeper {
         table = stored
     }
 
-    /// Nil while nothing was ever heard of the Swarm: then Caddy is left alone.
+    /// Returns the table without stopping tasks and unresponsive hosts. It is nil if the Swarm has never been read, and
+    /// Caddy is then left unchanged.
     func current() -> RoutingTable? {
         table.map { lingering.serving($0, now: .now) }?.without(departures.current(now: .now)).avoiding(
             suspects.current
         )
     }
 
-    /// Services of the last reading, for the metrics; nil on a worker.
+    /// Returns the latest reading of the Swarm, or nil on a worker node.
     func lastReading() -> SwarmReader.Reading? { reading }
 
     /// Whether the host with this address was the Swarm's leader at the last reading.
@@ -81,7 +84,9 @@ actor TableKeeper {
 
     func taskFailures() -> [String: TaskFailures] { failures }
 
-    /// - Parameter address: of the host that says so, which is believed of its own tasks alone; nil for this one.
+    /// Removes stopping tasks from the routing table.
+    ///
+    /// - Parameter address: the reporting peer, which may only remove its own tasks. It is nil for this host.
     func depart(_ ids: [String], on address: String? = nil) {
         let others = (table?.routes ?? []).flatMap(\.upstreams).filter { address != nil && $0.address != address }
         let foreign = Set(others.flatMap { [$0.task, $0.container ?? $0.task] })
@@ -89,19 +94,19 @@ actor TableKeeper {
         publish()
     }
 
-    /// The same tasks, but what is thought of their hosts has changed.
+    /// Publishes the routing table again after the set of unresponsive hosts has changed.
     func reconsider() { publish() }
 
     func arrive(_ id: String) { departures.forget(id) }
 
-    /// Something happened: ask soon, and often for a while.
+    /// Records an event, which triggers an immediate poll of the Swarm and faster polling for a while.
     func stir() {
         pace.note(.now)
         stirred.put(.now)
         wanted.raise()
     }
 
-    /// Returns at once while something moves; else when something happens, or after so long.
+    /// Waits for the next event or the timeout. It returns immediately during an update or just after an event.
     func awaitStir(upTo duration: Duration) async throws {
         let subscription = stirred.enrol()
         defer { stirred.leave(subscription.number) }
@@ -113,19 +118,20 @@ actor TableKeeper {
         return pace.interval(now: .now, isUpdating: reading?.isUpdating ?? false, isSettled: isSettled)
     }
 
-    /// All runs, and nothing has happened for a minute: what was seen within it still holds.
+    /// Whether all tasks are running and there has been no event for a minute. Data cached in that minute is still
+    /// valid.
     var isAtRest: Bool { interval() == Pace.rest }
 
-    /// Waits for the beat; while all rests, for the next full minute.
+    /// Waits for the next timer tick. While the Swarm is idle, it keeps waiting until the next full minute.
     nonisolated func doze(_ beat: Duration) async throws {
         let end = Beat.next(.seconds(60), after: .now)
         repeat { try await Beat.wait(beat) } while await isAtRest && .now < end
     }
 
-    /// Nil unless all rests.
+    /// Returns the cached services if the Swarm is idle, and nil otherwise.
     func restingServices() -> [ServiceStatus]? { isAtRest ? lastFull?.value : nil }
 
-    /// This host's.
+    /// Lists this host's containers. The list is cached while the Swarm is idle.
     func containers() async throws -> [Docker.Container] {
         if isAtRest, let listed, listed.age < .seconds(55) { return listed.value }
         let fresh = Timestamped(at: .now, value: try await reader.docker.containers())
@@ -173,13 +179,14 @@ actor TableKeeper {
         publish()
     }
 
-    /// The last table is kept whatever happens: an old one serves, an empty one does not.
+    /// Fetches the routing table from a peer. If none responds, the last table stays, because a stale table is better
+    /// than an empty one.
     private func askPeers(because reason: any Error) async {
         if let fresh: RoutingTable = await peers.first(EdgeAPI.table.query("local", true)) {
             problem = nil
             return take(fresh)
         }
-        logger.debug("no manager tells of the routes", metadata: ["reason": "\(reason)"])
+        logger.debug("no Swarm manager returned the routing table", metadata: ["reason": "\(reason)"])
         guard let stored else { return }
         table = stored.confirmed(by: await ports.asked())
         isTold = true
@@ -198,7 +205,7 @@ actor TableKeeper {
 
     private func count(_ fresh: [String: Set<String>], crashes: Set<String>) {
         for (service, tasks) in fresh {
-            // What failed before the agent started is not counted: the metric tells of now.
+            // Do not count failures from before the agent started, because the metric shows current problems.
             if let seen = seenFailures[service] {
                 let new = tasks.subtracting(seen)
                 failures[service, default: TaskFailures()].all += new.count
@@ -209,7 +216,7 @@ actor TableKeeper {
     }
 }
 
-/// How many tasks of a service failed, and how many of these had begun to run.
+/// Counts a service's failed tasks. `crashes` counts only those that had started.
 struct TaskFailures: Equatable {
     var all = 0
     var crashes = 0

@@ -1,6 +1,6 @@
 import ServiceLifecycle
 
-/// Asks the Swarm at the pace the keeper wants, and right after something happened.
+/// Polls the Swarm at the interval that ``TableKeeper`` chooses, and immediately after each event.
 struct TableRefresher: Service {
     let keeper: TableKeeper
     var clock: any Clock<Duration> = ContinuousClock()
@@ -11,7 +11,7 @@ struct TableRefresher: Service {
                 await keeper.refresh()
                 let pause = await keeper.interval()
                 guard (try? await keeper.wanted.wait(upTo: pause, clock: clock)) != nil else { return }
-                // Events come in bunches; one look afterwards serves them all.
+                // Events arrive in bursts, so wait briefly and handle them with one refresh.
                 guard (try? await clock.sleep(for: .milliseconds(50))) != nil else { return }
             }
         }

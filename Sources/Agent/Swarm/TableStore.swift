@@ -11,7 +11,7 @@ struct TableStore: Sendable {
         return try? JSONDecoder().decode(RoutingTable.self, from: data)
     }
 
-    /// A disk that is full must not stop the edge: the table in memory is what counts.
+    /// Saves the table. A failure is only logged, because routing uses the copy in memory and must survive a full disk.
     func write(_ table: RoutingTable) {
         guard let data = try? JSONEncoder().encode(table) else { return }
         Logger.agent.attempt("writing \(path)") { try data.write(to: URL(filePath: path), options: .atomic) }

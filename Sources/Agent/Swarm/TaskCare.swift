@@ -7,14 +7,15 @@ import Platform
 import ServiceLifecycle
 import Systems
 
-/// Starts again what Swarm has forgotten, holds back for nothing or let end, as ``StuckTasks``, ``HeldTasks`` and ``Ending`` decide.
+/// Restarts tasks that Swarm leaves pending, holds back needlessly, or does not replace after Docker stopped.
+/// ``StuckTasks``, ``HeldTasks`` and ``Ending`` detect these cases.
 struct TaskCare: Service {
     let docker: Docker.Client
     let peers: Peers
     let keeper: TableKeeper
     let suspects: Suspects
     let journal: Journal
-    /// This host's own.
+    /// This host's private address.
     let address: String
     let leader: LeaderTask
     var clock = ContinuousClock()
@@ -44,7 +45,9 @@ struct TaskCare: Service {
         }
     }
 
-    /// - Parameter settled: tasks that were dealt with, while the reading may still have them.
+    /// Marks each completed task as finished, or restarts it if it only stopped with Docker.
+    ///
+    /// - Parameter settled: the IDs of tasks that were already handled, but may still appear in the reading.
     private func settle(_ reading: SwarmReader.Reading, _ settled: inout Set<String>) async {
         settled.formIntersection(reading.endings.map(\.task.id))
         for ending in reading.endings where !settled.contains(ending.task.id) {
@@ -72,7 +75,11 @@ struct TaskCare: Service {
                     await Logger.agent.attempt("restarting \(name)", { try await docker.startAgain(service: id) })
                         != nil
                 else { continue }
-                await journal.note(what: "restarted", subject: name, detail: "it ended with its host's Docker")
+                await journal.note(
+                    what: "restarted",
+                    subject: name,
+                    detail: "it exited when Docker stopped on its host"
+                )
             }
             settled.insert(ending.task.id)
         }
@@ -85,18 +92,19 @@ struct TaskCare: Service {
     }
 
     private func free(_ service: SwarmView.Service) async {
-        let why = "Swarm's scheduler had forgotten a task of it that waited for a host"
+        let why = "Swarm's scheduler left one of its tasks pending without a host"
         await start(service, "restarted", because: why) { try await docker.forceUpdate(service: service.id) }
     }
 
-    /// Not while an update is under way: what it would be rolled back to would be lost.
+    /// Restarts a service whose task Swarm holds back needlessly. It does nothing during an update, because that would
+    /// overwrite the spec for a rollback.
     private func release(_ task: HeldTasks.Task, _ reading: SwarmReader.Reading) async {
         guard let service = reading.view.services.first(where: { $0.id == task.service }),
             let state = reading.services.first(where: { $0.id == task.service }), state.update != .updating,
             let all = try? await docker.tasks(filters: ["service": [task.service]]),
             HeldTasks.isForgotten(task.id, among: all.map(\.sibling))
         else { return }
-        await start(service, "restarted", because: "Swarm held its task back for one that never ran") {
+        await start(service, "restarted", because: "its new task was waiting for an old task that never ran") {
             if state.update?.isRollback == true {
                 try await docker.forceRollBack(service: task.service, changing: Labels.rolledBack)
             } else {
