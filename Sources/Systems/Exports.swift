@@ -1,2 +1,2 @@
-// No system can be spoken of without what all of them share.
+// Every user of this module also needs the types that all systems share.
 @_exported public import SystemsCommon

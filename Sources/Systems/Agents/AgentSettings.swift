@@ -1,10 +1,10 @@
 package import Estate
 
-/// What an agent is told: `/etc/trivet/agent.json`, written by `trivet apply`.
+/// The agent's configuration, which `trivet apply` writes to `/etc/trivet/agent.json`.
 package struct AgentSettings: Sendable, Equatable, Codable {
     package struct Peer: Sendable, Equatable, Codable {
         package var name: String
-        /// Private IPv4 address, on which its agent listens.
+        /// The private IPv4 address on which the peer's agent listens.
         package var address: String
 
         package init(name: String, address: String) {
@@ -12,7 +12,7 @@ package struct AgentSettings: Sendable, Equatable, Codable {
             self.address = address
         }
 
-        /// What its agent's certificate is for: no other service of the host has one with this name.
+        /// The name in the TLS certificate of the peer's agent. No other service has a certificate with this name.
         package var certifiedName: String { "\(AgentsSystem.name).\(name)" }
     }
 
@@ -20,28 +20,28 @@ package struct AgentSettings: Sendable, Equatable, Codable {
     /// This host's name in the estate.
     package var host: String
     package var address: String
-    /// Where every agent of the estate listens, with mutual TLS.
+    /// The port on which every agent listens, with mutual TLS.
     package var port: Int
     /// The other hosts.
     package var peers: [Peer]
-    /// Where Caddy serves the routes.
+    /// The HTTP port on which Caddy serves the routes.
     package var edgePort: Int
-    /// How requests from outside reach the edge; nil where they do not.
+    /// The ingress settings, or nil if the estate has neither HTTPS nor a tunnel.
     package var wayIn: WayIn?
-    /// Addresses of the Alertmanagers; nil in an estate that nobody watches.
+    /// The addresses of the Alertmanagers, or nil if monitoring is off.
     package var alertmanagers: [String]?
     package var prometheuses: [String]?
-    /// The address at which the edge takes what is asked of Trivet itself; nil where nothing is.
+    /// The address at which Caddy accepts requests for Trivet itself, or nil if no feature needs it.
     package var console: String?
-    /// Where other thresholds than the standard ones are wanted; rehearsals write it, `trivet apply` does not.
+    /// Overrides the default disk space thresholds. Only tests set this; `trivet apply` does not.
     package var space: SpaceRules?
-    /// When this host upgrades itself.
+    /// The time window in which this host upgrades itself automatically.
     package var upgradeWindow: UpgradeWindow?
-    /// Whether any stack looks for new images.
+    /// Whether any stack has image updates enabled.
     package var hasUpdates: Bool?
-    /// The estate's own registry, as images name it.
+    /// The server name of the estate's registry, as it appears in image references.
     package var registry: String?
-    /// Seconds after a host's return at which tasks move back to it.
+    /// The delay in seconds before tasks move back to a host that has recovered.
     package var rebalance: Int?
     /// The estate's `timeout_factor`, or nil when it is 1.
     package var timeoutFactor: Int?

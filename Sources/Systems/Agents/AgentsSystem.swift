@@ -3,7 +3,7 @@ package import Estate
 import FoundationEssentials
 package import Planning
 
-/// Trivet's own agent on every host.
+/// Installs and configures Trivet's agent on every host.
 package enum AgentsSystem: System {
     package static let name = SystemName("agent")
     private static let unitPath = "/etc/systemd/system/trivet-agent.service"
@@ -24,7 +24,7 @@ package enum AgentsSystem: System {
                 )
             ),
             .file(File(unitPath, SealedText(unit(factor: design.estate.timeoutFactor)))),
-            // One host after the other: the edge of one whose agent begins has no tasks to ask for a moment.
+            // Restart one host at a time, because Caddy cannot look up tasks while its agent is starting.
             .unit(
                 Unit(
                     "trivet-agent.service",
@@ -70,12 +70,12 @@ package enum AgentsSystem: System {
         if let ports = facts?.otherSSHPorts, !ports.isEmpty { settings.otherSSHPorts = ports }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // A value of strings and numbers always encodes.
+        // Encoding strings and numbers cannot fail.
         let data = (try? encoder.encode(settings)) ?? Data()
         return String(decoding: data, as: UTF8.self) + "\n"
     }
 
-    /// The agent's last stops, one a line: seconds since 1970, and systemd's `SERVICE_RESULT`.
+    /// A file that lists the agent's recent stops. Each line has the Unix time and systemd's `SERVICE_RESULT`.
     package static let stopsPath = "/run/trivet/agent.stops"
 
     private static let noteStop =

@@ -9,7 +9,7 @@ extension Balance {
         var surplusReplicas: Int
         /// The memory that would be missing, summed over the failure of each host, in units of 64 MiB.
         var memoryShortage: Int
-        /// The used memory of the fullest host, in tenths.
+        /// The memory usage of the fullest host, in tenths of its capacity.
         var fullestHost: Int
         /// The differences between task counts beyond the tolerance, summed over all pairs of hosts.
         var unevenTasks: Int

@@ -1,7 +1,7 @@
 import EngineTypes
 
 extension [Balance.Service] {
-    /// Replaces the services of each group by one that stands for all of them, because they can only move together.
+    /// Merges the services of each volume group into a single entry, because they can only move together.
     package func merging(_ groups: [VolumeGroup]) -> [Balance.Service] {
         groups.reduce(self) { services, group in
             let names = Set(group.members.map(\.spec.name))
@@ -18,7 +18,7 @@ extension [Balance.Service] {
             merged.hindrance =
                 group.obstacleToMoving
                 ?? members.compactMap { member in
-                    member.hindrance.map { "\(member.name) in its volume's group cannot move: \($0)" }
+                    member.hindrance.map { "\(member.name) shares a volume with it and cannot move: \($0)" }
                 }.first
             return services.filter { !names.contains($0.name) } + [merged]
         }

@@ -3,9 +3,9 @@ import Estate
 
 extension Balance.Service {
     /// - Parameters:
-    ///   - nodes: the usable ones.
-    ///   - containers: its own that run.
-    ///   - peak: the most bytes that all its tasks had within a day.
+    ///   - nodes: the nodes that can run tasks.
+    ///   - containers: the service's running containers.
+    ///   - peak: the peak memory of all the service's tasks together during the last day, in bytes.
     package init(
         _ service: Docker.Service,
         among all: [Docker.Service],
@@ -42,13 +42,13 @@ extension Balance.Service {
 
     private func taskHindrance(of service: Docker.Service, containers: [ContainerStatus]) -> String? {
         if service.isJob || service.spec.labels?[Labels.configuration] == nil {
-            return "it is a job, or not of the estate's stacks"
+            return "it is a job, or does not belong to one of the estate's stacks"
         }
         if hosts.count != service.tasks?.desired || containers.contains(where: { $0.health ?? .healthy != .healthy }) {
-            return "a task of it is not healthy"
+            return "one of its tasks is not healthy"
         }
         let hasPreferences = service.spec.taskTemplate?.placement?.preferences?.isEmpty == false
-        return hasPreferences ? "its Compose file says how it is spread" : nil
+        return hasPreferences ? "its Compose file sets placement preferences" : nil
     }
 
     private func mountHindrance(
@@ -58,7 +58,7 @@ extension Balance.Service {
         volumes: VolumeConfig?
     ) -> String? {
         guard volumes?.engine == .ceph, let volume = volumes?.volumes[source] else {
-            return "\(source) lies on its host"
+            return "\(source) is stored locally on its host"
         }
         guard volume.exclusive, !service.groupVolumes.contains(source) else { return nil }
         let hasOtherUsers = all.contains { other in
@@ -70,7 +70,7 @@ extension Balance.Service {
 }
 
 extension Balance.Move {
-    /// Changes a service's spec for the move, and notes in it how to take that back.
+    /// Changes a service's spec to start the move, and records in a label how to undo the change.
     package func begin(_ spec: inout JSONValue, nodes: [Docker.Node]) {
         let replicas = spec["Mode"]["Replicated"]["Replicas"].integer ?? 1
         guard way == .constraint else {
@@ -85,12 +85,12 @@ extension Balance.Move {
         )
     }
 
-    /// No task restarts for it.
+    /// Undoes the temporary change to a service's spec after a move. This restarts no tasks.
     package static func end(_ spec: inout JSONValue) {
         let note = spec["Labels"][Labels.balancing]
         spec["Labels"] = .object(spec["Labels"].members.filter { $0.key != Labels.balancing })
         if let replicas = note.text.flatMap({ Int32($0) }).map(Int64.init) {
-            // Somebody may have scaled or paused it meanwhile.
+            // The operator may have scaled or paused the service during the move.
             if spec["Mode"]["Replicated"]["Replicas"].integer == replicas + 1 {
                 spec["Mode"]["Replicated"]["Replicas"] = .integer(replicas)
             }

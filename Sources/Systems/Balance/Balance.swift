@@ -6,7 +6,7 @@ package struct Balance: Sendable {
         package var name: String
         /// The host of each task.
         package var hosts: [String]
-        /// The hosts that meet its constraints.
+        /// The hosts that meet the service's placement constraints.
         package var allowed: Set<String>
         /// The memory of one task, in bytes.
         package var memory = 0
@@ -18,11 +18,11 @@ package struct Balance: Sendable {
         package var isReplaceable = true
         package var usesSlot = false
         package var hasMovedToday = false
-        /// Why none of its tasks may move.
+        /// The reason why the service's tasks must not move, or nil if they may.
         package var hindrance: String?
-        /// The other services of its ``VolumeGroup``.
+        /// The other services in the same ``VolumeGroup``.
         package var companions: [String] = []
-        /// The number of tasks that each entry of `hosts` stands for. It exceeds 1 only for a group.
+        /// The number of tasks that each entry of `hosts` represents. It exceeds 1 only for a merged volume group.
         package var weight = 1
     }
 
@@ -41,7 +41,7 @@ package struct Balance: Sendable {
         /// The estimated outage, in seconds.
         package var outage: Int
         package var why = ""
-        /// The services that move with it, because they share a volume.
+        /// The other services that move at the same time, because they share a volume.
         package var companions: [String]?
 
         package var title: String { ([service] + (companions ?? [])).joined(separator: ", ") }
@@ -72,7 +72,8 @@ package struct Balance: Sendable {
     }
 
     private static let maximumMoves = 5
-    /// In larger estates, tasks move only from the fullest host to this many of the emptiest.
+    /// The number of least loaded hosts that larger estates consider as targets. Only the fullest host is then a
+    /// source.
     private static let maximumTargets = 3
     private static let stopFirstOutageSeconds = 4
     private static let restartOutageSeconds = 1
@@ -88,7 +89,8 @@ package struct Balance: Sendable {
 
     /// Repeatedly chooses the best move. Moves that cause an outage are listed last.
     ///
-    /// - Parameter isAsked: whether the operator asked for it. Otherwise, only moves that nobody notices are allowed.
+    /// - Parameter isAsked: whether the operator requested the rebalancing. If not, only moves without downtime are
+    ///   allowed.
     package func plan(isAsked: Bool) -> Plan {
         var state = self
         var plan = Plan()
@@ -111,7 +113,7 @@ package struct Balance: Sendable {
             }
             return short.isEmpty
                 ? nil
-                : "if \(host) fails, \(short.joined(separator: " and ")) of memory: `trivet rebalance`, or add memory"
+                : "if \(host) fails, \(short.joined(separator: " and ")) of memory: run `trivet rebalance` or add memory"
         }
     }
 
@@ -123,11 +125,11 @@ package struct Balance: Sendable {
                 ? "no other host meets its constraints" : "its port is taken on the other hosts"
         }
         if isAsked { return nil }
-        if service.hasMovedToday { return "it has moved within a day" }
+        if service.hasMovedToday { return "it has already moved in the last 24 hours" }
         if !service.startsFirst {
-            return "\(Self.stopFirstOutageSeconds) s without an answer; `trivet rebalance` moves it"
+            return "a move causes \(Self.stopFirstOutageSeconds) s of downtime; run `trivet rebalance` to move it"
         }
-        return service.isReplaceable ? nil : "its restart may be noticed; `trivet rebalance` moves it"
+        return service.isReplaceable ? nil : "a restart may interrupt it; run `trivet rebalance` to move it"
     }
 
     private func best(except stays: [String: String]) -> Candidate? {
@@ -169,7 +171,8 @@ package struct Balance: Sendable {
         return service.isReplaceable ? 0 : restartOutageSeconds
     }
 
-    /// A single task can be sent anywhere. For a service with several tasks, Swarm chooses the host.
+    /// Lists the possible moves off a host. A single task can go to any target, but Swarm chooses the host for a
+    /// service with several tasks.
     private func options(of service: Service, from: String, to targets: [String], _ loads: Loads) -> [Option] {
         func move(_ to: String, _ way: Move.Way) -> Move {
             Move(

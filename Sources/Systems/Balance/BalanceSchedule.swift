@@ -1,4 +1,5 @@
-/// Decides when the estate rebalances by itself. Every manager keeps one, because any of them may lead when the time has come.
+/// Decides when to rebalance automatically. Every Swarm manager keeps a schedule, because any of them may be the leader
+/// when it falls due.
 package struct BalanceSchedule: Sendable {
     package enum Work: Sendable {
         /// Move a task, if that improves the balance.
@@ -20,7 +21,7 @@ package struct BalanceSchedule: Sendable {
 
     package init(delay: Duration?) { self.delay = delay }
 
-    /// - Parameter hosts: the hosts that take tasks now.
+    /// Schedules a rebalancing if a host has become available. `hosts` are the hosts that currently accept tasks.
     package mutating func observe(usable hosts: Set<String>, now: Duration) {
         if let usable, !hosts.isSubset(of: usable) { due = delay.map { now + $0 } }
         usable = hosts

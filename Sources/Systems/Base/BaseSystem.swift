@@ -1,14 +1,15 @@
 package import Estate
 package import Planning
 
-/// What every host has: names, time, limits for logs, security updates, kernel settings, the service address, and services that go
-/// before containers.
+/// The base configuration of every host: host names, time synchronisation, log limits, security updates, kernel
+/// settings, the service address, and the priority of system services over containers.
 package enum BaseSystem: System {
     package static let name = SystemName("base")
 
-    /// netbase has the names of protocols: with it the firewall's rules are listed as they were loaded. Dumps come packed by zstd.
+    /// The packages on every host. netbase provides protocol names, so that nftables lists rules as they were loaded.
+    /// zstd handles compressed database dumps.
     private static let packages = ["chrony", "unattended-upgrades", "procps", "kmod", "netbase", "rsync", "zstd"]
-    /// Debian allows only one program to set the clock.
+    /// The time daemons that chrony replaces. Debian allows only one at a time.
     private static let timeServices = ["systemd-timesyncd", "ntp", "ntpsec", "openntpd"]
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {
@@ -29,8 +30,8 @@ package enum BaseSystem: System {
         ] + cloudInitNames(on: host, in: design) + Weights.resources
     }
 
-    /// With `manage_etc_hosts`, cloud-init rewrites `/etc/hosts` from a template at each boot. A drop-in cannot turn that off, because
-    /// user data takes precedence. The template therefore gets the same lines.
+    /// Adds the host names to cloud-init's template too. With `manage_etc_hosts`, cloud-init rewrites `/etc/hosts` from
+    /// it at each boot. A drop-in cannot turn that off, because user data takes precedence.
     private static func cloudInitNames(on host: Host, in design: Design) -> [Resource] {
         guard let template = design.facts[host.name]?.hostsTemplate else { return [] }
         return [.block(TextBlock(template, hostNames(of: design.estate)))]
@@ -44,7 +45,8 @@ package enum BaseSystem: System {
         return lines.map { "\($0)\n" }.joined()
     }
 
-    /// Hosts keep each other's time when the outside servers are gone: what matters most is that they agree.
+    /// Renders the chrony configuration. Hosts peer with each other, so their clocks agree even without external NTP
+    /// servers.
     private static func clocks(_ host: Host, _ estate: Estate) -> String {
         let others = estate.hosts.filter { $0.name != host.name }
         let lines =
@@ -60,7 +62,8 @@ package enum BaseSystem: System {
 
         """
 
-    /// Security updates come by themselves; an engine is upgraded only when the operator says so.
+    /// APT settings that install security updates automatically. Docker and Caddy are upgraded only at the operator's
+    /// request.
     private static let upgrades = """
         APT::Periodic::Update-Package-Lists "1";
         APT::Periodic::Unattended-Upgrade "1";

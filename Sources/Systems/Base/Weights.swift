@@ -1,27 +1,33 @@
 import Estate
 import Planning
 
-/// Who gets the processors and the disks first when there is too little of them: the host's services before any container.
+/// systemd weights that give the host's services priority over containers when CPU or disk I/O is scarce.
 enum Weights {
     private static let units = "/etc/systemd/system"
 
-    /// Work that can wait competes with containers as an equal, or with the weight that it brings along. `apt-` stands for all units whose
-    /// names begin so.
+    /// Background units that get no extra priority and keep their own weight or the default. `apt-` matches all units
+    /// with that prefix.
     private static let patient = ["apt-", "cron", "logrotate", "man-db", "trivet-backup", "trivet-upgrade"]
 
-    /// systemd reads one file of a name for each unit, that in the folder of the unit's own name first. The number leaves the last word to
-    /// other drop-ins, and to `systemctl set-property`.
+    /// The systemd drop-ins that set the weights. A unit's own drop-in masks the general one of the same name, which
+    /// exempts the background units. The low number lets other drop-ins and `systemctl set-property` override them.
     ///
-    /// Units of a template, such as Ceph's, lie in slices of their own, which compete with the containers in their place.
+    /// Template units, such as Ceph's, run in their own slices. Those slices compete with the containers, so they get
+    /// the weights too.
     static let resources =
         patient.map { drop("\($0).service", "# Work that can wait.\n") } + [
             drop("system-.slice", "[Slice]\n\(weights)"), drop("service", "[Service]\n\(weights)"),
         ]
 
-    /// A container has 100 of each. Of disks only the scheduler BFQ goes by weights, and systemd gives it a tenth of these 10000.
-    /// The maximum, 10000, would leave a container 1 % beside one heavy query. `cgroup-parent` in Docker's settings would restart Docker.
-    /// Running units take the weights over without a restart: in systemd 252 with `daemon-reload`, in 257 with the next start of any unit.
-    /// Debian's default disk schedulers ignore weights, and BFQ slows fast disks, so the scheduler is left to the operator.
+    /// The CPU and I/O weights of system services. A container has 100 for both. The maximum CPU weight, 10000, would
+    /// leave a container only 1 % during one heavy query. Setting Docker's `cgroup-parent` instead would require a
+    /// Docker restart.
+    ///
+    /// Running units adopt the weights without a restart: on `daemon-reload` in systemd 252, and at the next start of
+    /// any unit in 257.
+    ///
+    /// Only the BFQ scheduler honours I/O weights, and systemd passes it a tenth of this value. BFQ is not Debian's
+    /// default and slows fast disks, so the choice of scheduler is left to the operator.
     private static let weights = """
         CPUWeight=1000
         IOWeight=10000

@@ -1,21 +1,21 @@
-/// Who may open the console on hosts, and with which devices: the same on all of them. Pure.
+/// The users of the web console and their passkey devices. This value is replicated to all hosts.
 package struct ConsolePeople: Sendable, Equatable, Codable {
     package enum Role: String, Sendable, Codable {
-        /// Reads all pages and logs.
+        /// Can read all pages and logs.
         case view
-        /// Changes services as well.
+        /// Can read everything and change services.
         case operate
     }
 
-    /// A phone, a key or a browser that keeps a passkey.
+    /// A phone, security key or browser that stores a passkey.
     package struct Device: Sendable, Equatable, Codable {
         package var person: String
         package var role: Role
-        /// The passkey's public half, DER in base64.
+        /// The passkey's public key, as base64-encoded DER.
         package var key: String
-        /// The link that let it in, which lets in no other.
+        /// The invitation link that registered this device. Each link works only once.
         package var link: String
-        /// Seconds since 1970.
+        /// The registration time, in seconds since 1970.
         package var added: Int
         package var isRemoved: Bool
 
@@ -29,16 +29,16 @@ package struct ConsolePeople: Sendable, Equatable, Codable {
         }
     }
 
-    /// By the passkey's id.
+    /// The registered devices, keyed by passkey ID.
     package var devices: [String: Device] = [:]
-    /// How often each person has logged out everywhere, and each device by itself: sessions from before are over.
+    /// A logout counter for each user and each device. Incrementing it invalidates their earlier sessions.
     package var rounds: [String: Int] = [:]
-    /// Challenges that were answered, with the seconds since 1970 at which they end by themselves.
+    /// The login challenges that have been used, with their expiry times in seconds since 1970.
     package var answered: [String: Int] = [:]
 
     package init() {}
 
-    /// Whether it can name a person, a service or a host: letters, digits, `-`, `_` and `.`.
+    /// Whether a word is a valid user, service or host name: letters, digits, `-`, `_` and `.`.
     package static func isPlain(_ word: String) -> Bool {
         (1...128).contains(word.utf8.count) && word.first != "-"
             && word.utf8.allSatisfy { byte in
@@ -46,10 +46,10 @@ package struct ConsolePeople: Sendable, Equatable, Codable {
             }
     }
 
-    /// Whether a person can be called so: a link has a dot behind the name.
+    /// Whether a word is a valid user name. Dots are not allowed, because invitation links use one as a separator.
     package static func isName(_ word: String) -> Bool { isPlain(word) && !word.contains(".") }
 
-    /// What another host knows. Nothing that was taken away comes back by it.
+    /// Merges another host's copy into this one. Removed devices and ended sessions stay revoked.
     package mutating func merge(_ other: Self) {
         devices.merge(other.devices) { mine, theirs in
             var newest = mine.added >= theirs.added ? mine : theirs
@@ -60,23 +60,23 @@ package struct ConsolePeople: Sendable, Equatable, Codable {
         answered.merge(other.answered) { max($0, $1) }
     }
 
-    /// A session with an older one has to log in again, on one device or on all of somebody's.
+    /// Returns the combined logout counters of a user and a device. A session with an older value must log in again.
     package func round(of device: String, of person: String) -> String {
         "\(rounds[person, default: 0])-\(rounds[device, default: 0])"
     }
 
-    /// Links that were not used yet end as well.
+    /// Revokes a user's devices, sessions and unused invitation links.
     package mutating func remove(_ person: String) {
         for (id, device) in devices where device.person == person { devices[id]?.isRemoved = true }
         rounds[person, default: 0] += 1
     }
 }
 
-/// What somebody asks of a service on the console of a host, in the words of Trivet's command.
+/// A request from the web console to change a service, expressed as `trivet` command-line arguments.
 package struct ConsoleOrder: Sendable, Codable {
     package var session: String
     package var words: [String]
-    /// Another host has it from a browser.
+    /// Whether another host received the request from the browser and forwarded it here.
     package var isPassedOn = false
 
     package init(session: String, words: [String]) {
@@ -84,7 +84,8 @@ package struct ConsoleOrder: Sendable, Codable {
         self.words = words
     }
 
-    /// `service VERB -- NAME [VALUE]`, and the same with `update`: what concerns hosts, data or other estates is not for a browser from outside.
+    /// Whether the console may run this command. Only `service VERB -- NAME [VALUE]` and `update VERB -- NAME` are
+    /// allowed, because a remote browser must not change hosts, data or other estates.
     package var isAllowed: Bool {
         if words.count == 4, words[0] == "update", words[2] == "--" {
             return ["--now", "skip", "back"].contains(words[1]) && ConsolePeople.isPlain(words[3])
@@ -95,7 +96,7 @@ package struct ConsoleOrder: Sendable, Codable {
     }
 }
 
-/// How it ended.
+/// The exit status and output of a command run from the web console.
 package struct ConsoleOutcome: Sendable, Codable {
     package var status: Int32
     package var lines: [String]
@@ -106,11 +107,11 @@ package struct ConsoleOutcome: Sendable, Codable {
     }
 }
 
-/// Whose session it is, as the agent knows it.
+/// The user whom the agent has authenticated for a console session.
 package struct ConsoleVisitor: Sendable, Codable {
     package var person: String
     package var role: ConsolePeople.Role
-    /// A younger session in place of one that has been used for a day.
+    /// A new session token, issued when the current one has been in use for a day.
     package var fresh: String?
 
     package init(person: String, role: ConsolePeople.Role, fresh: String? = nil) {

@@ -1,19 +1,21 @@
 package import Estate
 package import Planning
 
-/// What people and jobs ask of Trivet itself through the edge: a process without privileges reads the requests, and hands the agent those that are in order.
+/// Installs the unprivileged process behind Caddy that handles HTTP requests from users and jobs to Trivet itself. It
+/// forwards the valid ones to the agent.
 package enum ConsoleSystem: System {
     package static let name = SystemName("console")
     package static let user = "trivet-console"
-    /// Where Caddy passes requests on.
+    /// The Unix socket on which the console process receives requests from Caddy.
     package static let socket = "/run/trivet-console/edge.sock"
-    /// Where the agent listens to it, and to nobody else.
+    /// The agent's Unix socket that is reserved for the console process.
     package static let agentSocket = "/run/trivet/console.sock"
-    /// By which hosts know each other's sessions.
+    /// The path of the shared key with which hosts verify each other's console sessions.
     package static let key = "/etc/trivet/console.key"
     private static let path = "/etc/systemd/system/trivet-console.service"
 
-    /// The edge's address for it, which containers on every host reach; nil where nothing is asked of it.
+    /// The address at which containers on any host reach the console process through Caddy, or nil if no feature needs
+    /// it.
     package static func address(in estate: Estate) -> String? {
         let isAsked = estate.monitoring.map { $0.hasHeartbeats || $0.grafana != nil } ?? false
         return isAsked || estate.hasUpdates || estate.consoleName != nil ? estate.network.service : nil

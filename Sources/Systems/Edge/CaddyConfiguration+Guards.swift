@@ -1,7 +1,7 @@
 import EngineTypes
 
-/// The routes that keep strangers from private things. They come before anything that is passed on to another host, because that
-/// host would see a request from inside the estate.
+/// The Caddy routes that deny outside access to private resources. They precede any route that proxies to another host,
+/// because that host would treat the request as internal.
 extension CaddyConfiguration {
     private static let loopback = "127.0.0.0/8"
 
@@ -14,9 +14,11 @@ extension CaddyConfiguration {
             + [hiddenMetrics(table, exceptFrom: wayIn.inside)]
     }
 
-    /// The guards for an old server, which counts as a stranger although its requests come from the loopback address.
+    /// The access rules for traffic forwarded by a server being migrated. It is untrusted, although it comes from the
+    /// loopback address.
     ///
-    /// - Parameter table: the routes that it may ask for. Any other name gets 421, by which a move sees that the edge is not ready.
+    /// - Parameter table: the routes that the server may request. Other names get 421, which tells `trivet move` that
+    ///   the edge is not ready.
     static func oldServerGuards(_ wayIn: WayIn, _ table: RoutingTable) -> [Route] {
         let names = table.routes.map(\.host)
         let otherNames = Route(
@@ -29,19 +31,20 @@ extension CaddyConfiguration {
             + [hiddenMetrics(table, exceptFrom: nil)]
     }
 
-    /// Removes what a visitor claims about itself. See docs/internals/security.md, "The visitor's address".
+    /// Removes forwarding headers that a client could forge. See docs/internals/security.md, "The visitor's address".
     ///
-    /// A proxy on the loopback address appends the address that it saw to `X-Forwarded-For`, so only the last entry is true. For
-    /// other peers Caddy replaces the header anyway.
+    /// A proxy on the loopback address appends the address that it saw to `X-Forwarded-For`, so only the last entry is
+    /// trustworthy. For other peers, Caddy replaces the header anyway.
     static var withoutForgedHeaders: Route {
         let changes: JSONValue = [
-            // The placeholder joins the header's lines.
+            // The placeholder joins multiple X-Forwarded-For lines into one value.
             "set": ["X-Forwarded-For": ["{http.request.header.X-Forwarded-For}"]],
             // CGI, PHP and WSGI read an underscore as a dash.
             "delete": ["X-Forwarded-Host", "X_Forwarded_For", "X-Forwarded_For", "X_Forwarded-For"],
             "replace": [
                 "X-Forwarded-For": [["search_regexp": #"^.*,\s*"#, "replace": ""]],
-                // Caddy drops a header that is named here, and the visitor would then seem to come from the loopback address.
+                // Caddy drops any header named in `Connection`, so the client would appear to come from the loopback
+                // address.
                 "Connection": [["search_regexp": "(?i)x-forwarded-", "replace": "x-ignored-"]],
             ],
         ]
@@ -70,6 +73,6 @@ extension CaddyConfiguration {
         )
     }
 
-    /// Many applications answer these as the path itself.
+    /// Returns patterns for a path and its variants, which many applications treat as the same path.
     private static func forms(of path: String) -> [String] { ["", "/*", ".*", ";*"].map { path + $0 } }
 }

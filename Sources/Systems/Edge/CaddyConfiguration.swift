@@ -1,17 +1,16 @@
 import EngineTypes
 import FoundationEssentials
 
-/// The whole configuration of a host's Caddy, made of the routing table and the certificates.
+/// Renders the complete Caddy configuration of a host from the routing table and the certificates.
 ///
-/// Loading a configuration makes Caddy close its clients' idle connections, and a request that is just then under way
-/// on one of them is lost. Therefore tasks come and go without a load: Caddy asks the agent for the tasks of a route as
-/// an SRV record (`EdgeResolver`), again for each attempt, so that a request that finds no task waits for the next one.
-/// Only when routes themselves come or go is Caddy reloaded.
+/// A reload closes idle client connections, which loses any request that is just being sent on one. Caddy is therefore
+/// reloaded when routes change, but not when tasks do. For each attempt, it looks up the route's tasks as SRV records
+/// from `EdgeResolver`, so a request that finds no task waits for the next one.
 /// See docs/internals/edge.md, "Retries".
 package enum CaddyConfiguration {
-    /// JSON with sorted keys: equal routes give equal text, whatever tasks they have.
+    /// Returns JSON with sorted keys, so the same routes always produce the same text, regardless of their tasks.
     ///
-    /// - Parameter forwardedStacks: the stacks whose visitors an old server forwards to this host.
+    /// - Parameter forwardedStacks: the stacks whose traffic a server being migrated forwards to this host.
     package static func render(
         _ table: RoutingTable,
         port: Int,
@@ -44,7 +43,7 @@ package enum CaddyConfiguration {
                 oldServerGuards(wayIn, moved) + challenges(certificates) + Self.served(moved, resolverPort, wayIn)
             servers["moving"] = server(at: OldServerLinks.listener, moved, routes)
         }
-        // Each attempt for a route without a task would be a line of the log.
+        // Exclude the proxy's logs, which would get a line for every retry of a route without tasks.
         var logs = ["default": Logging.Log(exclude: ["http.handlers.reverse_proxy", "http.log.error"], level: "WARN")]
         if updateToken != nil {
             for name in servers.keys { servers[name]?.logs = [:] }
@@ -77,7 +76,8 @@ package enum CaddyConfiguration {
         return secure
     }
 
-    /// Updates are judged by it, since Caddy's metrics do not tell routes apart. It lies in memory, and says nothing of visitors.
+    /// The log of failed requests that image updates are verified against, since Caddy's metrics do not distinguish
+    /// routes. It is kept in memory and contains no client data.
     private static var errorLog: Logging.Log {
         let dropped =
             ["headers", "remote_ip", "client_ip", "remote_port", "uri", "tls", "proto"].map { "request>\($0)" } + [
@@ -97,13 +97,13 @@ package enum CaddyConfiguration {
         )
     }
 
-    /// At every name: no application has a path with this token.
+    /// The route for the update webhooks. It matches every host name, since no application has a path with this token.
     private static func hooks(_ token: String?) -> [Route] {
         guard let paths = token.map(EdgeSystem.hooks) else { return [] }
         return [Route(handle: [console], match: [.init(path: [paths.outside, paths.registry])], terminal: true)]
     }
 
-    /// What is asked for behind the guards, by HTTP and HTTPS alike.
+    /// The console and application routes that follow the access rules, for both HTTP and HTTPS.
     private static func served(_ table: RoutingTable, _ resolverPort: Int, _ wayIn: WayIn) -> [Route] {
         let resolver = Resolver(addresses: ["udp/127.0.0.1:\(resolverPort)"])
         let routes = table.routes.flatMap { route in
@@ -120,15 +120,15 @@ package enum CaddyConfiguration {
             errors: .init(routes: table.routes.map(noTask)),
             idleTimeout: "2m",
             listen: [address],
-            // Whoever connects and says nothing, or little, takes others no room for long. A body may take its time: uploads and
-            // streams go on for hours.
+            // Limit the headers, so that slow or idle clients cannot tie up resources. Bodies have no timeout, because
+            // uploads and streams can last for hours.
             maxHeaderBytes: 65536,
             readHeaderTimeout: "10s",
             routes: [withoutForgedHeaders] + routes
         )
     }
 
-    /// Requests that may be tried again, because they change nothing.
+    /// The HTTP methods that are safe to retry, because they change nothing.
     private static let reads = ["GET", "HEAD", "OPTIONS"]
 
     private static func route(
@@ -144,28 +144,29 @@ package enum CaddyConfiguration {
                 resolver: resolver,
                 source: "srv"
             ),
-            // Where nobody answers the question, no task is asked: the address of a minute ago may be another service's. Nobody
-            // listens here, so the question is put again.
+            // If the DNS lookup fails, dial a closed port so that Caddy retries the lookup. A stale task address might
+            // belong to another service by now.
             upstreams: [Upstream(dial: "127.0.0.1:1")],
             loadBalancing: .init(
-                // A failed dial is tried again, since nothing was sent; but not with a body, which this Caddy loses with the
-                // first dial (caddyserver/caddy#7546). Once a request may have reached the task, only what changes nothing.
+                // Failed dials are retried, since nothing was sent. Requests with a body are the exception, because
+                // this Caddy version loses the body (caddyserver/caddy#7546). Once a request may have reached the task,
+                // only safe methods are retried.
                 retryMatch: [.init(method: reads)],
                 selectionPolicy: .init(policy: "round_robin"),
                 tryDuration: "15s",
                 tryInterval: "100ms"
             ),
-            // A kept connection to a host that lost its power swallows requests until TCP gives up, and one that a
-            // task closes as it ends loses a POST. A fresh dial fails at once and is tried elsewhere; hosts of one network
-            // answer one within a millisecond, so a host that has just lost its power costs a request no more than this. What
-            // cannot be tried elsewhere outlasts a lost packet, and an agent that restarts before it has told the address.
+            // Keep-alive is off. A pooled connection to a dead host swallows requests until TCP times out, and one that
+            // a stopping task closes loses a POST. A new dial fails fast and is retried elsewhere. Hosts on one network
+            // connect within a millisecond, so reads use a short timeout. Other requests cannot be retried, so their
+            // timeout allows for a lost packet or an agent restart during the lookup.
             transport: .init(
                 dialTimeout: isRead ? "250ms" : "5s",
                 keepAlive: Disabled.KeepAlive(),
                 protocol: "http",
                 resolver: resolver
             ),
-            // The connector and an old server that forwards come from there, and say truly who asked, and how.
+            // cloudflared and servers being migrated connect over loopback, and their forwarding headers are trusted.
             trustedProxies: ["127.0.0.0/8"]
         )
         return Route(
@@ -175,7 +176,7 @@ package enum CaddyConfiguration {
         )
     }
 
-    /// Of a service that somebody paused, so that no visitor waits for a task.
+    /// The route for a paused service. It responds with 503 immediately, so that clients do not wait for a task.
     private static func paused(_ route: RoutingTable.Route) -> Route {
         Route(
             handle: [plain(status: 503, body: "\(subject(route)) is paused.\n")],
@@ -191,7 +192,7 @@ package enum CaddyConfiguration {
         return "The service \(service)\(stack)"
     }
 
-    /// What Caddy says itself when it has tried long enough: no task, or none that takes connections.
+    /// The error page that Caddy serves when its retries have found no task that accepts connections.
     private static func noTask(_ route: RoutingTable.Route) -> Route {
         let body = "\(subject(route)) has no healthy task at the moment.\n"
         let match = Route.Match(
@@ -209,21 +210,22 @@ package enum CaddyConfiguration {
         Route(handle: [plain(status: 404, body: "No route leads from this host name to a service.\n")])
     }
 
-    /// Questions of a certificate's authority, sent on to the host that orders.
+    /// The route that forwards ACME HTTP challenges to the host that obtains certificates.
     private static func challenges(_ certificates: EdgeCertificates) -> [Route] {
         guard case .host(let address) = certificates.source else { return [] }
         let handler = Handler(handler: "reverse_proxy", upstreams: [Upstream(dial: "\(address):80")])
         return [Route(handle: [handler], match: [.init(path: ["/.well-known/acme-challenge/*"])], terminal: true)]
     }
 
-    /// What the estate's containers ask of Trivet itself, at the address that every host has.
+    /// The route for heartbeats and Prometheus queries that containers send to the service address, which every host
+    /// has.
     private static func own(_ address: String?) -> [Route] {
         guard let address else { return [] }
         let match = Route.Match(host: [address], path: relayed, remote: .init(ranges: privateRanges))
         return [Route(handle: [console], match: [match], terminal: true)]
     }
 
-    /// The console for people.
+    /// The route for the web console's pages.
     private static func pages(_ name: String?) -> [Route] {
         guard let name else { return [] }
         let match = Route.Match(host: [name], not: [.init(path: relayed)])
@@ -231,7 +233,7 @@ package enum CaddyConfiguration {
     }
 
     private static let relayed = ["/heartbeat/*", "/prometheus/*"]
-    /// Strangers who send a byte a minute keep Caddy waiting, which has room for them.
+    /// Proxies to the console process. Caddy buffers requests, because it copes better with deliberately slow clients.
     private static let console = Handler(
         handler: "reverse_proxy",
         upstreams: [Upstream(dial: "unix/\(ConsoleSystem.socket)")],
@@ -239,7 +241,8 @@ package enum CaddyConfiguration {
         longestBuffer: 65536
     )
 
-    /// Nobody logs in over plain HTTP, but behind the tunnel, whose other end speaks HTTPS.
+    /// Redirects the console to HTTPS, so that logins never use plain HTTP. Behind the tunnel, Cloudflare provides
+    /// HTTPS instead.
     private static func securely(_ wayIn: WayIn) -> [Route] {
         guard let name = wayIn.consoleName, wayIn.acme != nil || wayIn.internalNames.contains(name) else { return [] }
         return [Route(handle: [toHTTPS], match: [.init(host: [name])], terminal: true)]
@@ -251,7 +254,8 @@ package enum CaddyConfiguration {
         headers: ["Location": ["https://{http.request.host}{http.request.uri}"]]
     )
 
-    /// Strangers are served by plain HTTP only until a name's first certificate has come. Applications go on asking each other so.
+    /// Redirects public clients to HTTPS for names that have a certificate. Applications on private networks can still
+    /// use plain HTTP.
     private static func redirects(_ names: [String]) -> [Route] {
         guard !names.isEmpty else { return [] }
         return [

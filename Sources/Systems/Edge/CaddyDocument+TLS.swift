@@ -1,7 +1,7 @@
 import Estate
 
 extension CaddyConfiguration {
-    /// Certificates that Caddy shows, and how the host that orders gets them.
+    /// Caddy's `tls` app: the certificates to serve, and the ACME settings on the host that obtains them.
     struct TLS: Encodable {
         struct Certificates: Encodable {
             enum CodingKeys: String, CodingKey { case pairs = "load_pem" }
@@ -15,14 +15,16 @@ extension CaddyConfiguration {
 
         struct Automation: Encodable { var policies: [Policy] }
 
-        /// Without names of its own: this Caddy would miss them where the authority asks with a port.
+        /// A TLS automation policy. It lists no subjects, because this Caddy version fails to match them when a
+        /// challenge request includes a port.
         struct Policy: Encodable { var issuers: [Issuer] }
 
         struct Issuer: Encodable {
             struct Challenges: Encodable {
                 enum CodingKeys: String, CodingKey { case alpn = "tls-alpn" }
                 struct ALPN: Encodable { var disabled = true }
-                /// The authority may ask any host, and the others can send on what comes by HTTP alone.
+                /// Disables the TLS-ALPN challenge. The certificate authority may contact any host, and only HTTP
+                /// challenges can be forwarded.
                 var alpn = ALPN()
             }
             enum CodingKeys: String, CodingKey {
@@ -50,7 +52,7 @@ extension CaddyConfiguration {
                     ]
                 )
             }
-            // What it orders itself it finds in its own store.
+            // The Caddy that obtains the ACME certificates loads them from its own storage.
             let names = Set(wayIn.internalNames)
             let pairs = loaded.pairs.filter { loaded.source != .here || !names.isDisjoint(with: $0.names) }
             if !pairs.isEmpty {

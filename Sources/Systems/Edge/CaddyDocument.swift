@@ -1,6 +1,6 @@
 import EngineTypes
 
-/// The parts of Caddy's configuration that Trivet writes, in Caddy's own words.
+/// The parts of Caddy's JSON configuration that Trivet writes, with Caddy's field names.
 extension CaddyConfiguration {
     struct Document: Encodable {
         var admin: Admin
@@ -55,7 +55,7 @@ extension CaddyConfiguration {
         var skip: [String]?
     }
 
-    /// Shows the certificate of the name that is asked for.
+    /// An empty TLS connection policy, with which Caddy serves the certificate for the requested name.
     struct ConnectionPolicy: Encodable {}
 
     struct Server: Encodable {

@@ -1,4 +1,5 @@
-/// From when until when a certificate holds, in seconds since 1970. Some authorities sign for three months, others for a day.
+/// A certificate's validity period, in seconds since 1970. Depending on the certificate authority, it may be three
+/// months or one day.
 package struct CertificateLifetime: Sendable, Equatable {
     package var from: Int
     package var until: Int
@@ -8,11 +9,12 @@ package struct CertificateLifetime: Sendable, Equatable {
         self.until = until
     }
 
-    /// `ends in 5 hours`; nil while there is time. Caddy renews a certificate when a third of its lifetime is left.
+    /// Returns a phrase such as `expires in 5 hours` in the last quarter of the lifetime, and nil before. Caddy
+    /// normally renews when a third remains.
     package func ending(now: Int) -> String? {
         let left = Double(until) - Double(now)
         guard left < (Double(until) - Double(from)) / 4 else { return nil }
-        guard left > 0 else { return "has ended" }
-        return left < 2 * 86400 ? "ends in \(Int(left / 3600)) hours" : "ends in \(Int(left / 86400)) days"
+        guard left > 0 else { return "has expired" }
+        return left < 2 * 86400 ? "expires in \(Int(left / 3600)) hours" : "expires in \(Int(left / 86400)) days"
     }
 }

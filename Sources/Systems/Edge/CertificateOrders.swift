@@ -1,18 +1,18 @@
 import Escaping
 
-/// Which host orders certificates: the first by name, unless it has been silent for long. Pure.
+/// Chooses the host that obtains ACME certificates: the first by name that has not been unreachable for long.
 ///
-/// All hosts have all certificates, so a new one orders nothing that is still good.
+/// Every host has all certificates, so a newly chosen host does not request those that are still valid.
 /// See docs/internals/edge.md, "Certificates".
 package struct CertificateOrders: Sendable, Equatable {
-    /// A reboot is no reason.
+    /// The time for which the chosen host may be unreachable before another takes over. It allows for a reboot.
     package static let patience = Duration.seconds(600)
 
     private var silentSince: [String: Duration] = [:]
 
     package init() {}
 
-    /// - Parameter now: time since any fixed moment.
+    /// Returns the host that should obtain certificates. `now` is a monotonic time.
     package mutating func next(hosts: [String], silent: Set<String>, now: Duration) -> String? {
         silentSince = silentSince.filter { silent.contains($0.key) }
         for host in silent where silentSince[host] == nil { silentSince[host] = now }
@@ -21,8 +21,9 @@ package struct CertificateOrders: Sendable, Equatable {
     }
 }
 
-/// Which names the host that orders leads from HTTP to HTTPS. To tell Caddy so is to load it again, and that ends the orders that are
-/// under way: it is told when all have come, or none has for a minute. Pure.
+/// Decides which names redirect to HTTPS on the host that obtains certificates. A change reloads Caddy, which cancels
+/// pending ACME orders. The set therefore grows only when all certificates have arrived, or none has arrived for a
+/// minute.
 package struct SettledNames: Sendable, Equatable {
     private static let patience = Duration.seconds(60)
 
@@ -34,8 +35,8 @@ package struct SettledNames: Sendable, Equatable {
 
     /// - Parameters:
     ///   - have: names with a certificate.
-    ///   - want: names that are to have one.
-    ///   - now: time since any fixed moment.
+    ///   - want: names that need a certificate.
+    ///   - now: a monotonic time.
     package mutating func next(have: Set<String>, want: Set<String>, now: Duration) -> Set<String> {
         if have != had {
             had = have
@@ -47,7 +48,7 @@ package struct SettledNames: Sendable, Equatable {
 }
 
 extension WayIn.ACME {
-    /// The directory below `certificates` in which Caddy keeps what this authority signed.
+    /// The subdirectory of `certificates` in which Caddy stores the certificates from this ACME server.
     package var storeName: String {
         let address = directory.splitBytes(at: "/", keepingEmpty: true).dropFirst(2)
         let parts = address.filter { !$0.isEmpty }.joined(separator: "-")

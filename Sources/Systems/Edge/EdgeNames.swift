@@ -1,9 +1,10 @@
-/// The names under which Caddy asks the agent where a route leads. They exist between the two alone.
+/// The DNS names that Caddy uses to look up a route's tasks from the agent. No other resolver knows them.
 enum EdgeNames {
     private static let routes = ".route.trivet"
     private static let hosts = ".host.trivet"
 
-    /// `weather.example.route.trivet.`; the dot at the end keeps the machine's search domains out of it.
+    /// Returns a route's SRV name, such as `weather.example.route.trivet.`. The trailing dot bypasses the DNS search
+    /// domains.
     static func record(of host: String) -> String {
         host.split(separator: "*", omittingEmptySubsequences: false).joined(separator: "_any") + routes + "."
     }
@@ -14,7 +15,7 @@ enum EdgeNames {
         return host.hasPrefix("_any") ? "*" + host.dropFirst(4) : String(host)
     }
 
-    /// `10-0-0-1.host.trivet`: an SRV record may not name an address itself.
+    /// Encodes an IP address as a name such as `10-0-0-1.host.trivet`, because an SRV target cannot be an address.
     static func name(of address: String) -> String {
         String(address.map { $0 == "." ? "-" : $0 }) + hosts
     }

@@ -1,9 +1,9 @@
-/// Answers Caddy's DNS queries from the routing table: one question in, one datagram out.
+/// Builds the responses to Caddy's DNS queries from the routing table.
 package enum EdgeResolver {
     private static let addressType: UInt16 = 1
     private static let serviceType: UInt16 = 33
 
-    /// Nil for what is no question; there is nobody to answer then.
+    /// Returns the response datagram, or nil if the input is not a valid DNS query.
     package static func answer(_ query: [UInt8], from table: RoutingTable) -> [UInt8]? {
         guard let question = Question(query) else { return nil }
         var records: [[UInt8]] = []
@@ -20,11 +20,11 @@ package enum EdgeResolver {
         return question.answer(records, isKnown: isKnown)
     }
 
-    /// A route without a task is given a port nobody listens on: the dial fails at once and is tried again until a task
-    /// has come.
+    /// Returns a route's SRV records. A route without tasks gets a closed port, so Caddy's dial fails immediately and
+    /// is retried until a task appears.
     private static func services(_ route: RoutingTable.Route) -> [[UInt8]] {
         guard !route.upstreams.isEmpty else { return [service(address: "127.0.0.1", port: 1)] }
-        // A datagram holds this many with room to spare.
+        // Twelve records fit easily into one datagram.
         return route.upstreams.prefix(12).map { service(address: $0.address, port: $0.port) }
     }
 
@@ -44,7 +44,7 @@ package enum EdgeResolver {
         var type: UInt16
 
         init?(_ query: [UInt8]) {
-            // One question, and not itself an answer.
+            // Accept only DNS queries, not responses, and only with exactly one question.
             guard query.count >= 12, query[2] & 0x80 == 0, query[4] == 0, query[5] == 1 else { return nil }
             var labels: [String] = []
             var position = 12
@@ -62,11 +62,11 @@ package enum EdgeResolver {
         }
 
         func answer(_ records: [[UInt8]], isKnown: Bool) -> [UInt8] {
-            // Authoritative, recursion available; 3 says that the name does not exist.
+            // The flags are "authoritative" and "recursion available". Response code 3 is NXDOMAIN.
             var answer = Array(id) + [0x85, isKnown ? 0x80 : 0x83, 0, 1, 0, UInt8(records.count), 0, 0, 0, 0]
             answer += bytes
             for record in records {
-                // The name is the question's, at byte 12; class IN; not to be kept.
+                // Each record has a pointer to the queried name at byte 12, the type, class IN and a TTL of 0.
                 answer += [0xC0, 12, UInt8(type >> 8), UInt8(type & 0xFF), 0, 1, 0, 0, 0, 0]
                 answer += [UInt8(record.count >> 8), UInt8(record.count & 0xFF)] + record
             }

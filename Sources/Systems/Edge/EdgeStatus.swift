@@ -1,6 +1,6 @@
 package import FoundationEssentials
 
-/// How one host's edge is reached from outside.
+/// The health and certificates of Caddy on one host.
 package struct EdgeStatus: Sendable, Equatable, Codable {
     package struct Certificate: Sendable, Equatable, Codable {
         package var name: String
@@ -13,9 +13,9 @@ package struct EdgeStatus: Sendable, Equatable, Codable {
     }
 
     package var host: String
-    /// By name of the route.
+    /// The certificates that Caddy serves, sorted by host name.
     package var certificates: [Certificate]
-    /// The host that orders certificates; nil where none are ordered.
+    /// The host that obtains ACME certificates, or nil if the estate does not use ACME.
     package var ordering: String?
     package var problem: String?
 

@@ -1,8 +1,8 @@
 import Planning
 
-/// What the edge does for updates.
+/// The paths that Caddy provides for automatic image updates.
 extension EdgeSystem {
-    /// Where Caddy notes the answers that are errors.
+    /// The file in which Caddy logs error responses.
     package static let errorLog = "/run/caddy/errors.log"
 
     package struct HookPaths: Sendable {
@@ -10,7 +10,8 @@ extension EdgeSystem {
         package var registry: String
     }
 
-    /// The paths that say "look now". The registry's is no secret, and has that registry alone asked.
+    /// Returns the webhook paths that trigger a check for new images. The path for the estate's registry is not secret,
+    /// and checks only that registry.
     package static func hooks(_ token: String) -> HookPaths {
         HookPaths(outside: "/hooks/update/\(token)", registry: "/hooks/update/\(Digest.sha256(token).prefix(16))")
     }

@@ -1,19 +1,19 @@
 package import Estate
 package import Planning
 
-/// Caddy on every host. Its routes come from the agent over the admin socket, never from a file.
+/// Installs Caddy on every host. Its routes come from the agent over the admin socket, never from a file.
 package enum EdgeSystem: System {
     package static let name = SystemName("edge")
     package static let held = ["caddy"]
     static let user = "caddy"
-    /// Its user's own directory.
+    /// The home directory of Caddy's user.
     static let home = "/var/lib/caddy"
-    /// Where Caddy keeps what it ordered, and agents what other hosts ordered.
+    /// Caddy's certificate storage. The agent also writes certificates from other hosts here.
     package static let certificateStore = "\(home)/trivet"
     package static let certificates = "\(certificateStore)/certificates"
     package static let internalCertificate = "/etc/trivet/edge/internal.pem"
     package static let internalKey = "/etc/trivet/edge/internal.key"
-    /// Whom to trust when speaking with an authority of one's own.
+    /// The root certificate that Caddy trusts when it connects to a private ACME server.
     static let authorityRoot = "/etc/trivet/acme-root.pem"
     private static let settings = "/etc/trivet/caddy.json"
     private static let dropIn = "/etc/systemd/system/caddy.service.d/trivet.conf"
@@ -30,7 +30,7 @@ package enum EdgeSystem: System {
 
     package static func clusterStep(in design: Design) -> (any ClusterStep)? { OldServerLinks(design) }
 
-    /// For private names: whoever trusts the estate's authority trusts them.
+    /// Requests a certificate for the private host names from the estate's certificate authority.
     package static func certificate(for host: Host, in estate: Estate) -> CertificateRequest? {
         let names = estate.edge.internalNames
         guard !names.isEmpty else { return nil }
@@ -42,7 +42,7 @@ package enum EdgeSystem: System {
         return [.file(File(authorityRoot, SealedText(text)))]
     }
 
-    /// What Caddy starts with on its very first day; from then on it resumes what the agent gave it last.
+    /// The configuration for Caddy's first start. Later starts resume the configuration that the agent loaded last.
     private static let empty = """
         { "admin": { "listen": "unix/\(HostPaths.caddySocket)" } }
 

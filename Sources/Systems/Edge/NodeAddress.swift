@@ -1,9 +1,9 @@
-/// Where a node can be reached. Docker does not always say it the same way.
+/// Determines a Swarm node's IP address, which Docker reports inconsistently.
 package enum NodeAddress {
     /// - Parameters:
-    ///   - status: `Status.Addr`, which may be `0.0.0.0` or a loopback address on the manager that began the Swarm.
+    ///   - status: `Status.Addr`, which may be `0.0.0.0` or a loopback address on the manager that created the Swarm.
     ///   - manager: `ManagerStatus.Addr`, with its port.
-    ///   - estate: what the estate file says of the host of that name; it has the last word where Docker says nothing.
+    ///   - estate: the host's address in the estate file, used if Docker reports no usable address.
     package static func choose(status: String?, manager: String?, estate: String?) -> String? {
         if let status, isUsable(status) { return status }
         if let manager, let colon = manager.lastIndex(of: ":") {

@@ -1,7 +1,8 @@
 package import Estate
 package import Planning
 
-/// Replaces the SSH links that earlier versions of `trivet move` made. Those lead to MariaDB's socket on both ends, and to the whole edge.
+/// Restricts the SSH tunnels that earlier versions of `trivet move` created. They exposed MariaDB's socket at both
+/// ends, and every route.
 package struct OldServerLinks: ClusterStep {
     package struct Action: ClusterAction {
         package var host: String?
@@ -12,19 +13,20 @@ package struct OldServerLinks: ClusterStep {
         package var change: Change {
             Change(
                 .change,
-                "restrict the link to \(servers.joined(separator: ", ")): no access to the databases, and only the moved names",
+                "restrict the link to \(servers.joined(separator: ", ")): block database access and allow only the migrated host names",
                 caution: OldServerLinks.consequences
             )
         }
     }
 
-    /// Has a directory for each old server.
+    /// The directory with one subdirectory for each server being migrated.
     package static let directory = "/var/lib/trivet/moving"
-    /// Where Caddy takes an old server's visitors. The port is reserved for the agent, which uses it only for UDP.
+    /// The address at which Caddy accepts traffic forwarded by a server being migrated. The port is reserved for the
+    /// agent, which uses it only for UDP.
     package static let listener = "127.0.0.1:9741"
 
     package static let consequences =
-        "a database that follows, and forwarding for a stack without `from`, pause until its next `trivet move` or `trivet db follow`; "
+        "database replication, and forwarding for stacks without `from`, pause until the next `trivet move` or `trivet db follow`; "
         + "names under `edge.internal` or `cloudflare.protect` are no longer forwarded"
 
     private let estate: Estate
@@ -33,7 +35,7 @@ package struct OldServerLinks: ClusterStep {
     package var subject: String { "the links to old servers" }
     package var hint: String { "see `journalctl -u trivet-agent -u 'trivet-moving-*'` on the first host" }
 
-    /// Nil where no host has a link.
+    /// Returns nil if no host has an SSH tunnel to a server being migrated.
     init?(_ design: Design) {
         estate = design.estate
         linkedHosts = design.facts.filter(\.value.hasOldServerLink).keys.sorted()
@@ -44,7 +46,7 @@ package struct OldServerLinks: ClusterStep {
         call("restrict", estate.stacks.filter { $0.from != nil }.map(\.name))
     }
 
-    /// The old servers with an unsafe link, by host.
+    /// Returns, for each host, the old servers whose SSH tunnel is still unrestricted.
     package func observe(_ hosts: any HostAccess) async -> [String: [String]] {
         await hosts.each(linkedHosts) { try await hosts.run(Self.call("unsafe_links"), on: $0).lines }.byHost
     }

@@ -1,15 +1,15 @@
 package import Estate
 package import FoundationEssentials
 
-/// A name's way from the Internet to the tasks of its service, and what is broken on it. Pure.
+/// A diagnosis of one route, from DNS through certificates and Caddy to the service's tasks.
 package struct RouteReport: Sendable, Equatable, Codable {
-    /// What the operator's machine saw of it.
+    /// The result of probing the route from the operator's machine.
     package struct Look: Sendable, Equatable {
-        /// To which the name leads in the DNS.
+        /// The addresses to which the host name resolves.
         package var addresses: [String]
-        /// The answer's status by address; nil where there was none.
+        /// The HTTP status code from each address that responded.
         package var answers: [String: Int]
-        /// Why there was none.
+        /// The error for each address that did not respond.
         package var failures: [String: String]
 
         package init(addresses: [String] = [], answers: [String: Int] = [:], failures: [String: String] = [:]) {
@@ -20,13 +20,13 @@ package struct RouteReport: Sendable, Equatable, Codable {
     }
 
     package enum Way: String, Sendable, Codable {
-        /// Through Cloudflare.
+        /// The route is served through Cloudflare Tunnel.
         case tunnel
-        /// By HTTPS, with a certificate of a public authority.
+        /// The route is served over HTTPS with a certificate from a public certificate authority.
         case certificate
-        /// By HTTPS, with a certificate of the estate's own authority.
+        /// The route is served over HTTPS with a certificate from the estate's certificate authority.
         case own
-        /// Inside the private network alone.
+        /// The route is reachable only inside the private network.
         case inside
     }
 
@@ -34,13 +34,13 @@ package struct RouteReport: Sendable, Equatable, Codable {
     package var way: Way
     package var addresses: [String]
     package var until: Date?
-    /// The worst answer from outside; nil where nobody was asked.
+    /// The highest HTTP status code that the external probe received, or nil if there was none.
     package var answer: Int?
     package var service: String
     package var tasks: Int
     package var problems: [String]
 
-    /// - Parameter look: nil for a name that outside nobody is meant to reach.
+    /// - Parameter look: the result of the external probe, or nil for a route that is not public.
     package init(
         _ route: RouteStatus,
         of estate: Estate,
@@ -57,7 +57,7 @@ package struct RouteReport: Sendable, Equatable, Codable {
         answer = look?.answers.values.max()
         problems = []
         if let look { problems += Self.outside(look, name: name, way: way, estate) }
-        // Without a record there can be none.
+        // A name without a DNS record cannot get a certificate, so report only the missing record.
         let isUnknown = way == .certificate && look?.addresses.isEmpty == true
         if way == .own || (way == .certificate && !isUnknown) { problems += missing(edges) }
         problems += edges.compactMap { edge in edge.problem.map { "the edge on \(edge.host): \($0)" } }
@@ -76,7 +76,7 @@ package struct RouteReport: Sendable, Equatable, Codable {
         return edge.cloudflare?.zone(of: name) == nil ? .inside : .tunnel
     }
 
-    /// Where a browser opens it.
+    /// Returns the URL at which a browser opens the route.
     package static func site(_ name: String, in edge: EdgeSpec) -> String {
         guard way(of: name, in: edge) == .inside else { return "https://\(name)/" }
         return "http://\(name)\(edge.port == 80 ? "" : ":\(edge.port)")/"
@@ -87,7 +87,7 @@ package struct RouteReport: Sendable, Equatable, Codable {
             edge.problem == nil && !edge.certificates.contains { $0.name == name }
         }.map(\.host)
         guard !without.isEmpty else { return [] }
-        let next = way == .own ? "run `trivet apply`" : "see `trivet status` for the authority's words"
+        let next = way == .own ? "run `trivet apply`" : "see `trivet status` for the certificate authority's error"
         return ["no certificate on \(without.joined(separator: ", ")): \(next)"]
     }
 
@@ -95,15 +95,15 @@ package struct RouteReport: Sendable, Equatable, Codable {
         guard !look.addresses.isEmpty else {
             return [
                 way == .tunnel
-                    ? "the name leads nowhere in the DNS: run `trivet apply`, which makes its record"
+                    ? "the name does not resolve in DNS: run `trivet apply` to create its record"
                     : WayIn.missingRecord(to: estate.publicAddresses)
             ]
         }
         let broken = look.answers.filter { (502...504).contains($0.value) }
-        var problems = broken.sorted { $0.key < $1.key }.map { "\($0.key) answers \($0.value)" }
-        problems += look.failures.sorted { $0.key < $1.key }.map { "no answer at \($0.key): \($0.value)" }
+        var problems = broken.sorted { $0.key < $1.key }.map { "\($0.key) responds with \($0.value)" }
+        problems += look.failures.sorted { $0.key < $1.key }.map { "no response from \($0.key): \($0.value)" }
         if way == .tunnel, look.answers.values.contains(530) {
-            problems.append("Cloudflare reaches none of the hosts")
+            problems.append("Cloudflare cannot reach any of the hosts")
         }
         return problems
     }

@@ -1,6 +1,6 @@
 import Escaping
 
-/// Host names, and the tasks that answer for them now. Equal inputs give equal tables, in every order of their parts.
+/// Maps host names to the tasks that currently serve them. The table does not depend on the order of its inputs.
 package struct RoutingTable: Sendable, Equatable, Codable {
     package struct Upstream: Sendable, Equatable, Codable {
         package var address: String
@@ -8,7 +8,7 @@ package struct RoutingTable: Sendable, Equatable, Codable {
         package var task: String
         package var container: String?
         package var node: String
-        /// When its task began to run, in seconds since 1970.
+        /// The time at which the task started running, in seconds since 1970.
         package var since: Int?
 
         package init(
@@ -32,9 +32,9 @@ package struct RoutingTable: Sendable, Equatable, Codable {
         package var host: String
         package var stack: String
         package var service: String
-        /// Where its service gives its own numbers, if that is neither the usual path nor another port.
+        /// The service's metrics path, if it is served on the route's port and differs from `/metrics`.
         package var metrics: String?
-        /// Nobody need wait for a task of it.
+        /// Whether the service is paused, in which case requests should not wait for a task.
         package var isPaused: Bool?
         package var upstreams: [Upstream]
 
@@ -57,7 +57,7 @@ package struct RoutingTable: Sendable, Equatable, Codable {
 
     static let metrics = "/metrics"
 
-    /// In the order of their host names.
+    /// The routes, sorted by host name.
     package var routes: [Route]
 
     package init(routes: [Route] = []) {
@@ -68,7 +68,7 @@ package struct RoutingTable: Sendable, Equatable, Codable {
         let ready = Dictionary(view.nodes.filter(\.ready).map { ($0.id, $0) }) { first, _ in first }
         let tasks = Dictionary(grouping: view.tasks.filter { $0.isRunning && $0.isWanted }, by: \.service)
         var routes: [String: Route] = [:]
-        // Two services with one host name cannot both be right: the first by name has it, on every host alike.
+        // If two services claim the same host name, the first by name wins, so that all hosts agree.
         for service in view.services.sorted(by: { $0.name < $1.name }) {
             for label in service.routes where routes[label.host] == nil {
                 let upstreams = (tasks[service.id] ?? []).compactMap { upstream($0, port: label.port, nodes: ready) }
@@ -85,7 +85,7 @@ package struct RoutingTable: Sendable, Equatable, Codable {
         return RoutingTable(routes: routes.values.sorted { $0.host < $1.host })
     }
 
-    /// The same table without tasks that are known to be ending, named by task or container.
+    /// Returns the table without the given stopping tasks, identified by task ID or container ID.
     package func without(_ gone: Set<String>) -> RoutingTable {
         guard !gone.isEmpty else { return self }
         var table = self
@@ -97,7 +97,7 @@ package struct RoutingTable: Sendable, Equatable, Codable {
         return table
     }
 
-    /// The same table with those tasks alone of which their own hosts say that they have these ports.
+    /// Returns the table with only those tasks whose published ports have been confirmed by their own hosts.
     package func confirmed(by ports: [String: [SwarmView.Task.Port]]) -> RoutingTable {
         var table = self
         for index in table.routes.indices {
@@ -108,7 +108,7 @@ package struct RoutingTable: Sendable, Equatable, Codable {
         return table
     }
 
-    /// The same table without the tasks on hosts that may be dead, wherever a route has others.
+    /// Returns the table without the tasks on hosts that may be down, unless a route has no other tasks.
     package func avoiding(_ addresses: Set<String>) -> RoutingTable {
         guard !addresses.isEmpty else { return self }
         var table = self
@@ -130,7 +130,8 @@ package struct RoutingTable: Sendable, Equatable, Codable {
         }
     }
 
-    /// Without what only a request has. Nil for the whole site, which is not to be hidden, and for the path that always is.
+    /// Returns the metrics path to hide, without query or trailing slash. Returns nil for `/`, which must stay visible,
+    /// and for `/metrics`, which is always hidden.
     private static func path(of label: MetricsLabel) -> String? {
         var path = label.path.bytes(before: "?")
         while path.hasByteSuffix("/") { path.unicodeScalars.removeLast() }

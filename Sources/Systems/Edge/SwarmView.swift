@@ -1,16 +1,16 @@
 import Escaping
 
-/// What the routing table is computed from: the part of Swarm's state that tells where tasks can be reached.
+/// The part of Swarm's state that locates tasks. The routing table is computed from it.
 package struct SwarmView: Sendable, Equatable, Codable {
     package struct Service: Sendable, Equatable, Codable {
         package var id: String
-        /// As Swarm names it: `stack_service`.
+        /// The full Swarm service name: `stack_service`.
         package var name: String
         package var stack: String
         package var routes: [RouteLabel]
-        /// Somebody ended all its tasks on purpose; nil in what an older agent says.
+        /// Whether the service was paused on purpose. Older agents omit this field.
         package var isPaused: Bool?
-        /// Where its tasks give their own numbers.
+        /// The port and path at which the service's tasks expose metrics.
         package var metrics: MetricsLabel?
 
         package init(
@@ -48,9 +48,9 @@ package struct SwarmView: Sendable, Equatable, Codable {
 
     package struct Task: Sendable, Equatable, Codable {
         package struct Port: Sendable, Equatable, Codable {
-            /// The container's.
+            /// The port inside the container.
             package var target: Int
-            /// The host's.
+            /// The port on the host.
             package var published: Int
             package var isHostMode: Bool
 
@@ -64,14 +64,14 @@ package struct SwarmView: Sendable, Equatable, Codable {
         package var id: String
         package var service: String
         package var node: String
-        /// Its number within the service; nil where one runs on every host.
+        /// The task's replica number, or nil for a global service.
         package var slot: Int?
         package var container: String?
         package var isRunning: Bool
-        /// Swarm wants it to run; false from the moment it is to be stopped.
+        /// Whether the task's desired state is running. It becomes false as soon as Swarm decides to stop the task.
         package var isWanted: Bool
         package var ports: [Port]
-        /// When it came to its state, in seconds since 1970.
+        /// The time at which the task entered its current state, in seconds since 1970.
         package var since: Int?
 
         package init(
@@ -108,7 +108,7 @@ package struct SwarmView: Sendable, Equatable, Codable {
     }
 }
 
-/// The container's port and the path where it gives its own numbers.
+/// The port and path at which a container exposes Prometheus metrics.
 package struct MetricsLabel: Sendable, Equatable, Codable {
     package var port: Int
     package var path: String
@@ -125,7 +125,7 @@ package struct MetricsLabel: Sendable, Equatable, Codable {
     }
 }
 
-/// One host name and the container's port it leads to.
+/// A host name and the container port that it routes to.
 package struct RouteLabel: Sendable, Equatable, Codable {
     package var host: String
     package var port: Int
@@ -135,7 +135,7 @@ package struct RouteLabel: Sendable, Equatable, Codable {
         self.port = port
     }
 
-    /// Reads the label `Labels.routes`; what cannot be read is left out.
+    /// Parses the value of the `Labels.routes` label, skipping malformed entries.
     package static func parse(_ label: String) -> [RouteLabel] {
         label.split(separator: " ").compactMap { word in
             guard let colon = word.lastIndex(of: ":"), let port = Int(word[word.index(after: colon)...]),

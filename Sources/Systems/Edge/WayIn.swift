@@ -1,12 +1,12 @@
 package import Estate
 
-/// How requests from outside reach the edges, as agents are told it.
+/// The ingress settings in the agent's configuration, which describe how outside requests reach Caddy.
 package struct WayIn: Sendable, Equatable, Codable {
     package struct ACME: Sendable, Equatable, Codable {
-        /// Empty for none.
+        /// The ACME account's contact address, or an empty string if there is none.
         package var email: String
         package var directory: String
-        /// Whom to trust when speaking with it; nil for the public ones.
+        /// The path of a private ACME server's root certificate, or nil for a public server.
         package var root: String?
 
         package init(email: String, directory: String, root: String? = nil) {
@@ -16,17 +16,17 @@ package struct WayIn: Sendable, Equatable, Codable {
         }
     }
 
-    /// Whether a connector on this host hands on what came to Cloudflare.
+    /// Whether this host receives requests through a Cloudflare Tunnel connector.
     package var hasTunnel: Bool
-    /// Names that the connector alone may ask for, because Cloudflare has seen who it is.
+    /// The host names that require a Cloudflare Access login, and therefore accept requests only through the tunnel.
     package var protectedNames: [String]
     package var acme: ACME?
-    /// Where names by `acme` are to lead.
+    /// The public addresses to which host names with ACME certificates should resolve.
     package var addresses: [String]?
     package var internalNames: [String]
     /// The private network, from which applications' metrics may be read.
     package var inside: String?
-    /// The name that leads to Trivet's own console.
+    /// The host name of Trivet's web console.
     package var consoleName: String?
 
     package init(
@@ -50,7 +50,7 @@ package struct WayIn: Sendable, Equatable, Codable {
     init(_ estate: Estate) {
         let edge = estate.edge
         self.init(
-            // Without a zone it is on its way out, and no agent may start it again.
+            // A tunnel without zones is being removed, so agents must not restart its connector.
             hasTunnel: edge.cloudflare?.zones.isEmpty == false,
             protectedNames: edge.cloudflare?.protected.map(\.hostName) ?? [],
             acme: edge.acme.map {
@@ -67,30 +67,30 @@ package struct WayIn: Sendable, Equatable, Codable {
         )
     }
 
-    /// What to do for a name that visitors and the authority do not find.
+    /// Returns the error message and remedy for a host name without a DNS record.
     package static func missingRecord(to addresses: [String]) -> String {
         let places = addresses.isEmpty ? "the hosts' public addresses" : addresses.joined(separator: ", ")
-        return "the name leads nowhere in the DNS: make an A record for it to \(places)"
+        return "the name does not resolve in DNS: create an A record that points to \(places)"
     }
 
-    /// All that a visitor can ask for.
+    /// Returns all host names that Caddy serves: the routes and the console.
     package func names(with table: RoutingTable?) -> Set<String> {
         Set((table?.routes.map(\.host) ?? []) + [consoleName].compactMap(\.self))
     }
 
     package var isSecure: Bool { acme != nil || !internalNames.isEmpty }
-    /// Whether strangers can ask at all.
+    /// Whether Caddy is reachable from the Internet.
     var isPublic: Bool { hasTunnel || acme != nil }
 }
 
-/// The certificates that a host's Caddy shows.
+/// The certificates that Caddy serves on one host.
 package struct EdgeCertificates: Sendable, Equatable {
     package struct Pair: Sendable, Equatable {
         package var names: [String]
-        /// PEM, with the authorities between it and the root.
+        /// The certificate and its intermediates, in PEM format.
         package var chain: String
         package var key: Secret
-        /// Seconds since 1970.
+        /// The expiry time, in seconds since 1970.
         package var until: Int
 
         package init(names: [String], chain: String, key: Secret, until: Int) {
@@ -102,16 +102,16 @@ package struct EdgeCertificates: Sendable, Equatable {
     }
 
     package enum Source: Sendable, Equatable {
-        /// This host's Caddy orders and renews them.
+        /// Caddy on this host obtains and renews the certificates.
         case here
-        /// Another host's does, at this address; the authority's questions are sent on to it.
+        /// The host at this address obtains the certificates, and ACME challenges are forwarded to it.
         case host(String)
     }
 
     package var pairs: [Pair]
-    /// Of the names by ACME; nil without any.
+    /// The host that obtains the ACME certificates, or nil if ACME is not used.
     package var source: Source?
-    /// Names that visitors are led from HTTP to HTTPS for; nil for all that have a certificate.
+    /// The host names to redirect from HTTP to HTTPS. If nil, every name with a certificate is redirected.
     package var led: Set<String>?
 
     package init(pairs: [Pair] = [], source: Source? = nil, led: Set<String>? = nil) {

@@ -1,21 +1,23 @@
 # shellcheck shell=sh
-# Restricts the links to old servers that earlier versions of `trivet move` made. Names in capitals are given by the caller.
+# Restricts the SSH tunnels to old servers that earlier versions of `trivet move` created. The caller sets the
+# upper-case variables.
 
-# Prints the old servers whose link leads to anything but the edge's listener for moved names.
+# Prints the old servers whose tunnel reaches anything other than Caddy's listener for migrated host names.
 unsafe_links() {
     for file in "$UNITS"/trivet-moving-*.service; do
         [ ! -e "$file" ] || grep -q "yes -R 127.0.0.1:9780:$LISTENER old$" "$file" || basename "${file##*/trivet-moving-}" .service
     done
 }
 
-# edit SERVER SED-SCRIPT: the restart ends the connections that are open.
+# edit SERVER SED-SCRIPT: edits a tunnel's unit file and restarts it, which closes its open connections.
 edit() {
     sed -Ei "$2" "$UNITS/trivet-moving-$1.service"
     systemctl daemon-reload
     systemctl try-restart "trivet-moving-$1.service"
 }
 
-# restrict STACK…: prints those servers, and closes the databases at once. The visitors of these stacks keep their way until the edge listens for them.
+# restrict STACK…: prints the servers with unsafe tunnels and blocks their database access immediately. Traffic for the
+# given stacks keeps its old path until Caddy's restricted listener is up.
 restrict() {
     for server in $(unsafe_links); do
         echo "$server"

@@ -1,24 +1,24 @@
 package import EngineTypes
 
-/// Whether a host whose agent does not answer is gone, as far as its neighbours can tell.
+/// The other hosts' assessment of whether a host with an unresponsive agent is down.
 ///
-/// This decides when to act, never whether that is safe: a host that is wrongly taken for gone is blocklisted all the same
-/// before anybody takes its volumes.
+/// This decides only when failover starts. Safety does not depend on it, because the host is always blocklisted in Ceph
+/// before another host takes over its volumes.
 package enum Absence: String, Sendable, Codable {
-    /// The Swarm still calls it ready: perhaps only its agent is down.
+    /// Swarm still lists the node as ready, so perhaps only its agent is down.
     case present
     case gone
-    /// The Swarm cannot say, and too few agents miss it.
+    /// Swarm has no definite state for the node, and too few agents report it as unreachable.
     case unclear
 }
 
-/// What one agent sees of the others.
+/// One agent's view of which other hosts are reachable.
 package struct Neighbourhood: Sendable, Equatable, Codable {
-    /// Hosts whose agents have stopped answering.
+    /// The hosts whose agents have stopped responding.
     package var silent: Set<String>
-    /// Host → what the Swarm says of it, from a manager with a quorum; nil from others.
+    /// The Swarm node state of each host. Only a manager with a quorum reports this.
     package var states: [String: Docker.NodeState]?
-    /// Those of the silent ones whose kernels are silent too; nil from older agents.
+    /// The hosts on which neither the agent nor the kernel responds. Older agents omit this field.
     package var gone: Set<String>?
 
     package init(silent: Set<String>, states: [String: Docker.NodeState]? = nil, gone: Set<String>? = nil) {
@@ -29,12 +29,12 @@ package struct Neighbourhood: Sendable, Equatable, Codable {
 }
 
 extension Neighbourhood {
-    /// The estate's own verdict: the host that all others miss, who are a majority. Several at once are more likely a fault of the network,
-    /// and are left to Swarm.
+    /// Returns the host that all remaining agents report as down, provided that they form a majority. Several hosts
+    /// failing at once suggest a network problem, and are left to Swarm.
     ///
     /// - Parameters:
-    ///   - others: what the agents say that this one hears; nil for one that does not answer.
-    ///   - known: hosts that were lost before.
+    ///   - others: the views of the reachable peers, with nil for a peer that did not respond.
+    ///   - known: the hosts that were already declared lost.
     package func lost(others: [Neighbourhood?], hosts: Int, known: Set<String>) -> String? {
         let new = (gone ?? []).subtracting(known)
         guard new.count == 1, let host = new.first, (others.count + 1) * 2 > hosts else { return nil }
@@ -43,8 +43,8 @@ extension Neighbourhood {
 }
 
 extension Absence {
-    /// - Parameter own: what this very host sees, which misses the other one itself.
-    /// - Parameter hosts: of the whole estate.
+    /// - Parameter own: the view of the local agent, which cannot reach `host`.
+    /// - Parameter hosts: the number of hosts in the estate.
     package static func judge(
         _ host: String,
         own: Neighbourhood,
@@ -56,7 +56,7 @@ extension Absence {
         let said = Set(states.compactMap { $0[host] })
         if said.contains(.ready) { return .present }
         if said.contains(.down) { return .gone }
-        // A host that the Swarm does not know runs nothing of the estate's any more.
+        // A host that has left the Swarm no longer runs any of the estate's tasks.
         if !states.isEmpty, said.isEmpty { return .gone }
         let missing = all.filter { $0.silent.contains(host) }.count
         return missing * 2 > hosts ? .gone : .unclear

@@ -2,15 +2,16 @@ package import EngineTypes
 
 extension Failover {
     package enum Timeouts {
-        /// The pause between two rounds while nothing happens. A change among the silent hosts starts a round at once.
+        /// The normal pause between failover checks. A change in the set of unreachable hosts triggers a check
+        /// immediately.
         static let idlePause = Duration.seconds(5)
-        /// The pause for `alertPeriod` after such a change.
+        /// The shorter pause that applies for `alertPeriod` after the set of unreachable hosts has changed.
         static let alertPause = Duration.seconds(1)
         static let alertPeriod = Duration.seconds(60)
-        /// The pause for `votePeriod` while the other agents do not miss the host yet.
+        /// The pause between polls of the other agents, for up to `votePeriod`, until they confirm that a host is down.
         static let votePause = Duration.milliseconds(50)
         static let votePeriod = Duration.seconds(2)
-        /// Each manager waits this much longer than the one before it until it calls an election.
+        /// The delay between successive Swarm managers' attempts to call an election.
         static let electionStagger = Duration.milliseconds(1500)
         static let newLeader = Duration.seconds(4)
         /// A worker cannot see the election, and allows this much time for it.
@@ -18,12 +19,13 @@ extension Failover {
         /// The time for the remaining nodes to register with a new leader.
         static let nodeRegistration = Duration.seconds(2)
         static let nodeList = Duration.seconds(1)
-        /// The time for a mark to show in the reading of the Swarm, after which it is set again.
+        /// The time to wait for a node's `trivet.lost` label to appear in Swarm before setting it again.
         static let markRetry = Duration.seconds(1)
         /// For this long after a host's return, the managers check that they still have a leader.
         static let returnPeriod = Duration.seconds(30)
         static let leaderAfterReturn = Duration.seconds(2)
-        /// A host that was only frozen needs some seconds to find that Ceph has blocklisted it.
+        /// The delay before a recovered host may run tasks again. A frozen host needs some seconds to notice that Ceph
+        /// has blocklisted it.
         static let unmarkDelay = Duration.seconds(4)
     }
 
@@ -55,13 +57,13 @@ extension Failover {
         }
     }
 
-    /// What this agent knows at one moment, without asking anybody.
+    /// A snapshot of this agent's cached knowledge of the cluster.
     package struct View: Sendable {
-        /// The names of the hosts of which neither the agent nor the kernel answers.
+        /// The names of the hosts on which neither the agent nor the kernel responds.
         package var gone: Set<String> = []
-        /// The addresses of the hosts whose agents do not answer.
+        /// The addresses of the hosts whose agents do not respond.
         package var suspects: Set<String> = []
-        /// The nodes at the last reading of the Swarm, by name. A worker has none.
+        /// The Swarm nodes as last listed, sorted by name. The list is empty on a worker.
         package var nodes: [Node] = []
         /// The IDs of the nodes that are marked as lost.
         package var marked: Set<String> = []
@@ -83,11 +85,11 @@ extension Failover {
         }
     }
 
-    /// What a list of nodes must show to end a wait. Docker returns a list only while the Swarm has a leader.
+    /// A condition on the Swarm's node list to wait for. Docker returns the list only while the Swarm has a leader.
     package enum NodeCondition: Sendable {
         case listed
         case hasLeader
-        /// All hosts that answer have registered with the leader.
+        /// All reachable hosts have registered with the Swarm leader.
         case registered
 
         package func isMet(by nodes: [Node], suspects: Set<String>) -> Bool {
@@ -100,16 +102,16 @@ extension Failover {
     }
 
     package enum Action: Sendable, Equatable {
-        /// Wait for this long, or until the set of gone hosts changes.
+        /// Wait for this long, or until the set of unreachable hosts changes.
         case watch(Duration)
         case sleep(Duration)
-        /// Ask the agents that answer which hosts they miss. The result is ``Event/votes(_:)``.
+        /// Query the reachable agents for the hosts that they cannot reach. The result is ``Event/votes(_:)``.
         case askPeers
-        /// The result is ``Event/nodes(_:)``.
+        /// Wait until the node list meets the condition. The result is ``Event/nodes(_:)``.
         case awaitNodes(NodeCondition, within: Duration)
         case callElection
         case closeConnections(to: String)
-        /// Set the label by which services leave these nodes.
+        /// Label these nodes as lost, so that Swarm moves services off them.
         case mark(nodes: [String], host: String)
         case unmark(nodes: [String])
     }
@@ -117,9 +119,9 @@ extension Failover {
     /// The result of the last action.
     package enum Event: Sendable {
         case done
-        /// Nil stands for an agent that has not responded.
+        /// Each peer's view of the other hosts, or nil for a peer that has not responded.
         case votes([Neighbourhood?])
-        /// Nil when the condition was not met in time.
+        /// The node list, or nil if the awaited condition was not met in time.
         case nodes([Node]?)
     }
 }

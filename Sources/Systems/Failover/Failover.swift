@@ -1,14 +1,15 @@
 import EngineTypes
 
-/// Decides what an agent does when a host is lost: it calls an election if the host led the Swarm, closes the connections to it, and marks its
-/// node so that services leave. Each step is harmless when it is wrong, and Swarm does the same later. See docs/internals/failover.md.
+/// The state machine that handles the loss of a host. It calls an election if the host was the Swarm leader, closes the
+/// connections to it, and labels its node so that services move away. Each step is harmless after a false alarm, and
+/// Swarm would do the same later. See docs/internals/failover.md.
 package struct Failover: Sendable {
     private struct LostHost {
         var name: String
         var address: String
     }
 
-    /// The steps after the verdict, in their order.
+    /// The steps that follow once a host is declared lost, in order.
     private enum Step {
         case awaitingOtherElection, electing, awaitingLeader, closingConnections, awaitingRegistration, listingNodes
     }
@@ -29,11 +30,11 @@ package struct Failover: Sendable {
     private var gone: Set<String> = []
     /// The time at which `gone` last changed.
     private var changed = Duration.zero
-    /// The time of the last step towards marking a host.
+    /// The time of the most recent step towards labelling a node as lost.
     private var lastMarking = Duration.zero
-    /// The lost hosts that came back with that change.
+    /// The lost hosts that became reachable again when `gone` last changed.
     private var returned: Set<String> = []
-    /// The names of the hosts that all other hosts miss too.
+    /// The names of the hosts that all other hosts agree are down.
     package private(set) var lost: Set<String> = []
 
     package static let firstAction = Action.watch(Timeouts.idlePause)
@@ -46,7 +47,7 @@ package struct Failover: Sendable {
         self.peers = peers
     }
 
-    /// - Parameter now: the time since the machine was created.
+    /// Returns the next action. `now` is the time since this state machine was created.
     package mutating func next(after event: Event, seeing view: View, now: Duration) -> Action {
         let listed: [Node]? = if case .nodes(let nodes) = event { nodes } else { nil }
         let action: Action?
@@ -75,7 +76,8 @@ package struct Failover: Sendable {
         guard gone.isSubset(of: known) else {
             return enter(.voting(own: Neighbourhood(silent: gone, gone: gone), known: known), .askPeers)
         }
-        // A manager that returns with a higher term unseats the leader, and cannot win itself. The others may not notice for 10 s.
+        // A manager that returns with a higher Raft term unseats the leader but cannot win itself. The others may not
+        // notice for 10 s.
         guard !returned.isEmpty, now - changed < Timeouts.returnPeriod, let rank = rank(in: view, without: returned)
         else { return nil }
         let timeout = Timeouts.leaderAfterReturn + Timeouts.electionStagger * rank
@@ -97,7 +99,8 @@ package struct Failover: Sendable {
             return enter(.losing(host, .awaitingLeader), .sleep(Timeouts.workerDelay))
         }
         guard view.nodes.isLed(by: address) else { return closeConnections(to: host, view) }
-        // The first manager by name calls the election. It loses if another has the longer log, and then the next one calls.
+        // The first manager by name calls the election. It loses if another has a longer Raft log, and the next manager
+        // then tries.
         guard rank > 0 else { return enter(.losing(host, .electing), .callElection) }
         return enter(
             .losing(host, .awaitingOtherElection),
@@ -112,7 +115,7 @@ package struct Failover: Sendable {
         case .awaitingOtherElection, .electing:
             enter(.losing(host, .awaitingLeader), .awaitNodes(.listed, within: Timeouts.newLeader))
         case .awaitingLeader: closeConnections(to: host, view)
-        // Swarm may forget a task that finds no ready host.
+        // Wait for the nodes to register first, because Swarm may forget a task that finds no ready node.
         case .closingConnections:
             enter(.losing(host, .awaitingRegistration), .awaitNodes(.registered, within: Timeouts.nodeRegistration))
         case .awaitingRegistration where listed == nil:
@@ -132,7 +135,7 @@ package struct Failover: Sendable {
         return enter(.endingRound, .mark(nodes: own, host: host.name))
     }
 
-    /// A lost host lacks its mark if Docker refused the update, or if the Swarm had no leader at the time.
+    /// Retries labelling a lost node. The label is missing if Docker rejected the update or the Swarm had no leader.
     private mutating func repeatMark(_ view: View, now: Duration) -> Action? {
         guard view.nodes.isLed(by: address), now - lastMarking >= Timeouts.markRetry else { return nil }
         for name in lost.intersection(view.gone).sorted() {
@@ -144,7 +147,7 @@ package struct Failover: Sendable {
         return nil
     }
 
-    /// The leader removes the marks of hosts that work again.
+    /// Ends a failover check. On the Swarm leader, this removes the lost label from nodes that have recovered.
     private mutating func endRound(_ view: View, now: Duration) -> Action {
         let recovered = view.nodes.filter { node in
             view.marked.contains(node.id) && node.state == .ready && !view.suspects.contains(node.address)
@@ -156,7 +159,7 @@ package struct Failover: Sendable {
         return enter(.correctingMarks, .unmark(nodes: recovered.map(\.id)))
     }
 
-    /// This host's position among the managers that answer; nil on a worker.
+    /// This host's position among the reachable Swarm managers, or nil on a worker.
     private func rank(in view: View, without excluded: Set<String> = []) -> Int? {
         let managers = view.nodes.filter { node in
             node.isReachableManager && !excluded.contains(node.name) && !view.suspects.contains(node.address)

@@ -3,15 +3,18 @@ import Estate
 import FoundationEssentials
 package import Planning
 
-/// Calls elections among the Swarm's managers, which would otherwise wait for 10 to 20 s. See docs/internals/failover.md.
+/// Calls elections among the Swarm's managers, which would otherwise wait for 10 to 20 s. See
+/// docs/internals/failover.md.
 package struct SwarmLead: Sendable {
     private static let path = "/etc/trivet/leave-lead"
 
-    /// systemd sets MAINPID only while Docker still runs. After a partial upgrade, only the next program may know the command.
+    /// The script that hands over Swarm leadership. systemd sets MAINPID only while Docker still runs. After a partial
+    /// upgrade, only the `.next` binary may have the command.
     private static let script =
         "[ -z \"${MAINPID:-}\" ] || \(HostPaths.binary) hand-over-lead || \(HostPaths.binary).next hand-over-lead\n"
 
-    /// However Docker is stopped, by a reboot, an upgrade or by hand, it hands the lead over first.
+    /// A systemd drop-in that hands over Swarm leadership whenever Docker stops, whether for a reboot, an upgrade or by
+    /// hand.
     static let resources: [Resource] = [
         .file(File(path, SealedText(script))),
         .file(
@@ -34,7 +37,7 @@ package struct SwarmLead: Sendable {
     /// Returns the manager's ID in Raft, and checks that it accepts Raft's messages. This needs a leader.
     package func identify() async throws -> UInt64 {
         guard let id = Docker.SwarmKitCall.raftID(of: manager, in: try await send(.listNodes)) else {
-            throw Failure(.refused, "its list of nodes has another form")
+            throw Failure(.refused, "the Swarm manager's node list has an unexpected format")
         }
         _ = try await send(.send(.unreachable, to: id))
         return id
@@ -42,7 +45,8 @@ package struct SwarmLead: Sendable {
 
     package func callElection(raftID: UInt64) async throws { _ = try await send(.send(.timeoutNow, to: raftID)) }
 
-    /// The addresses of the managers that can take over from the leader. Fewer than two would have no quorum without it.
+    /// The addresses of the managers that can take over from the leader. The list is empty if fewer than two remain,
+    /// since they would have no quorum.
     package static func successors(among nodes: [Docker.Node]) -> [String] {
         let others = nodes.compactMap(\.manager).filter { $0.leader != true && $0.reachability == .reachable }
         return others.count < 2 ? [] : others.compactMap(\.address)
@@ -60,7 +64,7 @@ package struct SwarmLead: Sendable {
         guard result.succeeded, let response = Data(base64Encoded: result.output) else {
             throw Failure(
                 .refused,
-                result.errors.isEmpty ? "its response is not gRPC" : Failure.tail(result.errors, lines: 1)
+                result.errors.isEmpty ? "the response is not valid gRPC" : Failure.tail(result.errors, lines: 1)
             )
         }
         return Array(response)

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# grpc URL: makes one gRPC call with this node's certificate. The request comes on standard input and the response goes to standard output,
-# both in base64.
+# grpc URL: makes one gRPC call with this node's certificate. The request comes on standard input and the response goes
+# to standard output, both in base64.
 grpc() {
   own=/var/lib/docker/swarm/certificates/swarm-node
   work=$(mktemp -d /run/trivet-lead.XXXXXX) || return 1

@@ -1,10 +1,10 @@
 import Estate
 package import Planning
 
-/// Keeps VPNs open that end on a host.
+/// Prevents the firewall from blocking VPNs that terminate on a host.
 ///
-/// A new SSH login does not prove that new rules admit a VPN. The VPN's packets pass as an established flow until it has been idle for
-/// two minutes, and only then are they dropped.
+/// A new SSH login does not prove that new rules admit a VPN. The VPN's packets pass as an established flow until it
+/// has been idle for two minutes, and only then are they dropped.
 extension FirewallSystem {
     private static let vpnComment = #"comment "vpn""#
 
@@ -25,21 +25,21 @@ extension FirewallSystem {
         }.joined()
     }
 
-    /// Refuses rules that may close a needed VPN, until the estate file says which port that VPN has.
+    /// Rejects firewall rules that might block a VPN in use, until the estate file declares the VPN's port.
     static func vpnObstacle(to change: Change, on host: Host, of estate: Estate, facts: Facts) -> Failure? {
         guard estate.network.vpn == nil, mayCloseVPN(change), let use = useOfUnknownVPN(on: host, facts) else {
             return nil
         }
         return Failure(
             .invalid,
-            "the firewall could close a VPN whose port is not known: \(use)",
+            "the firewall could block a VPN whose port is not known: \(use)",
             host: host.name,
             next:
-                "write the VPN's port under `network:` in the estate file, such as `vpn: [1194/udp]`. If the host connects to a VPN server by itself, write `vpn: []`"
+                "add the VPN's port under `network:` in the estate file, such as `vpn: [1194/udp]`. If the host connects to a VPN server as a client, set `vpn: []`"
         )
     }
 
-    /// One warning for each host on which only `network.vpn` keeps a needed VPN open. Trivet cannot check that key.
+    /// Returns a warning for each host whose VPN depends on `network.vpn`, because Trivet cannot verify that setting.
     package static func vpnWarnings(about plan: Plan, in design: Design) -> [String] {
         guard design.estate.network.vpn != nil else { return [] }
         return plan.steps.compactMap { step in

@@ -1,11 +1,11 @@
 package import Estate
 package import Planning
 
-/// One nftables table of our own in front of everything else.
+/// Installs Trivet's nftables table, which filters packets before the other filter tables.
 package enum FirewallSystem: System {
     package static let name = SystemName("firewall")
     private static let table = "inet trivet"
-    /// ICMP and ICMPv6, by number: a plain Debian 12 has no /etc/protocols to look their names up in.
+    /// The protocol numbers of ICMP and ICMPv6. A minimal Debian 12 has no /etc/protocols to resolve their names.
     private static let ping = "1, 58"
     static let containers = #"{ "docker0", "docker_gwbridge", "br-*" }"#
 
@@ -14,16 +14,18 @@ package enum FirewallSystem: System {
         return [.packages(Packages("firewall", ["nftables"])), .firewall(Firewall(table: table, ruleset: rules))]
     }
 
-    /// A container is a stranger: it reaches the databases' router, the edges and the Internet, and no other port of any host,
-    /// published ones neither. What another host sees of it has its own host's address, so its own host must stop it.
+    /// Renders a host's nftables rules. The default policy is drop, and no other table, not even Docker's, can accept a
+    /// dropped packet.
     ///
-    /// Everything is dropped but what is named. A drop here is final: no other table, Docker's neither, can accept it again.
+    /// Containers are untrusted. They can reach the database router, Caddy and the Internet, but no other host port,
+    /// even a published one. Their own host must filter them, because other hosts see their traffic as coming from that
+    /// host.
     static func ruleset(for host: Host, of estate: Estate, facts: Facts?) -> String {
         let sshPorts = facts?.sshPorts ?? [22]
         let hosts = estate.hosts.map(\.address).joined(separator: ", ")
         let admin = estate.network.admin.map(\.description).joined(separator: ", ")
         let web = [estate.edge.port, estate.edge.securePort].compactMap(\.self)
-        // Of every host, for containers.
+        // The ports that containers may reach on any host.
         let ports = set(web + (estate.registry.flatMap { $0.takesFromContainers ? [$0.port] : nil } ?? []))
         let inside = facts?.interface(with: host.address).flatMap { $0 == "lo" ? nil : $0 }
         return """
@@ -81,10 +83,12 @@ package enum FirewallSystem: System {
         return sources.map { source in "\t\ttcp dport \(set(ports)) \(source) accept\n" }.joined()
     }
 
-    /// `network.open`. What goes to a task is forwarded, by the port that it was sent to. A service on the host's own network takes it
-    /// itself, and a host without a task refuses it at once, so that clients go on to the next host.
+    /// Renders the rules for `network.open`. Traffic for a task is forwarded, and matched by its original destination
+    /// port. The input chain admits the ports too, for services on the host network. A host without a task then refuses
+    /// connections immediately, so clients try the next host.
     ///
-    /// By IPv6 Docker hides who comes: a mail server would take strangers for its own network, and send what they like.
+    /// Only IPv4 is allowed, because Docker hides the address of IPv6 clients. A mail server would treat them as local
+    /// and become an open relay.
     private static func visitors(_ estate: Estate, _ match: (OpenPorts) -> String) -> String {
         estate.network.open.map { open in
             let from = open.sources.map { "ip saddr { \($0.map(\.description).joined(separator: ", ")) }" }
@@ -92,7 +96,7 @@ package enum FirewallSystem: System {
         }.joined()
     }
 
-    /// What a laptop sends through Cloudflare's connector reaches SSH and the edges, whatever else the host itself could reach.
+    /// Renders output rules that limit private traffic through the Cloudflare connector to SSH and Caddy.
     private static func connector(_ estate: Estate, sshPorts: [Int]) -> String {
         guard let spec = estate.edge.cloudflare, !spec.zones.isEmpty else { return "" }
         let ports = set(sshPorts + [estate.edge.port] + (estate.edge.securePort.map { [$0] } ?? []))
@@ -123,7 +127,8 @@ package enum FirewallSystem: System {
         ports.count == 1 ? "\(ports[0])" : "{ \(ports.map(String.init).joined(separator: ", ")) }"
     }
 
-    /// The firewall tells containers from all others by the names of their interfaces.
+    /// Rejects a host interface that is named like a Docker interface, because the firewall recognises containers by
+    /// interface name.
     private static func bridge(_ host: Host, _ facts: Facts) -> Failure? {
         let all = facts.outward.map { ("the default route's", $0) }
         let inside = facts.interface(with: host.address).map { ("the private network's", $0) }
@@ -133,15 +138,16 @@ package enum FirewallSystem: System {
         return taken.map { network, name in
             Failure(
                 .invalid,
-                "\(network) interface is called \(name), as those of containers are",
+                "\(network) interface is named \(name), like a Docker container interface",
                 host: host.name,
                 next:
-                    "rename it on the host, such as to lan0: the firewall would take all who come by it for containers"
+                    "rename it on the host, for example to lan0; the firewall would treat its traffic as container traffic"
             )
         }
     }
 
-    /// A container is not among them, whatever its address.
+    /// Renders the rule that lets build machines reach the registry. It never matches containers, whatever their
+    /// address.
     private static func builders(_ registry: OwnRegistry?) -> String {
         guard let registry, !registry.builders.isEmpty else { return "" }
         let places = registry.builders.map(\.description).joined(separator: ", ")
@@ -155,7 +161,7 @@ package enum FirewallSystem: System {
             ?? vpnObstacle(to: step.change, on: host, of: design.estate, facts: facts)
     }
 
-    /// Why this estate's firewall must not be loaded on a host as things stand; nil when it may.
+    /// Returns the reason why loading the firewall on a host would be unsafe, or nil if it is safe.
     package static func obstacle(for host: Host, of estate: Estate, facts: Facts) -> Failure? {
         if estate.hosts.count > 1, facts.interface(with: host.address) == nil {
             return Failure(
@@ -167,14 +173,14 @@ package enum FirewallSystem: System {
         }
         if let failure = bridge(host, facts) { return failure }
         guard let client = facts.client, !admits(client, to: estate, facts: facts) else { return nil }
-        // Most systems change the second half of their IPv6 address every day.
+        // Suggest the whole /64, because most clients change the second half of their IPv6 address daily.
         let entry = IPv6Range("\(client)/64").map { "\"\($0)\"" } ?? client
         return Failure(
             .invalid,
-            "the firewall would lock you out: you come from \(client)",
+            "the firewall would lock you out: you are connecting from \(client)",
             host: host.name,
             next:
-                "write `admin: [\(entry)]` under `network:` in the estate file, or reach the host over the private network"
+                "add `admin: [\(entry)]` under `network:` in the estate file, or reach the host over the private network"
         )
     }
 

@@ -2,9 +2,10 @@ package import FoundationEssentials
 
 /// Notices that the wall clock has jumped, by comparing it with a monotonic clock.
 package struct ClockWatch: Sendable {
-    /// Smaller differences are drift.
+    /// The smallest clock difference, in seconds, that counts as a jump rather than drift.
     private static let smallestJump = 60.0
-    /// After a longer gap another host may have led, and may have corrected the same jump already.
+    /// The longest interval over which a jump is reported. Beyond it, another host may have been the leader and already
+    /// corrected the jump.
     private static let longestGap = Duration.seconds(1200)
 
     private let date: Date
@@ -15,7 +16,7 @@ package struct ClockWatch: Sendable {
         self.elapsed = elapsed
     }
 
-    /// The jump in seconds since this value was made, or zero.
+    /// Returns the seconds by which the wall clock has jumped since this value was created, or zero.
     package func jump(date now: Date, elapsed later: Duration) -> Double {
         guard later - elapsed < Self.longestGap else { return 0 }
         let jump = now.timeIntervalSince(date) - (later - elapsed) / .seconds(1)

@@ -2,21 +2,23 @@ package import EngineTypes
 import Escaping
 import Estate
 
-/// What an image says of its version and its source. Its maker wrote it, so it is short and plain.
+/// The version and source metadata of an image. The values are untrusted, so their length and characters are
+/// restricted.
 package struct ImageFacts: Sendable, Equatable, Codable {
     package var version: String?
     var source: String?
     var revision: String?
     var page: String?
 
-    /// They go before the label, which images inherit from their base.
+    /// Environment variables that hold an image's version. They override the OCI label, which may be inherited from a
+    /// base image.
     private static let variables = [
         "PG_MAJOR", "MARIADB_VERSION", "MYSQL_MAJOR", "MONGO_MAJOR", "REDIS_VERSION", "VALKEY_VERSION",
         "RABBITMQ_VERSION",
         "INFLUXDB_VERSION", "NEXTCLOUD_VERSION", "GHOST_VERSION",
     ]
 
-    /// Where people read what changed.
+    /// Returns the URL of a page that shows the changes since the old image.
     package func link(from old: ImageFacts?) -> String? {
         guard let source else { return page }
         let place = source.contains("gitlab") ? "\(source)/-" : source
@@ -26,7 +28,7 @@ package struct ImageFacts: Sendable, Equatable, Codable {
         return "\(place)/compare/\(before)...\(revision)"
     }
 
-    /// The first number of the version; else of the tag.
+    /// Returns the major version from the image's metadata, falling back to its tag.
     static func major(_ facts: ImageFacts?, _ image: String) -> Int? {
         [facts?.version, ImageReference(image).version].lazy.compactMap {
             $0.flatMap(TagRange.Version.init)?.numbers.first
@@ -48,7 +50,7 @@ extension ImageFacts {
             else { return nil }
             return String(text.dropLast(text.hasSuffix(".git") ? 4 : 0))
         }
-        // `MARIADB_VERSION=1:11.4.2+maria~ubu2404`
+        // Extract 11.4.2 from a variable such as `MARIADB_VERSION=1:11.4.2+maria~ubu2404`.
         let variable = Self.variables.lazy.compactMap { name in config.environment?.first { $0.hasPrefix("\(name)=") } }
             .first
         let value = variable?.split { $0 == "=" || $0 == ":" }.last?.prefix { $0 != "+" }

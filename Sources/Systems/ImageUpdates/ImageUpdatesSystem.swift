@@ -2,18 +2,18 @@ package import Estate
 import FoundationEssentials
 package import Planning
 
-/// New images. Every agent knows the rules, and the one beside the Swarm's leader follows them.
+/// Installs the settings for automatic image updates on every host. The agent on the Swarm leader acts on them.
 /// See docs/internals/updates.md.
 package enum ImageUpdatesSystem: System {
     package static let name = SystemName("updates")
-    /// Has a file for each stack, so that `trivet deploy` can bring one alone.
+    /// The settings directory. Each stack has its own file, so that `trivet deploy` can update one stack alone.
     package static let directory = "/etc/trivet/updates"
     package static let logins = "\(directory)/logins"
     package static let token = "\(directory)/token"
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {
         guard design.estate.hasUpdates else { return [] }
-        // Texts and numbers always encode.
+        // Encoding strings and numbers cannot fail.
         let rules = design.stacks.compactMap { StackUpdates($0, in: design.estate) }.map {
             File(
                 "\(directory)/\($0.stack).json",
@@ -29,7 +29,7 @@ package enum ImageUpdatesSystem: System {
 
     package static func isOfStacks(_ resource: Resource) -> Bool { true }
 
-    /// Removes the copies of all other images from the estate's registry.
+    /// Builds a command that removes image copies from the estate's registry, except those of `images`.
     package static func tidy(keeping images: [String], root: String? = nil) -> Command {
         let digests = Set(images.compactMap { ImageReference(ImageReference.origin(of: $0)).digest }).sorted()
         return ShellFile(PackageResources.copies_sh).call("tidy", [root ?? SharedRegistry.root] + digests, timeout: 600)
@@ -41,14 +41,15 @@ package enum ImageUpdatesSystem: System {
     }
 }
 
-/// What agents are told of one stack's updates.
+/// One stack's image update settings, as agents read them.
 package struct StackUpdates: Sendable, Equatable, Codable {
     package var stack: String
     package var policy: UpdatePolicy
     package var rule = UpdateRule()
-    /// The services that have one image, each after those that it needs. An image with a digest is never updated.
+    /// The service names grouped by image, in dependency order. Images pinned to a digest are omitted and never
+    /// updated.
     package var units: [[String]]
-    /// Those that it has a password to write to.
+    /// The databases that the stack can write to.
     package var databases: [String] = []
 }
 
@@ -69,7 +70,7 @@ extension StackUpdates {
 }
 
 extension Stack {
-    /// The estate's databases that it has a password to write to, and the one of its name.
+    /// Returns the databases that the stack has a password to write to, and the database named after the stack.
     package func databases(in estate: Estate) -> [String] {
         let secrets = ([text] + attachments.map(\.content)).flatMap(\.parts).compactMap { part -> String? in
             if case .secret(let name, _) = part { name } else { nil }

@@ -1,11 +1,11 @@
 package import EngineTypes
 import Estate
 
-/// How long a registry that failed is left alone. Pure; times are since any fixed moment.
+/// The back-off state of a registry after a failed request. All times are monotonic.
 package struct RegistryPause: Sendable, Equatable {
     package var words: String
     package var until: Duration
-    /// It has just lasted for a day: somebody is told, once.
+    /// Whether the failure has just passed one day in length, which triggers a single notification.
     package var isNews = false
     private var since: Duration
     private var last: Duration
@@ -18,13 +18,13 @@ package struct RegistryPause: Sendable, Equatable {
         let day = since + .seconds(Periods.day)
         isNews = now >= day && before?.last ?? now < day
         switch failure {
-        case .unreachable(let why): words = "\(server) does not answer: \(why)"
-        case .missing: words = "\(server) lacks the image, or wants a login below `registries:`"
-        case .loginRefused: words = "\(server) refuses the login; set its secret again, then `trivet apply`"
+        case .unreachable(let why): words = "\(server) does not respond: \(why)"
+        case .missing: words = "\(server) does not have the image, or requires a login under `registries:`"
+        case .loginRefused: words = "\(server) rejected the login; set its secret again, then run `trivet apply`"
         case .limited(let seconds):
             if seconds == nil { hours = max(1, min(16, (before?.hours ?? 0) * 2)) }
             until += .seconds(seconds ?? hours * 3600)
-            words = "\(server) limits requests, and is left alone for \(Age.text(seconds ?? hours * 3600))"
+            words = "\(server) is rate-limiting requests; checks are paused for \(Age.text(seconds ?? hours * 3600))"
         }
     }
 }

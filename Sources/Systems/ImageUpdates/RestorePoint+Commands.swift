@@ -3,9 +3,9 @@ import Estate
 package import FoundationEssentials
 package import Planning
 
-/// What hosts run to put data back to a restore point.
+/// The commands that hosts run to roll data back to a restore point.
 extension RestorePoint {
-    /// Makes a volume of the snapshot. It gets its name only when it is whole.
+    /// Builds a command that copies the snapshot into a new volume. The volume appears only when the copy is complete.
     package func copying(_ volume: String, to copy: String) -> Command {
         let script = """
             cd \(VolumeConfig.root)
@@ -30,7 +30,8 @@ extension RestorePoint {
         ).whileProgressing
     }
 
-    /// MariaDB forgets the times of writes when it restarts.
+    /// Builds a query for the tables changed since the restore point. It can miss some, because MariaDB forgets update
+    /// times on restart.
     package func changedTables(of database: String) -> Command {
         let since = "FROM_UNIXTIME(\(Int(time.timeIntervalSince1970)))"
         return DatabaseCommands.run(

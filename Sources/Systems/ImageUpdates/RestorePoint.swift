@@ -2,11 +2,11 @@ package import FoundationEssentials
 
 /// The state of a stack's data before an update, to which it can be rolled back.
 package struct RestorePoint: Sendable, Equatable, Codable {
-    /// A whole second: the databases' changes before it are the old image's.
+    /// The time of the restore point, as a whole second. All earlier database changes were made by the old image.
     package var time: Date
     package var volumes: [String]
     package var databases: [String]
-    /// Without snapshots, volumes come from their backups.
+    /// Whether the volumes have snapshots. If not, a rollback restores them from backups.
     package var hasSnapshots: Bool
 
     package init(time: Date, volumes: [String], databases: [String], hasSnapshots: Bool) {
@@ -18,7 +18,7 @@ package struct RestorePoint: Sendable, Equatable, Codable {
 
     package var snapshot: String { Self.snapshot(at: time) }
 
-    /// Of a volume's snapshots those of updates that are older than a week, or than ten others.
+    /// Returns a volume's pre-update snapshots that are older than a week or not among the ten newest.
     package static func expired(among names: [String], now: Date) -> [String] {
         let limit = snapshot(at: now - 7 * 86_400)
         let own = names.filter { $0.hasPrefix("before-update-") && $0.count == limit.count && $0.hasSuffix("Z") }

@@ -1,9 +1,10 @@
-/// A unit, and the newer image that waits for it.
+/// A group of services that share an image, and the newer image that is available for them.
 package struct UpdateCandidate: Sendable {
     package var unit: UpdateUnit
     package var offer: UpdateMemory.Offer
 
-    /// The operator's requests come first, then the operator's own images, then units without data, then the longest wait.
+    /// Orders updates by priority: manual requests, then the operator's own images, then stateless services, then the
+    /// longest wait.
     func precedes(_ other: UpdateCandidate) -> Bool {
         if offer.isAsked != other.offer.isAsked { return offer.isAsked }
         if unit.isOwn != other.unit.isOwn { return unit.isOwn }

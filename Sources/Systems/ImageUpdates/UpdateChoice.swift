@@ -3,37 +3,38 @@ import Escaping
 import Estate
 package import FoundationEssentials
 
-/// Which unit is updated next, and why the others wait. Pure.
+/// Decides which image update runs next, and explains why the others wait.
 package struct UpdateChoice: Sendable {
-    /// In seconds.
+    /// The periods that govern image updates, in seconds.
     package enum Timeouts {
         static let retryOfOwnImage = 60.0
         static let retry = 3600.0
-        /// Other people's images wait this long by default, so that a bad one can be withdrawn.
+        /// The default delay for third-party images, which gives their publishers time to withdraw a bad release.
         static let defaultWait = 3 * Periods.day
         static let betweenUpdates = 3600.0
-        /// Two failed updates within this period stop the automatic ones.
+        /// Automatic updates pause if two have failed within this period.
         static let failurePeriod = 12 * 3600.0
         static let youngTask = 600.0
         static let freshPush = 300.0
-        /// A backup counts for a little more than a day, because one night's backup may run later than the last.
+        /// The maximum age of a usable backup. It exceeds a day, because one night's backup may run later than the
+        /// last.
         package static let recentBackup = 26 * 3600.0
     }
 
-    /// From 02:00 to 05:00, for services that stop during an update.
+    /// The default update window, 02:00 to 05:00, for services that have downtime during an update.
     private static let nightWindow = DaySpan(from: 2 * 60, to: 5 * 60)
 
     package var memory: UpdateMemory
     package var now: Date
-    /// Of the day, by the hosts' clocks.
+    /// The minutes since midnight in the hosts' time zone.
     package var minute: Int
-    /// The volumes and databases that can be put back.
+    /// The volumes and databases that can be restored from a snapshot or a recent backup.
     package var restorable: Set<BackupItem> = []
-    /// Why the estate takes no update now.
+    /// The reason why automatic updates are currently blocked across the estate, or nil.
     package var gate: String?
     /// The services that lack tasks or are being changed.
     package var unsettled: [String] = []
-    /// Those of which a task has started within ten minutes.
+    /// The services in which a task has started within the last ten minutes.
     package var young: Set<String> = []
 
     package init(memory: UpdateMemory, now: Date, zone: Int) {
@@ -50,7 +51,7 @@ package struct UpdateChoice: Sendable {
         candidates(among: units).filter { reason($0.unit, $0.offer) == nil }.min { $0.precedes($1) }
     }
 
-    /// Whether an offer is to be announced or may begin. Only then is the estate's status worth reading.
+    /// Whether any new image needs announcing or may be deployed. Only then is the estate's status worth reading.
     package func needsStatus(for units: [UpdateUnit]) -> Bool {
         candidates(among: units).contains { !$0.offer.isTold || delay($0.unit, $0.offer) == nil }
     }
@@ -63,7 +64,7 @@ package struct UpdateChoice: Sendable {
         }
     }
 
-    /// Notes the services of which a task has started recently.
+    /// Records which services have a recently started task.
     package mutating func noteYoungTasks(in swarm: SwarmView) {
         let tasks = swarm.tasks.filter { task in
             task.isWanted && (0..<Timeouts.youngTask).contains(now.timeIntervalSince1970 - Double(task.since ?? 0))
@@ -72,20 +73,20 @@ package struct UpdateChoice: Sendable {
         young = Set(swarm.services.filter { services.contains($0.id) }.map(\.name))
     }
 
-    /// Nil when its turn may come now.
+    /// Returns the reason why an update must wait, or nil if it may start now.
     package func reason(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer) -> String? {
         if let delay = delay(unit, offer) { return delay }
         if offer.isAsked { return nil }
         if let reason = caution(unit, offer) ?? gate { return reason }
-        // An own image may be the fix for what is wrong with its service.
+        // The operator's own image may update an unhealthy service, because it may contain the fix.
         let names = unit.services.map(\.spec.name)
         if let other = unsettled.first(where: { !unit.isOwn || !names.contains($0) }) {
-            return "\(other) lacks tasks or is being changed"
+            return "\(other) is missing tasks or is being changed"
         }
-        return unit.isOwn || young.isDisjoint(with: names) ? nil : "its tasks have not run for 10 min yet"
+        return unit.isOwn || young.isDisjoint(with: names) ? nil : "its tasks started less than 10 min ago"
     }
 
-    /// The reasons that need no look at the estate.
+    /// Returns a reason to delay the update that can be found without reading the estate's status, or nil.
     package func delay(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer) -> String? {
         func isWithin(_ seconds: Double, _ time: Date?) -> Bool {
             time.map { (0..<seconds).contains(now.timeIntervalSince($0)) } ?? false
@@ -93,7 +94,7 @@ package struct UpdateChoice: Sendable {
         if let refusal = memory.refusal(of: offer.image, in: unit.settings.stack) {
             return "refused: \(refusal.reason)"
         }
-        if unit.lead.tasks?.desired == 0 { return "the service has no tasks by which to judge it" }
+        if unit.lead.tasks?.desired == 0 { return "the service has no tasks, so an update cannot be verified" }
         let busy = memory.active.keys.min().map { "\($0) is being updated" }
         guard !offer.isAsked else { return busy }
         if unit.settings.policy != .auto { return "the stack has `update: notify`" }
@@ -104,7 +105,7 @@ package struct UpdateChoice: Sendable {
             - max(0, now.timeIntervalSince(offer.since))
         if left > 0 { return "its waiting time ends in \(Age.text(Int(clamping: left)))" }
         let window = unit.settings.rule.window ?? (unit.stopsFirst ? Self.nightWindow : .whole)
-        if !window.contains(minute) { return "its window is \(window)" }
+        if !window.contains(minute) { return "its update window is \(window)" }
         guard !unit.isOwn else { return busy }
         if memory.refusals.count(where: { isWithin(Timeouts.failurePeriod, $0.failed) }) >= 2 {
             return "two updates have failed within 12 h"
@@ -113,14 +114,14 @@ package struct UpdateChoice: Sendable {
             ? "the service was updated within the last hour" : busy
     }
 
-    /// Why a person decides.
+    /// Returns the reason why an update needs the operator's approval, or nil.
     package func caution(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer) -> String? {
         if let risk = risk(unit, offer) { return risk }
         if let mount = unit.written.first(where: { !restorable.contains(BackupItem(.volume, $0.source ?? "")) }) {
-            return "\(mount.source ?? "its volume") has neither snapshots nor a backup of the last day"
+            return "\(mount.source ?? "its volume") has neither snapshots nor a backup from the last day"
         }
         return unit.settings.databases.first { !restorable.contains(BackupItem(.database, $0)) }.map {
-            "the database \($0) has no backup of the last day"
+            "the database \($0) has no backup from the last day"
         }
     }
 
@@ -128,9 +129,9 @@ package struct UpdateChoice: Sendable {
         guard !unit.written.isEmpty || !unit.settings.databases.isEmpty else { return nil }
         guard let old = ImageFacts.major(offer.old, offer.from), let new = ImageFacts.major(offer.new, offer.image)
         else {
-            return unit.written.isEmpty ? nil : "the service has data, and neither image nor tag tells the version"
+            return unit.written.isEmpty ? nil : "the service has data, and the image's version cannot be determined"
         }
         let name = ImageReference(offer.image).path.splitBytes(at: "/").last ?? ""
-        return old == new ? nil : "this is \(name) \(old) → \(new), which may not start on the old data"
+        return old == new ? nil : "\(name) \(old) → \(new) changes the major version and may not start on the old data"
     }
 }

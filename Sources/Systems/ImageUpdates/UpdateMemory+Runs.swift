@@ -1,14 +1,15 @@
 import Estate
 package import FoundationEssentials
 
-/// How updates begin and end.
+/// The state transitions that start and finish image updates.
 extension UpdateMemory {
-    /// The record of updates lives in a config of the Swarm, which holds 500 kB.
+    /// The maximum length of a stored failure reason. All update state must fit into a Swarm config of 500 kB.
     private static let reasonLimit = 200
-    /// For this many seconds after a failed update, the routes' errors are still those of the refused image.
+    /// The seconds after a failed update during which the routes' error count still includes the rejected image's
+    /// errors.
     private static let taintedPeriod = 1200.0
 
-    /// Announces an offer once, if the operator has to decide about it.
+    /// Queues one notification about a new image, if the update needs the operator's approval.
     package mutating func announce(_ candidate: UpdateCandidate, caution: String?, now: Date) {
         let unit = candidate.unit
         let offer = candidate.offer
@@ -25,7 +26,7 @@ extension UpdateMemory {
         )
     }
 
-    /// Records why an update could not begin. Only the first failure of an offer is announced.
+    /// Records why an update could not start. Only the first failure for each image causes a notification.
     package mutating func postpone(_ unit: String, because cause: String, now: Date) {
         let reason = String(cause.prefix(Self.reasonLimit))
         if offers[unit]?.problem == nil {
@@ -36,7 +37,8 @@ extension UpdateMemory {
         offers[unit]?.problemAt = now
     }
 
-    /// The routes' errors before the last update, if that has just failed and a new count would include its errors.
+    /// Returns the error count from before the last update if that update failed recently, because a new count would
+    /// include its errors.
     package func errorBaseline(of unit: String, now: Date) -> Int? {
         guard let last = runs[unit], last.failure != nil, now.timeIntervalSince(last.began) < Self.taintedPeriod else {
             return nil
@@ -44,21 +46,23 @@ extension UpdateMemory {
         return last.errorsBefore
     }
 
-    /// Does nothing if another update has begun, or the image was refused, during the preparation.
+    /// Records the start of an update, unless another one started or the image was rejected during the preparation.
     package mutating func begin(_ run: UpdateRun, of unit: String) {
         guard active.isEmpty, refusal(of: run.offer.image, in: run.stack) == nil else { return }
         runs[unit] = run
         offers[unit]?.isAsked = false
     }
 
-    /// Whether the operator has already pushed a successor of the image that is on trial.
+    /// Whether the operator has already pushed a newer image than the one being verified.
     package func isOutdated(_ run: UpdateRun, of unit: String) -> Bool {
         guard run.isOwn, let next = offers[unit] else { return false }
         return next.from == run.offer.image && refusal(of: next.image, in: run.stack) == nil
     }
 
-    /// - Parameter tasks: the IDs of the unit's present tasks.
-    /// - Returns: false when the order is about another image than the present one.
+    /// Applies the operator's request to update now, skip an image or roll back.
+    ///
+    /// - Parameter tasks: the IDs of the services' current tasks.
+    /// - Returns: false if the request names an image that is no longer the current one.
     package mutating func obey(_ order: UpdateOrder, for unit: UpdateUnit, tasks: [String]) -> Bool {
         let offer = order.verb == .back ? runs[unit.name]?.offer : offer(for: unit)
         guard offer?.image == order.image else { return false }
@@ -69,12 +73,13 @@ extension UpdateMemory {
             offers[unit.name]?.isAsked = true
             offers[unit.name]?.problem = nil
         case .skip: refuse(order.image, in: unit.settings.stack, because: "\(order.who) skipped it")
-        case .back: fail(unit.name, because: "\(order.who) went back", isSure: true, known: tasks, at: nil)
+        case .back: fail(unit.name, because: "\(order.who) rolled it back", isSure: true, known: tasks, at: nil)
         }
         return true
     }
 
-    /// Does nothing if the run has changed since it was judged, for example because the operator has asked for a rollback.
+    /// Records the result of verifying an update, unless the update has changed since, for example through a manual
+    /// rollback.
     package mutating func record(
         _ verdict: UpdateTrial.Verdict,
         on run: UpdateRun,
@@ -108,7 +113,9 @@ extension UpdateMemory {
         if offers[unit] == nil || offers[unit]?.image == run.offer.image { offers[unit] = run.offer }
     }
 
-    /// - Parameter stranded: the reason why the previous image does not run either.
+    /// Finishes an update and queues its notification.
+    ///
+    /// - Parameter stranded: the error of the previous image, if the rollback failed too.
     package mutating func end(
         _ unit: String,
         errors: Int = 0,
@@ -120,17 +127,18 @@ extension UpdateMemory {
         let change = run.offer.change
         let outcome: String
         if let stranded {
-            outcome = "\(change) failed, and the image before fails too: \(stranded.prefix(Self.reasonLimit))"
-            let next = run.mark == nil ? "trivet logs \(unit)" : "trivet update back \(unit) --with-data"
+            outcome = "\(change) failed, and the previous image fails too: \(stranded.prefix(Self.reasonLimit))"
+            let next = run.mark == nil ? "trivet logs \(unit)" : "trivet update rollback \(unit) --with-data"
             tell("\(unit) \(outcome)", next: next, at: now, isUrgent: true)
         } else if let failure = run.failure {
             let refusal = refusal(of: run.offer.image, in: run.stack)
-            outcome = "\(change) was \(refusal == nil ? "interrupted" : "refused") (\(failure)); the image before runs"
+            outcome =
+                "\(change) was \(refusal == nil ? "interrupted" : "refused") (\(failure)); the previous image is running"
             if refusal?.failed != nil, refusal?.reason == failure {
                 tell("\(unit) \(outcome)", next: "trivet update \(unit)", at: now, isUrgent: run.isOwn)
             }
         } else {
-            let withoutRoutes = isChecked ? "" : ", judged by running only"
+            let withoutRoutes = isChecked ? "" : ", running but not health-checked"
             outcome = change + (run.routes.isEmpty ? withoutRoutes : ", \(errors) failed requests")
             tell(
                 "\(unit) was updated: \(outcome)",

@@ -2,9 +2,10 @@ package import EngineTypes
 import Estate
 package import FoundationEssentials
 
-/// One update of one unit. The next step depends only on this value and Swarm's state, so any leader can continue it.
+/// One image update of an ``UpdateUnit``. The next step depends only on this value and Swarm's state, so any leader can
+/// continue it.
 package struct UpdateRun: Sendable, Equatable, Codable {
-    /// The parts of the time that tasks get to start, in seconds.
+    /// The components of the deadline for tasks to start, in seconds.
     private enum Timeouts {
         static let base = 300.0
         static let perJob = 1800.0
@@ -15,7 +16,7 @@ package struct UpdateRun: Sendable, Equatable, Codable {
     private static let endedTasksLimit = 3
     /// Fewer server errors than this never count against an update.
     private static let minimumErrors = 3
-    /// In each such span of the trial, the routes may have ``errorsBefore`` server errors.
+    /// The routes may return ``errorsBefore`` server errors for every this many seconds of the trial period.
     private static let errorAllowanceSeconds = 120.0
 
     package enum Phase: String, Sendable, Codable { case updating, goingBack, over }
@@ -23,11 +24,11 @@ package struct UpdateRun: Sendable, Equatable, Codable {
     package enum Step: Sendable, Equatable {
         case write(service: String)
         case wait(String)
-        /// All tasks run the image that is wanted.
+        /// All tasks run the target image.
         case serving
         /// - Parameter isSure: whether the image itself ran and failed.
         case failed(String, isSure: Bool)
-        /// Somebody has deployed another image, or removed a service.
+        /// The update was superseded, because the operator deployed another image or removed a service.
         case overtaken
     }
 
@@ -35,9 +36,9 @@ package struct UpdateRun: Sendable, Equatable, Codable {
     package var services: [String]
     package var routes: [String]
     package var offer: UpdateMemory.Offer
-    /// The new image as it is given to Swarm. It may be a copy of the offered image.
+    /// The reference of the new image for Swarm. It may point to a copy in the estate's registry.
     package var image: String
-    /// The previous image as it is given to Swarm for a rollback. It may also be a copy.
+    /// The reference of the previous image, for a rollback. It may point to a copy in the estate's registry.
     package var before: String
     package var began: Date
     /// The length of the trial period, in seconds.
@@ -94,7 +95,7 @@ package struct UpdateRun: Sendable, Equatable, Codable {
                 guard !new.isEmpty else { return .write(service: name) }
                 return service.isRolledBack ? .failed("\(name) was rolled back", isSure: true) : .overtaken
             }
-            if !Self.isDone(service, service.isJob ? new : tasks) { return .wait("\(name) starts") }
+            if !Self.isDone(service, service.isJob ? new : tasks) { return .wait("\(name) is starting") }
         }
         return .serving
     }
@@ -108,7 +109,7 @@ package struct UpdateRun: Sendable, Equatable, Codable {
             return .failed("\(name): \(reason ?? "it failed")", isSure: task.status?.state == .failed)
         }
         guard !service.mayEnd, newTasks.count(where: \.isComplete) >= endedTasksLimit else { return nil }
-        return .failed("\(name) ends again and again", isSure: true)
+        return .failed("\(name) keeps exiting", isSure: true)
     }
 
     /// Rolls back all services without waiting in between. Jobs do not run again, because they could change data.
@@ -120,7 +121,7 @@ package struct UpdateRun: Sendable, Equatable, Codable {
             task.status?.state == .failed && task.image != image && !known.contains(task.id)
         }
         if failed.count >= Self.endedTasksLimit { return .failed(failed[0].defeat ?? "it fails", isSure: true) }
-        return services.first { !Self.isDone($0, tasks) }.map { .wait("\($0.spec.name) goes back") } ?? .serving
+        return services.first { !Self.isDone($0, tasks) }.map { .wait("\($0.spec.name) is rolling back") } ?? .serving
     }
 
     private static func isDone(_ service: Docker.Service, _ tasks: [Docker.Task]) -> Bool {
@@ -156,7 +157,7 @@ package struct UpdateRun: Sendable, Equatable, Codable {
         return Double(service.tasks?.desired ?? 1) * perTask
     }
 
-    /// Whether so many server errors since the update are more than its routes had before.
+    /// Whether the number of server errors since the update exceeds the allowance based on the earlier error count.
     package func isWorse(errors: Int) -> Bool {
         let allowed = Double(errorsBefore) * max(1, Double(trial) / Self.errorAllowanceSeconds)
         return errors >= Self.minimumErrors && Double(errors) > allowed

@@ -2,7 +2,7 @@ import EngineTypes
 package import Estate
 package import FoundationEssentials
 
-/// One unit as people are shown it.
+/// The update status of services that share an image, as shown by `trivet update`.
 package struct UpdateStatus: Sendable, Equatable, Codable {
     package enum State: String, Sendable, Codable { case current, waiting, refused, updating, unknown }
 
@@ -11,7 +11,7 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
         package var change: String
         package var since: Date
         package var link: String?
-        /// Why a person decides.
+        /// The reason why the update needs the operator's approval.
         package var caution: String?
         package var isAsked: Bool
     }
@@ -20,7 +20,7 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
         package var began: Date
         package var from: String
         package var to: String
-        /// Nil while it goes on.
+        /// A description of the result, or nil while the update is in progress.
         package var outcome: String?
         package var isUndone: Bool
         package var isStranded: Bool
@@ -33,15 +33,15 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
     package var policy: UpdatePolicy
     package var image: String
     package var state = State.current
-    /// Why it is in that state.
+    /// An explanation of `state`, for display.
     package var reason: String?
     package var new: New?
-    /// Nil once somebody has deployed another image.
+    /// The most recent update, or nil if a different image has been deployed since.
     package var last: Last?
 
     /// - Parameters:
-    ///   - problem: why its registry tells nothing.
-    ///   - progress: of its update.
+    ///   - problem: the reason why the registry check failed.
+    ///   - progress: the progress message of the running update.
     package init(_ unit: UpdateUnit, _ choice: UpdateChoice, problem: String?, progress: String?) {
         name = unit.name
         stack = unit.settings.stack
@@ -64,7 +64,7 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
                 isAsked: offer.isAsked
             )
             state = choice.memory.refusal(of: offer.image, in: stack) == nil ? .waiting : .refused
-            reason = choice.reason(unit, offer) ?? problem ?? "it is next"
+            reason = choice.reason(unit, offer) ?? problem ?? "it is next in the queue"
             if let failed = offer.problem, failed != reason { reason = "\(failed); \(reason ?? "")" }
         }
         if active != nil || progress != nil {
@@ -84,13 +84,13 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
     }
 }
 
-/// What people ask of one unit.
+/// The operator's request to run, skip or roll back an image update.
 package struct UpdateOrder: Sendable, Codable {
     package enum Verb: String, Sendable, Codable { case now, skip, back }
 
     package var verb: Verb
     package var unit: String
-    /// The new image that the person has seen.
+    /// The new image that the operator was shown. The request is rejected if it has changed since.
     package var image: String
     package var who: String
 

@@ -1,18 +1,21 @@
 package import EngineTypes
 import Estate
 
-/// Decides the next action in one phase of an update: it changes the services, waits for their tasks, and watches the routes for errors.
+/// Decides the next action in one phase of an update: it changes the services, waits for their tasks, and watches the
+/// routes for errors.
 ///
 /// Its times are monotonic and known only to the current leader. A new leader starts the trial again.
 package struct UpdateTrial: Sendable {
     private enum Timeouts {
         static let probeInterval = Duration.seconds(5)
         static let probeIntervalAfterErrors = Duration.seconds(1)
-        /// Errors this soon after the last task has started still belong to the outage.
+        /// Errors within this time after the last task has started are attributed to the restart, not to the image.
         static let errorGrace = Duration.seconds(2)
-        /// The previous image is watched for this long, because it may not run on data that the new one has changed.
+        /// The previous image is monitored for this long after a rollback, because it may fail on data that the new one
+        /// has changed.
         static let rollbackTrial = Duration.seconds(15)
-        /// A migration may wait silently for the database, so it cannot be told from a job that hangs. Either delays other updates.
+        /// The time limit for jobs and pulls, during which other updates wait. It is long because a migration that
+        /// waits for the database looks like a hung job.
         static let longestWork = Duration.seconds(24 * 3600)
     }
 
@@ -22,7 +25,7 @@ package struct UpdateTrial: Sendable {
         package var tasks: [Docker.Task]
         /// An operator holds the estate's lock.
         package var isLocked = false
-        /// A newer image of the operator's own is already waiting.
+        /// Whether the operator has already pushed an even newer image.
         package var isOutdated = false
 
         package init(services: [Docker.Service], tasks: [Docker.Task], isLocked: Bool = false, isOutdated: Bool = false)
@@ -35,21 +38,22 @@ package struct UpdateTrial: Sendable {
     }
 
     package enum Action: Sendable, Equatable {
-        /// Nothing is to be done in this pass. The text, if there is one, replaces the progress that `trivet update` shows.
+        /// Do nothing in this pass. The text, if any, replaces the progress that `trivet update` shows.
         case wait(String?)
         case write(service: String)
-        /// Request the routes, count their server errors over this period, and call ``UpdateTrial/counted(errors:_:_:now:)``.
+        /// Request the routes, count their server errors over this period, and call
+        /// ``UpdateTrial/counted(errors:_:_:now:)``.
         case countErrors(within: Duration)
         case conclude(Verdict)
     }
 
     package enum Verdict: Sendable, Equatable {
         case passed(errors: Int, hasHealthCheck: Bool)
-        /// The new image has failed. Unless that is surely its own fault, it is tried once more later.
+        /// The new image has failed. If `isSure` is false, the cause may lie elsewhere and the update is retried once.
         case rollBack(reason: String, isSure: Bool)
-        /// The previous image fails too.
+        /// The rollback has failed, because the previous image does not run either.
         case stranded(reason: String)
-        /// Somebody has deployed another image, or removed a service.
+        /// The update was superseded, because the operator deployed another image or removed a service.
         case overtaken
     }
 
@@ -71,7 +75,7 @@ package struct UpdateTrial: Sendable {
 
     package func belongs(to run: UpdateRun) -> Bool { label == run.label && phase == run.phase }
 
-    /// Notes that a host is silent or an operator is at work, so that a failure may not be the image's fault.
+    /// Records that a host is unreachable or an operator command is running, so a failure may not be the image's fault.
     package mutating func noteDisturbance() { isDisturbed = true }
 
     package mutating func next(_ run: UpdateRun, _ seen: Observation, now: Duration) -> Action {
@@ -101,7 +105,7 @@ package struct UpdateTrial: Sendable {
         errors = count
         probed = now
         guard run.isWorse(errors: count) else { return watch(run, seen, now: now) }
-        return fail("its routes answered with \(count) server errors", isSure: true)
+        return fail("its routes responded with \(count) server errors", isSure: true)
     }
 
     private func isProbeDue(now: Duration) -> Bool {
@@ -111,12 +115,12 @@ package struct UpdateTrial: Sendable {
 
     private func watch(_ run: UpdateRun, _ seen: Observation, now: Duration) -> Action {
         let length = length(of: run, seen)
-        // A newer push need not wait for this trial, unless there is data to go back to.
+        // A newer push ends this trial period early, unless the services have data that may need a rollback.
         let hasData = run.mark?.databases.isEmpty == false || seen.services.contains { !$0.written.isEmpty }
         let isCutShort = seen.isOutdated && errors == 0 && !hasData
         guard isCutShort || now - (servingSince ?? now) >= length else {
-            let image = phase == .updating ? "new image" : "image before"
-            return .wait("the \(image) serves, and is watched for \(Age.text(Int(length.components.seconds)))")
+            let image = phase == .updating ? "new image" : "previous image"
+            return .wait("the \(image) is running; monitoring it for \(Age.text(Int(length.components.seconds)))")
         }
         let hasHealthCheck = seen.services.contains { $0.spec.taskTemplate?.containerSpec?.health != nil }
         return .conclude(.passed(errors: errors, hasHealthCheck: hasHealthCheck))

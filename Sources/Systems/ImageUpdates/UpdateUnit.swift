@@ -2,17 +2,17 @@ package import EngineTypes
 import Escaping
 package import Estate
 
-/// Services of one stack that have one image, and are updated together.
+/// The services of one stack that share an image and are updated together.
 package struct UpdateUnit: Sendable {
     package var settings: StackUpdates
-    /// In the order of an update.
+    /// The services, in the order in which they are updated.
     package var services: [Docker.Service]
-    /// The first that is no job: it names the unit.
+    /// The first service that is not a job. The unit is named after it.
     package var lead: Docker.Service
-    /// Whether the operator builds its image.
+    /// Whether the operator builds the image, as opposed to a third party.
     package var isOwn = false
 
-    /// - Parameter registry: the estate's own.
+    /// Groups the deployed services into update units. `registry` is the server name of the estate's registry.
     package static func all(
         _ stacks: [StackUpdates],
         among services: [Docker.Service],
@@ -22,7 +22,8 @@ package struct UpdateUnit: Sendable {
         let named = Dictionary(services.map { ($0.spec.name, $0) }) { first, _ in first }
         return stacks.flatMap { settings in
             settings.units.compactMap { names in
-                // `trivet deploy` removes no file of a stack whose updates were turned off.
+                // Check the label too, because `trivet deploy` leaves the settings file behind when a stack's updates
+                // are turned off.
                 let members = names.compactMap { named["\(settings.stack)_\($0)"] }.filter {
                     $0.spec.labels?[Labels.update] != UpdatePolicy.off.rawValue
                 }
@@ -43,7 +44,7 @@ package struct UpdateUnit: Sendable {
 
     package var name: String { lead.spec.name }
 
-    /// What runs, by the name that it has in its own registry.
+    /// The reference of the running image in its original registry.
     package var image: String { ImageReference.origin(of: lead.image) }
 
     package var range: TagRange? {
@@ -65,6 +66,6 @@ extension Docker.Service {
 
     package var origin: ImageReference { ImageReference(ImageReference.origin(of: image)) }
 
-    /// Where it can leave data.
+    /// The mounts on which the service can store persistent data.
     package var written: [Mount] { mounts.filter { $0.isReadOnly != true && $0.kind != "tmpfs" } }
 }

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# Removes the copies that updates made in the estate's registry. The registry's own collection needs all pushes stopped.
+# Removes the image copies that updates made in the estate's registry. The registry's own garbage collection would
+# require stopping all pushes.
 
-# tidy ROOT DIGEST…: all copies that are older than a day, but those of these digests.
+# tidy ROOT DIGEST…: removes all image copies older than a day, except those with the given digests.
 tidy() {
     cd "$1/docker/registry/v2" 2> /dev/null || return 0
     shift
@@ -11,7 +12,8 @@ tidy() {
         [ ! -d "$copy" ] || [ -n "$(find "$copy" -mtime -1 -print -quit)" ] || mv "$copy" "$(mktemp -d gone/XXXXXX)"
     done
     [ -n "$(ls gone)" ] || return 0
-    # A push that links a blob between the two looks gets it back; a later one finds it missing, and sends it.
+    # Move unused blobs aside, then scan again. A blob that a push has linked in between is restored. A later push finds
+    # the blob missing and uploads it.
     used=$(linked repositories)
     for blob in $(linked gone); do
         case $used in *"$blob"*) ;; *) [ ! -d "$(place "$blob")" ] || mv -nT "$(place "$blob")" "aside/$blob" ;; esac
@@ -22,7 +24,7 @@ tidy() {
     rm -rf aside gone
 }
 
-# Fails when a part cannot be read, so that nothing is taken for unused.
+# Prints the blobs referenced under a directory. Fails on any read error, so that no blob is mistaken for unused.
 linked() {
     links=$(find "$1" -name link -path '*/sha256/*' -printf '%h\n') || return 1
     printf '%s\n' "$links" | sed 's|.*/||' | sort -u

@@ -1,21 +1,21 @@
 package import Estate
 package import FoundationEssentials
 
-/// One run of a job by the clock.
+/// One run of a scheduled job.
 package struct JobRun: Sendable, Equatable, Codable {
     package enum State: String, Sendable, Codable { case running, succeeded, failed, skipped }
 
     package var job: String
-    /// The number of its turn, or `asked-` and a time.
+    /// The run's sequence number in the schedule, or `asked-` and a timestamp for a manual run.
     package var id: String
     package var state = State.running
     package var start: Date
     package var end: Date?
     package var host: String?
-    /// Why it failed or was skipped.
+    /// The reason why the run failed or was skipped.
     package var reason: String?
     package var exitCode: Int?
-    /// Its last lines.
+    /// The last lines of the run's output.
     package var log: [String] = []
 
     package init(job: String, id: String, start: Date) {

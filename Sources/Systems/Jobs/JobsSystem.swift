@@ -2,7 +2,7 @@ package import Estate
 import FoundationEssentials
 package import Planning
 
-/// Jobs by the clock. Every agent knows them, and the one beside the Swarm's leader starts them.
+/// Installs the list of scheduled jobs on every host. The agent on the Swarm leader starts them.
 package enum JobsSystem: System {
     package static let name = SystemName("jobs")
     package static let path = "/etc/trivet/jobs.json"
@@ -11,7 +11,7 @@ package enum JobsSystem: System {
         guard !design.estate.jobs.isEmpty else { return [] }
         let encoder = StatusCoding.encoder()
         encoder.outputFormatting.insert(.prettyPrinted)
-        // Texts and numbers always encode.
+        // Encoding strings and numbers cannot fail.
         let text = String(decoding: (try? encoder.encode(design.estate.jobs)) ?? Data(), as: UTF8.self)
         return [.file(File(path, SealedText(text + "\n")))]
     }

@@ -2,9 +2,9 @@ import EngineTypes
 import Escaping
 import Estate
 
-/// Who is told, of what, how often.
+/// Renders Alertmanager's configuration: routing, receivers and repeat intervals.
 enum AlertmanagerFile {
-    /// With passwords: they stand where the words themselves are secret.
+    /// Renders `alertmanager.yml`, with passwords and tokens marked as secret parts.
     static func render(_ spec: MonitoringSpec, _ secrets: [String: Secret], template: String) -> SealedText {
         let notify = spec.notify ?? NotifySpec()
         var parts: [SealedText.Part] = [.text(head(notify, template: template))]
@@ -48,7 +48,7 @@ enum AlertmanagerFile {
             """
     }
 
-    /// A span over midnight is two.
+    /// Renders the quiet hours as a time interval. A span that crosses midnight is split in two.
     private static func night(_ quiet: DaySpan) -> String {
         func time(_ minute: Int) -> String { Quote.yamlPreferringSingle(DaySpan.time(minute)) }
         let spans =
@@ -58,9 +58,9 @@ enum AlertmanagerFile {
         return "time_intervals:\n- name: night\n  time_intervals: [{ location: Local, times: [\(times)] }]\n"
     }
 
-    /// Critical alerts with a sound, warnings without, where the receiver knows the difference.
+    /// Renders one receiver. Critical alerts make a sound and warnings do not, if the channel supports that.
     ///
-    /// - Parameter isNews: for what is told once, and has no end to tell.
+    /// - Parameter isNews: whether the receiver is for one-off notices, which have no "resolved" message.
     private static func receiver(_ notify: NotifySpec, _ secrets: [String: Secret], isQuiet: Bool, isNews: Bool = false)
         -> [SealedText.Part]
     {
@@ -138,7 +138,7 @@ enum AlertmanagerFile {
         return parts
     }
 
-    /// With the words of the message, which ntfy fills in from what Alertmanager sends.
+    /// Returns the ntfy URL, including the message templates that ntfy fills in from Alertmanager's payload.
     private static func address(_ ntfy: NotifySpec.Ntfy, isQuiet: Bool) -> String {
         ntfy.topic
             + Escape.query([
@@ -147,11 +147,12 @@ enum AlertmanagerFile {
             ])
     }
 
-    static let ntfyTitle = #"{{ .commonLabels.alertname }}{{ if eq .status "resolved" }} is over{{ end }}"#
+    static let ntfyTitle = #"{{ .commonLabels.alertname }}{{ if eq .status "resolved" }} is resolved{{ end }}"#
 
-    /// ntfy refuses a message over 4096 bytes, for ever. A character may have four: five alerts of this length fit in whatever they say.
+    /// The ntfy message template. ntfy rejects messages over 4096 bytes on every retry, so texts are truncated to fit
+    /// five alerts at four bytes per character.
     static let ntfyMessage = #"""
-        {{ range .alerts }}{{ if eq .status "resolved" }}over: {{ end }}{{ printf "%.110s" .annotations.summary }}
+        {{ range .alerts }}{{ if eq .status "resolved" }}resolved: {{ end }}{{ printf "%.110s" .annotations.summary }}
         {{ if ne .status "resolved" }}{{ printf "%.80s" .annotations.next }}
         {{ end }}{{ end }}{{ with .truncatedAlerts }}and {{ . }} more: trivet {{ if eq $.commonLabels.alertname "Updates" }}update{{ else }}alerts{{ end }}{{ end }}
         """#
@@ -161,18 +162,19 @@ enum AlertmanagerFile {
         return .secret(name: reference.name, Secret(Quote.yaml(value)))
     }
 
-    /// Telegram refuses a message that ends within a tag, for ever: each text is cut on its own.
+    /// The notification templates. Each text is truncated separately, because Telegram always rejects a message that is
+    /// cut off inside an HTML tag.
     static let messages = #"""
         {{ define "trivet.telegram" -}}
         {{ range $i, $a := .Alerts.Firing }}{{ if lt $i 8 }}{{ if eq .Labels.severity "critical" }}🔴{{ else if eq .Labels.severity "news" }}🔵{{ else }}🟠{{ end }} <b>{{ printf "%.150s" .Annotations.summary }}</b>
         <code>{{ printf "%.120s" .Annotations.next }}</code>
         {{ end }}{{ end }}{{ if gt (len .Alerts.Firing) 8 }}and {{ len (slice .Alerts.Firing 8) }} more: <code>trivet {{ if eq .CommonLabels.severity "news" }}update{{ else }}alerts{{ end }}</code>
-        {{ end }}{{ range $i, $a := .Alerts.Resolved }}{{ if lt $i 8 }}🟢 over after {{ (.EndsAt.Sub .StartsAt).Round 1000000000 }}: {{ printf "%.100s" .Annotations.summary }}
+        {{ end }}{{ range $i, $a := .Alerts.Resolved }}{{ if lt $i 8 }}🟢 resolved after {{ (.EndsAt.Sub .StartsAt).Round 1000000000 }}: {{ printf "%.100s" .Annotations.summary }}
         {{ end }}{{ end }}{{- end }}
-        {{ define "trivet.subject" }}{{ range $i, $a := .Alerts }}{{ if eq $i 0 }}{{ if eq .Status "resolved" }}over: {{ end }}{{ .Annotations.summary }}{{ end }}{{ end }}{{ if gt (len .Alerts) 1 }} and {{ len (slice .Alerts 1) }} more{{ end }}{{ end }}
+        {{ define "trivet.subject" }}{{ range $i, $a := .Alerts }}{{ if eq $i 0 }}{{ if eq .Status "resolved" }}resolved: {{ end }}{{ .Annotations.summary }}{{ end }}{{ end }}{{ if gt (len .Alerts) 1 }} and {{ len (slice .Alerts 1) }} more{{ end }}{{ end }}
         {{ define "trivet.text" }}{{ range .Alerts.Firing }}{{ .Annotations.summary }}
           {{ .Annotations.next }}
-        {{ end }}{{ range .Alerts.Resolved }}over after {{ (.EndsAt.Sub .StartsAt).Round 1000000000 }}: {{ .Annotations.summary }}
+        {{ end }}{{ range .Alerts.Resolved }}resolved after {{ (.EndsAt.Sub .StartsAt).Round 1000000000 }}: {{ .Annotations.summary }}
         {{ end }}{{ end }}
 
         """#

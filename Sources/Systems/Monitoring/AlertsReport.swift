@@ -1,9 +1,9 @@
 package import Estate
 package import FoundationEssentials
 
-/// What is wrong now, what is silenced, and what is watched.
+/// The firing alerts, the active silences and the status of all watches.
 package struct AlertsReport: Sendable, Equatable, Codable {
-    /// What shows it, and so leads nowhere for those who read it.
+    /// The command that prints this report. The report should not suggest it as a next step.
     package static let command = "trivet alerts"
 
     package struct Alert: Sendable, Equatable, Codable {
@@ -11,10 +11,11 @@ package struct AlertsReport: Sendable, Equatable, Codable {
         /// `critical` or `warning`.
         package var severity: String
         package var summary: String
-        /// The command to type.
+        /// The command that the operator should run next.
         package var next: String
         package var since: Date
-        /// Why nobody is told: a silence, another alert that says it all, or that it is over.
+        /// The reason why the alert needs no attention: it is silenced, inhibited by another alert, or about to
+        /// resolve.
         package var quiet: String?
 
         package init(name: String, severity: String, summary: String, next: String, since: Date, quiet: String? = nil) {
@@ -43,15 +44,15 @@ package struct AlertsReport: Sendable, Equatable, Codable {
         }
     }
 
-    /// How something is that the estate file watches.
+    /// The status of one watch, which is a check defined in the estate file.
     package struct Watch: Sendable, Equatable, Codable {
         package var name: String
         package var isWell: Bool
-        /// Such as `answers 200 in 0.13 s`.
+        /// The latest result for display, such as `responds with 200 in 0.13 s`.
         package var now: String
-        /// When it last changed or succeeded.
+        /// The time at which the watched data last changed or the job last succeeded.
         package var last: Date?
-        /// What the job calls.
+        /// The heartbeat URL that the watched job calls.
         package var address: String?
 
         package init(name: String, isWell: Bool, now: String, last: Date? = nil, address: String? = nil) {
@@ -63,10 +64,10 @@ package struct AlertsReport: Sendable, Equatable, Codable {
         }
     }
 
-    /// Critical ones first, then by their start.
+    /// The alerts, sorted with critical ones first and then by start time.
     package var alerts: [Alert]
     package var silences: [Silence]
-    /// By name.
+    /// The watches, sorted by name.
     package var watches: [Watch]
 
     package init(alerts: [Alert], silences: [Silence], watches: [Watch] = []) {
@@ -76,13 +77,13 @@ package struct AlertsReport: Sendable, Equatable, Codable {
     }
 }
 
-/// What `POST /v1/alerts/silences` takes.
+/// The request body of `POST /v1/alerts/silences`.
 package struct SilenceOrder: Sendable, Equatable, Codable {
-    /// The label by which alerts of something are known.
+    /// The Prometheus label that the silence matches.
     package enum Label: String, Sendable, Codable {
         case alert = "alertname"
         case host = "instance"
-        /// Of what agents look at themselves; pages and ports are told apart as hosts are.
+        /// Identifies freshness and heartbeat watches. Page and port watches use the `instance` label, like hosts.
         case watch
     }
 
@@ -101,7 +102,7 @@ package struct SilenceOrder: Sendable, Equatable, Codable {
         self.who = who
     }
 
-    /// - Returns: nil for a name that the estate does not have.
+    /// Returns the label that identifies a host, alert or watch, or nil if the estate has none with this name.
     package static func label(of name: String, in estate: Estate) -> Label? {
         if estate.hosts.contains(where: { $0.name == name }) { return .host }
         if DefaultAlert(rawValue: name) != nil { return .alert }

@@ -2,12 +2,16 @@ import Escaping
 import Estate
 import FoundationEssentials
 
-/// What every watched estate is told of, in Prometheus' own words: the files in `Rules`, where `SHARE` stands for a limit. Labels: `severity` (critical: with a sound, warning: silent) and `follows: host`
-/// (a host that is down causes it too, so the host alone is told of). Annotations: what is wrong in a line, and the command to type.
+/// Renders the built-in Prometheus alerting rules from the files in `Rules`, in which `SHARE` is a placeholder for a
+/// threshold.
+///
+/// The `severity` label is `critical` (with sound) or `warning` (silent). `follows: host` inhibits an alert while a
+/// host is down. The annotations give a one-line summary and the next command to run.
 enum DefaultAlerts {
-    /// - Returns: the file of rules, without the alerts that are off and with the estate's own limits.
+    /// Returns the rules file with the estate's thresholds applied and disabled alerts removed.
     static func render(_ spec: MonitoringSpec, database: DatabaseEngine?) -> String {
-        // One MariaDB has a part of Galera's numbers too, and they say that it is in no cluster.
+        // A standalone MariaDB needs separate rules, because it exports some Galera metrics that look like a lost
+        // quorum.
         let databases =
             database == .mariadb ? PackageResources.mariadb_alerts_yml : PackageResources.galera_alerts_yml
         let rules = (blocks(PackageResources.alerts_yml) + blocks(databases)).compactMap { block -> String? in
@@ -27,14 +31,14 @@ enum DefaultAlerts {
 
     private static let beginning = "  - alert: "
 
-    /// The alerts of a file of rules, each from its name on.
+    /// Splits a rules file into one block per alert, each starting with the alert's name.
     private static func blocks(_ file: [UInt8]) -> [String] {
         String(decoding: file.dropLast(), as: UTF8.self).components(separatedBy: "\n\(beginning)").dropFirst().map(
             \.self
         )
     }
 
-    /// Each page has its own time.
+    /// Renders one certificate expiry rule per watched HTTPS page, because each page has its own threshold.
     private static func certificates(_ spec: MonitoringSpec) -> [String] {
         guard spec.tunings[DefaultAlert.certificateExpires.rawValue] != .off else { return [] }
         return spec.watches.compactMap { watch in
@@ -45,13 +49,13 @@ enum DefaultAlerts {
                   for: 10m
                   labels: { severity: warning }
                   annotations:
-                    summary: "the certificate of {{ $labels.target }} ends in {{ $value | humanizeDuration }}"
+                    summary: "the certificate of {{ $labels.target }} expires in {{ $value | humanizeDuration }}"
                     next: "trivet routes"
                 """#
         }
     }
 
-    /// Always fires: when it stops coming, monitoring is down.
+    /// An alert that always fires, as a dead man's switch. If it stops arriving, monitoring is down.
     private static let watchdog = """
         - alert: Watchdog
           expr: vector(1)

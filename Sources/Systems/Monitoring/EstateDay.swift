@@ -1,15 +1,15 @@
 package import EngineTypes
 package import FoundationEssentials
 
-/// The last day of all services and hosts, as Prometheus kept it. Nil is what nobody measured.
+/// The last 24 hours of Prometheus metrics for all services and hosts. Missing samples are nil.
 package struct EstateDay: Sendable, Equatable, Codable {
-    /// Half an hour a step.
+    /// One service's time series, in steps of 30 minutes.
     package struct Service: Sendable, Equatable, Codable {
-        /// 1 while all its tasks ran, 0 where one was missing.
+        /// The availability per step: 1 if all tasks ran throughout, and 0 if any was missing.
         package var ran = [Double?](repeating: nil, count: EstateDay.steps)
-        /// Of one core.
+        /// The CPU usage per step, where 1 is one full core.
         package var processor = [Double?](repeating: nil, count: EstateDay.steps)
-        /// Bytes.
+        /// The memory usage per step, in bytes.
         package var memory = [Double?](repeating: nil, count: EstateDay.steps)
 
         package init() {}
@@ -17,19 +17,19 @@ package struct EstateDay: Sendable, Equatable, Codable {
 
     package static let steps = 48
     package static let step = 1800
-    /// Ten minutes: half an hour hides what made a host slow.
+    /// The number of samples per host. They are ten minutes apart, because 30-minute steps would hide load spikes.
     package static let hostSteps = 144
     package static let hostStep = 600
 
     /// The newest step's end, in seconds since 1970.
     package var end: Int
-    /// As Swarm names them.
+    /// The time series, keyed by Swarm service name.
     package var services: [String: Service] = [:]
-    /// How much of a host's parts was in use, from 0 to 1: `processor`, `memory`, `disks` at work, and by its path each disk that fills. Nil
-    /// from agents of earlier versions.
+    /// Each host's utilisation from 0 to 1. The inner keys are `processor`, `memory`, `disks` (I/O time) and mount
+    /// paths (used space). Older agents omit this field.
     package var hosts: [String: [String: [Double?]]]?
 
-    /// - Parameter now: steps end at the same times for all who ask.
+    /// - Parameter now: the current time. It is rounded down to five minutes, so that all callers get the same steps.
     package init(now: Date) {
         end = Int(now.timeIntervalSince1970) / 300 * 300
         hosts = [:]
@@ -43,7 +43,7 @@ package struct EstateDay: Sendable, Equatable, Codable {
         package var place: WritableKeyPath<Service, [Double?]>
     }
 
-    /// What to ask Prometheus for, and where the answer goes.
+    /// The PromQL queries for services, each with the property that stores its result.
     package static var questions: [ServiceQuestion] {
         let running = "max by (service) (trivet_service_running_tasks)"
         let wanted = "max by (service) (trivet_service_desired_tasks)"
@@ -62,7 +62,8 @@ package struct EstateDay: Sendable, Equatable, Codable {
         package var part: String
     }
 
-    /// The same of hosts. A disk's part is its path.
+    /// The PromQL queries for hosts. The disk space query has an empty `part`, because its results are keyed by mount
+    /// path.
     package static let hostQuestions: [HostQuestion] = [
         HostQuestion(
             query: #"1 - avg by (instance) (rate(node_cpu_seconds_total{mode="idle"}[10m]))"#,
@@ -87,13 +88,13 @@ package struct EstateDay: Sendable, Equatable, Codable {
             guard let host = one.labels["instance"],
                 let values = Self.placed(one.values, from: hostBegin, Self.hostSteps, each: Self.hostStep)
             else { continue }
-            // More digits than a picture shows would make the answer three times as long.
+            // Round to the precision of a chart. Full precision would triple the size of the response.
             let rounded = values.map { $0.map { ($0 * 1000).rounded() / 1000 } }
             hosts?[host, default: [:]][one.labels["path"] ?? part] = rounded
         }
     }
 
-    /// Each value at its step; nil when there is none.
+    /// Arranges samples in an array with one slot per time step. Returns nil if no sample is in range.
     private static func placed(_ values: [Prometheus.Series.Point], from begin: Int, _ count: Int, each step: Int)
         -> [Double?]?
     {

@@ -1,13 +1,13 @@
 package import Estate
 import FoundationEssentials
 
-/// Something that must change now and then, as agents are told of it.
+/// The agent's settings for checking that a file, page or table changes regularly.
 package struct FreshnessWatch: Sendable, Equatable, Codable {
     package var name: String
     package var source: Freshness
-    /// Seconds.
+    /// The maximum allowed age, in seconds.
     package var within: Int
-    /// Who may read the database.
+    /// The database user that runs the watch's query.
     package var user: String?
 
     package init(name: String, source: Freshness, within: Int, user: String? = nil) {
@@ -28,7 +28,7 @@ package struct FreshnessWatch: Sendable, Equatable, Codable {
         }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // Texts and numbers always encode.
+        // Encoding strings and numbers cannot fail.
         return String(decoding: (try? encoder.encode(watches)) ?? Data(), as: UTF8.self) + "\n"
     }
 }

@@ -2,16 +2,16 @@ import Escaping
 import Estate
 import Planning
 
-/// A job that says when it starts and how it ended, as agents are told of it.
+/// The agent's settings for monitoring a job that reports its start and its result through a heartbeat URL.
 package struct HeartbeatWatch: Sendable, Equatable, Codable {
     package var name: String
-    /// Seconds within which the next success must come.
+    /// The maximum time between successful runs, in seconds.
     package var within: Int
-    /// Seconds that it may take.
+    /// The maximum duration of one run, in seconds.
     package var runs: Int?
-    /// The last part of the address that the job calls: who knows it may speak for the job.
+    /// The token at the end of the heartbeat URL. Anyone who knows it can report for the job.
     package var secret: String
-    /// One of `jobs:`, for which the agents report.
+    /// Whether this is a scheduled job from `jobs:`, whose results the agents report themselves.
     package var isOwn: Bool?
 
     package init(name: String, within: Int, runs: Int? = nil, secret: String) {
@@ -21,7 +21,7 @@ package struct HeartbeatWatch: Sendable, Equatable, Codable {
         self.secret = secret
     }
 
-    /// The file for agents, in which the secrets alone are secret.
+    /// Renders `heartbeats.json` for the agents, with only the tokens marked as secret.
     static func text(in design: Design) -> SealedText {
         let jobs = design.estate.jobs.map {
             Watch(name: Job.watch($0.name), check: .heartbeat(within: $0.patience, runs: nil))
@@ -41,9 +41,9 @@ package struct HeartbeatWatch: Sendable, Equatable, Codable {
     }
 }
 
-/// What a job has said. Two hosts that heard different things agree by taking the newest of each.
+/// A job's latest heartbeats. Hosts merge their records by keeping the newest time of each kind.
 package struct JobRecord: Sendable, Equatable, Codable {
-    /// The last part of the address: nothing for a success, else `start`, `fail` or an exit code.
+    /// A heartbeat's meaning, parsed from the URL's suffix: `start`, `fail` or an exit code. No suffix means success.
     package enum Report: Sendable, Equatable {
         case started, succeeded
         case failed(code: Int?)
@@ -60,7 +60,7 @@ package struct JobRecord: Sendable, Equatable, Codable {
         }
     }
 
-    /// Seconds since 1970, as all times here: since when anybody waits for it.
+    /// The time at which monitoring of the job began. All times in this record are seconds since 1970.
     package var since: Int
     package var started: Int?
     package var succeeded: Int?
@@ -89,7 +89,8 @@ package struct JobRecord: Sendable, Equatable, Codable {
         }
     }
 
-    /// What is wrong, after the job's name; the same words for as long as it is. Nil while all is well.
+    /// Describes the job's problem in a phrase that follows its name, or returns nil if it is healthy. The text stays
+    /// constant while the problem lasts.
     package func problem(of watch: HeartbeatWatch, now: Int) -> String? {
         let success = succeeded ?? 0
         if let failed, failed > success { return "failed" + (code.map { " with exit code \($0)" } ?? "") }

@@ -1,13 +1,14 @@
 import FoundationEssentials
 
-/// The tasks that give their own numbers, as Prometheus reads them from a file.
+/// Renders the Prometheus service discovery file for tasks that expose metrics.
 package enum MetricsTargets {
     private struct Group: Encodable {
         var targets: [String]
         var labels: [String: String]
     }
 
-    /// Each is known by its task's number, not by its address: its numbers go on when it moves.
+    /// Renders the scrape targets. The `instance` label uses the task's slot instead of its address, so that time
+    /// series continue when a task moves.
     package static func text(of view: SwarmView) -> String {
         let nodes = Dictionary(view.nodes.map { ($0.id, $0) }) { first, _ in first }
         let groups = view.services.sorted { $0.name < $1.name }.flatMap { service -> [Group] in
@@ -27,7 +28,7 @@ package enum MetricsTargets {
         }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // Texts always encode.
+        // Encoding strings cannot fail.
         return String(decoding: (try? encoder.encode(groups)) ?? Data(), as: UTF8.self) + "\n"
     }
 }

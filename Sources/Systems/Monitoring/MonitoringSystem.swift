@@ -2,30 +2,32 @@ import Escaping
 package import Estate
 package import Planning
 
-/// Prometheus on two hosts, Alertmanager on three, exporters on all: any one host may fail, and its failure is told of once.
+/// Installs Prometheus on two hosts, Alertmanager on three and exporters on all. Monitoring survives the loss of any
+/// one host and reports it once.
 package enum MonitoringSystem: System {
     package static let name = SystemName("monitoring")
     static let directory = "/etc/trivet/monitoring"
     package static let authority = "\(directory)/ca.pem"
     static let certificate = "\(directory)/tls.pem"
     static let key = "\(directory)/tls.key"
-    /// What agents look at themselves, ``FreshnessWatch``.
+    /// The file from which agents read the list of ``FreshnessWatch`` settings.
     package static let watches = "\(directory)/watches.json"
-    /// The jobs that report, ``HeartbeatWatch``.
+    /// The file from which agents read the list of ``HeartbeatWatch`` settings.
     package static let heartbeats = "\(directory)/heartbeats.json"
-    /// What Grafana must show to be told numbers.
+    /// The file with the Authorization header that Grafana must send to query metrics.
     package static let login = "\(directory)/grafana.login"
-    /// Where the agent says which tasks give their own numbers.
+    /// The service discovery file in which the agent lists the tasks that expose metrics.
     package static let tasks = "/run/trivet/tasks.json"
-    /// Where an agent gives its numbers to whom has the certificate for them, and nothing else.
+    /// The agent's metrics-only port. Clients need the monitoring certificate.
     package static let metricsPort = 9742
     package static let prometheusPort = 9090
     package static let alertmanagerPort = 9093
-    /// Debian's user of all these programs; MariaDB's exporter logs in by it.
+    /// The Debian user that runs Prometheus, Alertmanager and the exporters. MariaDB's exporter also logs in as this
+    /// user.
     static let user = DatabaseNames.metricsUser
     private static let web = "\(directory)/web.yml"
     private static let disks = "/etc/systemd/system/smartmontools.service.d/trivet.conf"
-    /// Its own service fails where no disk keeps records.
+    /// A drop-in that disables the smartmontools service, which fails on hosts without SMART disks.
     private static let disksUnit = """
         [Unit]
         # The agent asks the disks.
@@ -48,7 +50,8 @@ package enum MonitoringSystem: System {
             .file(File(watches, SealedText(FreshnessWatch.text(of: design.estate)))),
             .file(File(heartbeats, HeartbeatWatch.text(in: design), mode: "0600")),
         ]
-        // The packages make the group that may read the key. What they start before that tries again.
+        // Install the packages first, because they create the group that may read the TLS key. Services that start
+        // before the key exists restart until it does.
         let packages = programs.map(\.package) + ["curl", "smartmontools"]
         return dropIns.map(Resource.file) + [.packages(Packages("monitoring", packages))]
             + own + dashboards(spec, design)
@@ -62,7 +65,8 @@ package enum MonitoringSystem: System {
         return [.file(File(login, GrafanaFiles.login(password), mode: "0600"))]
     }
 
-    /// By it all of them show who they are to each other, and the agents that they may read numbers.
+    /// Requests the mutual TLS certificate with which the monitoring services authenticate to each other and to the
+    /// agents.
     package static func certificate(for host: Host, in estate: Estate) -> CertificateRequest? {
         guard estate.monitoring != nil else { return nil }
         return CertificateRequest(
@@ -80,7 +84,7 @@ package enum MonitoringSystem: System {
                 name: "node",
                 port: 9100,
                 hosts: estate.hosts,
-                // Five states of each unit, of which one is of interest.
+                // The exporter reports five states per systemd unit, but only `failed` is needed.
                 dropped: "node_systemd_unit_state;(active|activating|deactivating|inactive)",
                 isFrequent: true
             ),
@@ -101,12 +105,12 @@ package enum MonitoringSystem: System {
         ]
     }
 
-    /// One of Debian's programs, with the arguments it gets here.
+    /// A monitoring program from Debian, with the arguments and files that Trivet configures for it.
     struct Program {
-        /// Its unit and its package.
+        /// The name of both the systemd unit and the Debian package.
         var name: String
         var arguments: [String]
-        /// Those it reads again when it is told to.
+        /// The configuration files that the program rereads on a reload.
         var files: [File] = []
         var environment: [String] = []
 
@@ -171,7 +175,7 @@ package enum MonitoringSystem: System {
 
 /// The programs and their arguments.
 extension MonitoringSystem {
-    /// What changes with each container, or nobody looks at, is left out.
+    /// Configures the node exporter without unused collectors and without per-container devices and mounts.
     private static func nodeExporter(_ host: Host) -> Program {
         let collectors = [
             "conntrack", "cpu", "diskstats", "filesystem", "loadavg", "mdadm", "meminfo", "netdev", "pressure", "stat",

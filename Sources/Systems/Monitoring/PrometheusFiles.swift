@@ -1,7 +1,7 @@
 import Escaping
 import Estate
 
-/// What Prometheus and its prober read.
+/// Renders the configuration files of Prometheus and the blackbox exporter.
 enum PrometheusFiles {
     static func settings(on host: Host, _ spec: MonitoringSpec, _ design: Design, rules: String) -> String {
         let estate = design.estate
@@ -26,7 +26,8 @@ enum PrometheusFiles {
             """
     }
 
-    /// A container is a stranger: it neither fills the disk, nor speaks for Trivet's own programs.
+    /// Renders the scrape job for applications. Containers are untrusted, so limits stop them from filling the disk or
+    /// spoofing the platform's metrics.
     private static func services(_ estate: Estate) -> String {
         guard estate.stacks.contains(where: { !$0.metrics.isEmpty }) else { return "" }
         return """
@@ -60,10 +61,10 @@ enum PrometheusFiles {
             + (rules.isEmpty ? [] : ["  metric_relabel_configs:"] + rules)).joined(separator: "\n")
     }
 
-    /// The prober asks each watch's address as its module says.
+    /// Renders the scrape job that probes each watch through its own blackbox exporter module.
     private static func watches(_ spec: MonitoringSpec) -> String {
         let targets = spec.watches.enumerated().compactMap { number, watch -> String? in
-            // Whom the prober asks, and what messages say that it is about.
+            // The exporter connects to `address`, while alerts show `target`.
             let address: String
             let target: String
             switch watch.check {

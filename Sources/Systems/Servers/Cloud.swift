@@ -1,22 +1,24 @@
 package import Estate
 
-/// A provider of servers, for one estate. Nothing is remembered: every call looks at what is there, and may be repeated after any interruption.
+/// A cloud provider that supplies one estate's servers. Implementations keep no state, so every call is safe to repeat
+/// after an interruption.
 package protocol Cloud: Sendable {
-    /// The estate's own, and strangers that have one of these names.
+    /// Lists the estate's servers, and any other servers in the account that have one of these names.
     func servers(named: [String]) async throws -> [CloudServer]
     func catalogue() async throws -> CloudCatalogue
-    /// Makes what is missing of a server, with its network and volumes, and starts it unless it has been entered before.
+    /// Creates a server, its network and its volumes if they are missing. Starts the server unless Trivet has already
+    /// set it up.
     func provide(_ order: ServerOrder) async throws -> CloudServer
-    /// Notes that it has its lasting host key, and links to so many volumes.
+    /// Records that the server has its permanent SSH host key, and how many of its volumes are linked.
     func note(entered server: CloudServer) async throws
-    /// Switches it off, and frees its name and addresses for another.
+    /// Powers a server off and frees its name and addresses for a replacement.
     func retire(_ server: CloudServer) async throws
-    /// With its volumes and its public address.
+    /// Deletes a server together with its volumes and its public address.
     func delete(_ server: CloudServer) async throws
-    /// The estate's public addresses that no server has. They cost money all the same.
+    /// Lists the estate's public addresses that are not assigned to a server but are still billed.
     func spareAddresses() async throws -> [CloudAddress]
     func delete(_ address: CloudAddress) async throws
-    /// Switches it off, and makes the image that later servers begin from.
+    /// Powers a server off and takes the snapshot from which later servers are created.
     func snapshot(_ server: CloudServer) async throws
 }
 
@@ -35,20 +37,20 @@ package struct CloudServer: Sendable, Equatable, Codable {
 
     package var id: String
     package var name: String
-    /// Nil for one that was replaced, or makes an image.
+    /// The estate host that runs on this server, or nil if the server was replaced or only builds an image.
     package var host: String?
-    /// Whether Trivet made it for this estate.
+    /// Whether Trivet created the server for this estate.
     package var isOwn = true
     package var type: String
     package var location: String
-    /// The provider's word, such as `running` or `off`.
+    /// The state as the provider reports it, such as `running` or `off`.
     package var state: String
     package var address: String?
     package var privateAddress: String?
     package var volumes: [Volume] = []
-    /// Its host keys are derived from it and the estate's secrets.
+    /// The value from which, together with the estate's secrets, the server's SSH host keys are derived.
     package var nonce = ""
-    /// How many volumes it had when it was last entered; nil before that.
+    /// The number of volumes when Trivet last set the server up over SSH, or nil before the first setup.
     package var entered: Int?
 
     package init(
@@ -80,7 +82,7 @@ package struct CloudServer: Sendable, Equatable, Codable {
     }
 }
 
-/// A public address that is ordered apart from its server, and outlives it.
+/// A public IP address that is provisioned separately from its server and outlives it.
 package struct CloudAddress: Sendable, Equatable {
     package var id: String
     package var name: String
@@ -92,7 +94,8 @@ package struct CloudAddress: Sendable, Equatable {
         self.address = address
     }
 
-    /// The name of a server's address. An address cannot leave its location.
+    /// Returns the resource name of a server's address. It includes the location, because addresses cannot move between
+    /// locations.
     package static func name(ofServer server: String, at location: String) -> String { "\(server)-\(location)" }
 
     package var note: String {
@@ -111,19 +114,19 @@ package struct ServerOrder: Sendable {
     package var host: String?
     package var type: String
     package var location: String
-    /// The provider's name or ID.
+    /// The provider's name or ID of the operating system image.
     package var image: String
     package var network: PrivateNetwork?
-    /// In gigabytes.
+    /// The size of each volume, in gigabytes.
     package var volumes: [Int] = []
     /// The operator's public SSH keys.
     package var keys: [String] = []
     package var nonce = ""
-    /// For cloud-init.
+    /// The user data for cloud-init.
     package var userData = Secret("")
 }
 
-/// What can be ordered. Prices are for a month, with VAT.
+/// The provider's server types and prices. Prices are monthly and include VAT.
 package struct CloudCatalogue: Sendable {
     /// A snapshot to create servers from, and the disk size in gigabytes that it needs.
     package struct PreparedImage: Sendable {
@@ -140,12 +143,12 @@ package struct CloudCatalogue: Sendable {
         package var type: String
         package var location: String
         var cores: Int
-        /// In gigabytes, as the disk.
+        /// The memory size, in gigabytes. `disk` uses the same unit.
         var memory: Int
         var disk: Int
         var price: Double
         package var isAvailable = true
-        /// The day from which the provider no longer sells it here, such as `2027-03-01`.
+        /// The date from which the provider no longer sells this type at this location, such as `2027-03-01`.
         var retirement: String?
         var isRetired = false
 
@@ -172,7 +175,7 @@ package struct CloudCatalogue: Sendable {
         }
     }
 
-    /// Those that this program runs on.
+    /// The server types whose CPU architecture matches this Trivet binary.
     package var offers: [Offer]
     var currency: String
     var gigabytePrice: Double = 0
@@ -214,15 +217,15 @@ package struct CloudCatalogue: Sendable {
         return "\(cents / 100).\(cents % 100 / 10)\(cents % 10) \(currency)"
     }
 
-    /// A location that the provider does not know is in no other zone.
+    /// Whether two locations share a network zone. Returns true if either location is unknown.
     func isSameZone(_ location: String, _ other: String) -> Bool {
         zones[location] == nil || zones[other] == nil || zones[location] == zones[other]
     }
 
-    /// Warns of a type that can still be ordered, but not for long.
+    /// Returns a warning if a server type is still available but is about to be discontinued.
     package func retirementNote(of type: String, at location: String) -> String? {
         guard let offer = offer(type, at: location), offer.isAvailable, let day = offer.retirement else { return nil }
-        return "\(type) can be ordered in \(location) only until \(day); after that, a replacement needs another `type`"
+        return "\(type) is available in \(location) only until \(day); after that, a replacement needs another `type`"
     }
 
     package struct Unavailability: Sendable {
@@ -230,7 +233,7 @@ package struct CloudCatalogue: Sendable {
         package var next: String
     }
 
-    /// Why it cannot be ordered, and what else fits; nil where it can.
+    /// Explains why a server type is unavailable and suggests alternatives. Returns nil if it is available.
     package func lack(of type: String, at location: String) -> Unavailability? {
         let wanted = offer(type, at: location)
         let like = offers.first { $0.type == type }
@@ -246,11 +249,11 @@ package struct CloudCatalogue: Sendable {
             }
         return Unavailability(
             what: wanted == nil
-                ? "\(location) has no server type \(type) for this program's processor"
+                ? "\(location) has no server type \(type) for the CPU architecture of this Trivet binary"
                 : "\(type) is \(wanted?.isRetired == true ? "no longer sold" : "sold out") in \(location)",
             next: others.isEmpty
-                ? "nothing else fits: check both names, or try again later"
-                : "write \(others.joined(separator: " or "))"
+                ? "check `type` and `location`, or try again later; no alternative is available"
+                : "set \(others.joined(separator: " or "))"
         )
     }
 }

@@ -1,7 +1,7 @@
 import Estate
 import Planning
 
-/// Finds the reasons why a server must not be ordered.
+/// Finds the reasons why a server must not be provisioned.
 extension ServerPlan {
     static func obstacle(
         to order: ServerOrder,
@@ -15,28 +15,29 @@ extension ServerPlan {
             return Failure(
                 .refused,
                 "its server has the private address \(there)",
-                next: "write that one as its `address`"
+                next: "set the host's `address` to that address"
             )
         }
         if servers.contains(where: { $0.name == order.name }) {
             return Failure(
                 .refused,
-                "the account has a server \(order.name) that Trivet did not make",
-                next: "rename that one, or use it: write `ssh:` in the place of `server:`"
+                "the account has a server \(order.name) that Trivet did not create",
+                next: "rename that server, or use it by replacing `server:` with `ssh:`"
             )
         }
         if isKnown {
             return Failure(
                 .refused,
-                "it had a server, and the account has none for it",
+                "the host had a server, but that server is not in the cloud account",
                 next:
-                    "check that the token is of the right project; `trivet host replace \(order.host ?? "") --new` orders another. If all servers are gone, remove their lines from known_hosts"
+                    "check that the token belongs to the right project; `trivet host replace \(order.host ?? "") --new` provisions a new server. If all servers are gone, remove their lines from known_hosts"
             )
         }
         return catalogue.lack(of: order.type, at: order.location).map { Failure(.refused, $0.what, next: $0.next) }
     }
 
-    /// The estate's server that a host without one would duplicate, because it was ordered under another name.
+    /// Finds a server that was provisioned for this host under an earlier host name, so that a rename does not create a
+    /// duplicate.
     static func formerServer(of host: Host, in estate: Estate, among servers: [CloudServer]) -> CloudServer? {
         let own = servers.filter { $0.isOwn && $0.host != nil }
         guard !own.contains(where: { $0.host == host.name }) else { return nil }
@@ -53,11 +54,11 @@ extension ServerPlan {
         return Failure(
             .refused,
             "a \(offer.type) has \(offer.memory) GB of memory, and the host needs \(needed) GB",
-            next: "write a larger `type`, or add --allow-low-memory"
+            next: "choose a larger `type`, or add --allow-low-memory"
         )
     }
 
-    /// A server in another zone would be paid for, and could not join the private network.
+    /// Rejects a server in a different network zone, which would be billed but could not join the private network.
     static func otherZone(
         of order: ServerOrder,
         than servers: [CloudServer],
@@ -74,7 +75,7 @@ extension ServerPlan {
         return Failure(
             .refused,
             "a server in \(order.location) cannot join the private network of the servers in \(home)",
-            next: "write a `location` of the same network zone: \(near.joined(separator: ", "))"
+            next: "choose a `location` in the same network zone: \(near.joined(separator: ", "))"
         )
     }
 }

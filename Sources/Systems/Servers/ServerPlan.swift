@@ -10,7 +10,7 @@ package struct ServerPlan: Sendable {
     package private(set) var orders: [ServerOrder] = []
     /// The differences from the estate file that the plan does not remove.
     package private(set) var notes: [String] = []
-    /// The monthly price of everything that the plan orders.
+    /// The monthly price of everything that the plan provisions.
     package private(set) var price = ""
 
     package static func name(of host: String, in estate: Estate) -> String { "\(host).\(estate.name)" }
@@ -67,7 +67,7 @@ package struct ServerPlan: Sendable {
         let unused = servers.filter { server in server.isOwn && server.host.flatMap(estate.host(named:)) == nil }
         let renamed = estate.hosts.compactMap { formerServer(of: $0, in: estate, among: servers) }
         return unused.filter { !renamed.contains($0) }.map(\.name).map { name in
-            "the server \(name) is no host of the estate, and costs until `trivet server delete \(name)`"
+            "the server \(name) is not a host of the estate, and is billed until you run `trivet server delete \(name)`"
         }
     }
 
@@ -103,14 +103,14 @@ package struct ServerPlan: Sendable {
         let hasSameVolumes = server.volumes.map(\.gigabytes) == Array(order.volumes.prefix(server.volumes.count))
         guard (server.type, server.location) != (order.type, order.location) || !hasSameVolumes else { return }
         notes.append(
-            "\(order.host ?? order.name) stays a \(server.type) in \(server.location) with its volumes: the estate file counts for its next server"
+            "\(order.host ?? order.name) stays a \(server.type) in \(server.location) with its volumes: changes take effect when you replace the server"
         )
     }
 
-    /// Adds an order and its step of the plan.
+    /// Adds a provisioning request and its step to the plan.
     ///
     /// - Parameter server: the server that exists already and lacks only volumes or its first login.
-    /// - Returns: the monthly price of what is new.
+    /// - Returns: the monthly price of the new resources.
     private mutating func add(
         _ order: ServerOrder,
         completing server: CloudServer?,
@@ -128,7 +128,7 @@ package struct ServerPlan: Sendable {
                 details.append("\(network.address) in the private network \(network.range)")
             }
         }
-        let summary = server == nil ? "order a \(order.type) in \(order.location)" : "complete it"
+        let summary = server == nil ? "provision a \(order.type) in \(order.location)" : "finish setting it up"
         let price = cost > 0 ? ", \(catalogue.text(cost)) a month" : ""
         let change = Change(server == nil ? .create : .change, summary + price, details: details)
         let resource = ResourceID(kind: "server", name: order.name)
@@ -153,7 +153,7 @@ package struct ServerPlan: Sendable {
         guard let offer = available.min(by: { ($0.disk, $0.price) < ($1.disk, $1.price) }) else {
             throw Failure(
                 .refused,
-                "\(cloud.location) has no server to order",
+                "\(cloud.location) has no server type available",
                 next: "check `location`, or try again later"
             )
         }
@@ -165,7 +165,7 @@ package struct ServerPlan: Sendable {
                 image: cloud.image
             ),
             summary:
-                "a \(offer.type) for some minutes, and a snapshot of it for about \(catalogue.text(estimatedImageGigabytes * catalogue.imageGigabytePrice)) a month"
+                "a \(offer.type) for a few minutes, and a snapshot of it for about \(catalogue.text(estimatedImageGigabytes * catalogue.imageGigabytePrice)) a month"
         )
     }
 }

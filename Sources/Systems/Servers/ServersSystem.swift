@@ -2,18 +2,21 @@ import Escaping
 package import Estate
 package import Planning
 
-/// Servers from an account. They come before any host can be asked, so they have a plan of their own. See docs/guides/provision-servers.md.
+/// Provisions servers from a cloud account. They must exist before any host can be inspected, so they have a separate
+/// plan. See docs/guides/provision-servers.md.
 package enum ServersSystem: System {
     package static let name = SystemName("servers")
     private static let file = ShellFile(PackageResources.servers_sh)
     private static let installer = ShellFile(PackageResources.install_sh)
 
-    /// How ``entering(_:waitingFor:seconds:)`` ends when something does not appear.
+    /// The exit code of the ``entering(_:waitingFor:seconds:)`` script when the private address does not appear in
+    /// time.
     package static let noInterface: Int32 = 81
 
     package static func resources(for host: Host, in design: Design) -> [Resource] { [] }
 
-    /// The first host key is known before the first connection, so nobody compares fingerprints. cloud-init leaves `/etc/hosts` to Trivet.
+    /// Renders the cloud-init user data. It presets the SSH host key, so that the operator need not verify a
+    /// fingerprint, and leaves `/etc/hosts` to Trivet.
     package static func userData(hostname: String, key: Secret, publicKey: String) -> Secret {
         Secret(
             """
@@ -25,7 +28,7 @@ package enum ServersSystem: System {
         )
     }
 
-    /// Its input is the lasting host key.
+    /// Returns the setup script for a new server. The script reads the permanent SSH host key from standard input.
     package static func entering(_ server: CloudServer, waitingFor address: String?, seconds: Int) -> String {
         file.script(
             "enter",
@@ -35,7 +38,7 @@ package enum ServersSystem: System {
 
     package static func preparingImage(_ packages: [String]) -> String { file.script("prepare_image", packages) }
 
-    /// A function of the script that runs in a rescue system.
+    /// Returns a script that calls one function of `install.sh` in a rescue system.
     package static func installing(
         _ function: String,
         _ arguments: [String],

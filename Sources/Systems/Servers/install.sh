@@ -1,24 +1,25 @@
 # shellcheck shell=sh
-# Installs Debian from a rescue system, as root. Names in capitals are given by the caller.
+# Installs Debian from a rescue system, as root. The caller sets the upper-case variables.
 set -eu
 PATH=$PATH:/usr/sbin:/sbin:/root/.oldroot/nfs/install
 
 fail() { echo "$*" >&2; exit 1; }
 
-# Written last by an installation.
+# The marker file that a completed installation writes last.
 installed=/etc/trivet-installed
 # Printed after a successful post-install script, and after a successful installimage.
 finished='The new system is set up.' exited='installimage has finished.'
 
-# look WANTED KEPT…: `system DEVICE WORDS` for the disk that Debian gets, `kept NAME WORDS` for each of Ceph's; or `installed`. Without WANTED
-# it is the first by serial number, since the names of NVMe disks change between boots.
+# look WANTED KEPT…: prints `system DEVICE DESCRIPTION` for the target disk and `kept NAME DESCRIPTION` for each Ceph
+# disk, or `installed` if Debian is already installed. If WANTED is empty, the target is the first disk by serial
+# number, since NVMe device names change between boots.
 look() {
     wanted=$1 kept=; shift
     [ ! -e $installed ] || { echo installed; return; }
-    case $(findmnt -no FSTYPE /) in overlay | tmpfs | rootfs | nfs* | squashfs | aufs) ;; *) fail 'this is no rescue system: it runs from a disk' ;; esac
-    [ ! -e /etc/trivet ] || fail 'this is no rescue system: it is a host of an estate'
+    case $(findmnt -no FSTYPE /) in overlay | tmpfs | rootfs | nfs* | squashfs | aufs) ;; *) fail 'this is not a rescue system: it runs from a disk' ;; esac
+    [ ! -e /etc/trivet ] || fail 'this is not a rescue system: it is a host of an estate'
     for disk; do
-        [ -b "$disk" ] || fail "$disk of the estate file is no disk here; see ls -l /dev/disk/by-id"
+        [ -b "$disk" ] || fail "$disk from the estate file is not a disk on this server; see ls -l /dev/disk/by-id"
         kept="$kept $(readlink -f "$disk") "
         echo "kept $disk $(describe "$disk")"
     done
@@ -26,8 +27,8 @@ look() {
         [ -b "$disk" ] && [ "$(lsblk -dnro RM,RO "$disk")" = '0 0' ] && [ "$(lsblk -dnro TYPE "$disk")" != part ] || continue
         case $kept in *" $(readlink -f "$disk") "*) ;; *) echo "$(lsblk -dnro SERIAL "$disk") $(readlink -f "$disk")" ;; esac
     done | sort | sed -n '1s/.* //p')
-    [ -n "$first" ] || fail "${wanted:+$wanted cannot be used, so }no whole disk is left beside those for Ceph"
-    ! lsblk -nro MOUNTPOINT "$first" | grep -v '^/mnt/trivet' | grep -q . || fail "a part of $first is mounted"
+    [ -n "$first" ] || fail "${wanted:+$wanted cannot be used, so }no whole disk is left for Debian apart from those for Ceph"
+    ! lsblk -nro MOUNTPOINT "$first" | grep -v '^/mnt/trivet' | grep -q . || fail "a partition of $first is mounted"
     echo "system $first $(describe "$first")"
 }
 
@@ -36,10 +37,10 @@ describe() {
     echo "$(lsblk -dno SIZE,MODEL,SERIAL "$1" | xargs), ${found:+has }${found:-empty}"
 }
 
-# install_on DEVICE
+# install_on DEVICE: erases the disk and installs Debian on it.
 install_on() {
     exec 9> /run/trivet-install.lock
-    flock -n 9 || fail 'another installation is under way'
+    flock -n 9 || fail 'another installation is in progress'
     card=$(ip -4 -o route show default | sed -n '1s/.* dev \([^ ]*\).*/\1/p')
     hardware=$(ip -o link show dev "$card" | sed 's/.*link\/ether \([^ ]*\).*/\1/')
     (umask 077; finishing > /root/post-install; chmod +x /root/post-install)
@@ -47,7 +48,8 @@ install_on() {
     sync
 }
 
-# A rescue system assembles old arrays, and the new system would again.
+# Stops old RAID arrays and mappings on a disk and erases their signatures. Otherwise the new system would assemble them
+# again, as the rescue system did.
 wipe() {
     ! mountpoint -q /mnt/trivet || umount -R /mnt/trivet
     lsblk -nrpo TYPE,NAME "$1" | tac | while read -r type name; do
@@ -57,7 +59,7 @@ wipe() {
     wipefs -qaf "$1"
 }
 
-# Hetzner's. It is told of one disk, or it would mirror two.
+# Installs with Hetzner's installimage. It is given only one disk, because it would mirror two.
 by_installimage() {
     image=$(find /root/images/ -name "Debian-$VERSION*-$(dpkg --print-architecture)-base.tar.*" ! -name '*.sig' | sort | tail -n 1)
     [ -n "$image" ] || fail "/root/images has no Debian $VERSION"
@@ -70,8 +72,8 @@ by_installimage() {
     run_installimage /root
 }
 
-# run_installimage DIRECTORY: installimage ignores the status of the post-install script, and writes its own errors only to debug.txt.
-# Without -K it would let root log in with the rescue system's password.
+# run_installimage DIRECTORY: installimage ignores the status of the post-install script, and writes its own errors only
+# to debug.txt. Without -K it would let root log in with the rescue system's password.
 run_installimage() {
     { TERM=${TERM:-dumb} installimage -a -c "$1/trivet.conf" -x "$1/post-install" -K "$(login_keys)" && echo "$exited"; } | tee "$1/trivet.log"
     grep -qF "$exited" "$1/trivet.log" || fail "installimage failed. The end of $1/debug.txt:
@@ -81,22 +83,22 @@ $(tail -n 8 "$1/debug.txt" 2>&1)"
 
 login_keys() { echo "$(getent passwd "${SUDO_USER:-root}" | cut -d: -f6)/.ssh/authorized_keys"; }
 
-# part DEVICE NUMBER: a rescue system without udev makes no node for it.
+# part DEVICE NUMBER: prints a partition's device path. Creates the device node if the rescue system has no udev.
 part() {
-    # shellcheck disable=SC2046 # its name and numbers
+    # shellcheck disable=SC2046 # split into the device name and its major and minor numbers
     set -- $(lsblk -nrpo TYPE,NAME,MAJ:MIN "$1" | sed -n "s/^part \(.*$2\) \(.*\):/\1 \2 /p")
     [ -b "$1" ] || mknod "$1" b "$2" "$3"
     echo "$1"
 }
 
-# Any other. The new system gets the address that the rescue system has.
+# Installs with debootstrap where installimage is unavailable. The new system keeps the rescue system's IP address.
 by_debootstrap() {
     export DEBIAN_FRONTEND=noninteractive
     root=/mnt/trivet
     if command -v apt-get > /dev/null; then apt-get -qq update; apt-get -qqy install --no-install-recommends debootstrap debian-archive-keyring fdisk e2fsprogs dosfstools wget; fi
     for tool in debootstrap sfdisk mkfs.ext4; do command -v $tool > /dev/null || fail "the rescue system lacks $tool"; done
     wipe "$1"
-    # systemd mounts a partition of EFI's type by itself, and fails at an empty one.
+    # Use the EFI partition type only on EFI systems, because systemd mounts it automatically and fails if it is empty.
     if [ -d /sys/firmware/efi ]; then boot=U; else boot=L; fi
     printf '%s\n' 'label: gpt' ',1M,21686148-6449-6E6F-744E-656564454649' ",256M,$boot" ',,L' | sfdisk -q -W always --no-reread --no-tell-kernel "$1"
     partx -u "$1"
@@ -119,7 +121,7 @@ by_debootstrap() {
         mount "$efi" $root/boot/efi
         echo "UUID=$(blkid -po value -s UUID "$efi") /boot/efi vfat umask=0077 0 2" >> $root/etc/fstab
     fi
-    # Without this link GRUB names the disk as the rescue system does.
+    # Without this link, GRUB would use the rescue system's device name instead of the UUID.
     mkdir -p /dev/disk/by-uuid
     ln -sf "$system" "/dev/disk/by-uuid/$identity"
     # A mirror may lack the security updates.
@@ -136,7 +138,8 @@ by_debootstrap() {
     umount -R $root
 }
 
-# install_grub ROOT PACKAGE DEVICE: the firmware's order of booting stays, and with it the way to the rescue system.
+# install_grub ROOT PACKAGE DEVICE: installs GRUB without changing the firmware's boot order, so that the rescue system
+# stays bootable.
 install_grub() {
     grub_answers "$2" "$3" /dev/disk/by-id | chroot "$1" debconf-set-selections
     # Without udev GRUB does not see that there are partitions.
@@ -148,24 +151,25 @@ install_grub() {
     chroot "$1" update-grub
 }
 
-# grub_answers PACKAGE DEVICE DIRECTORY: prints the answers for debconf that make an upgrade of GRUB install it in the same place.
+# grub_answers PACKAGE DEVICE DIRECTORY: prints the debconf answers that make GRUB upgrades install to the same place.
 grub_answers() {
     if [ "$1" != grub-pc ]; then
         printf '%s\n' "$1 grub2/force_efi_extra_removable boolean true" "$1 grub2/update_nvram boolean false"
         return
     fi
-    # After a reboot the kernel's name for the disk may be that of Ceph's disk, so a stable name in DIRECTORY is preferred.
+    # Prefer a stable name from DIRECTORY, because the kernel's device name may refer to Ceph's disk after a reboot.
     stable=$(find -L "$3" -maxdepth 1 -samefile "$2" 2> /dev/null | sort | head -n 1)
     echo "grub-pc grub-pc/install_devices multiselect ${stable:-$2}"
 }
 
-# Prints what runs in the new system. It keeps the rescue system's host keys, so that nobody compares fingerprints twice.
+# Prints the post-install script for the new system. It keeps the rescue system's SSH host keys, so that the operator
+# verifies the fingerprint only once.
 finishing() {
     # installimage leaves a copy of the script, with the private host keys, in the new system.
     printf '#!/bin/sh\nset -e\nrm -f /post-install\nmkdir -p -m 700 /root/.ssh\n'
     echo "echo $(base64 -w0 "$(login_keys)") | base64 -d > /root/.ssh/authorized_keys"
     echo "rm -f /etc/ssh/ssh_host_*; echo $(cd / && tar ch etc/ssh/ssh_host_* | base64 -w0) | base64 -d | tar x -C /"
-    # The card has another name there.
+    # Find the network interface by MAC address, because its name differs in the new system.
     [ -z "$VLAN" ] || cat << SCRIPT
 cat > /usr/local/sbin/trivet-vlan << 'END'
 #!/bin/sh -e

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
-# What runs as root on a server that was just ordered.
+# Sets up a newly provisioned server. Runs as root.
 set -eu
 
-# within SECONDS COMMAND…
+# within SECONDS COMMAND…: retries the command every second until it succeeds or the time is up.
 within() {
     left=$1; shift
     until "$@"; do [ $((left -= 1)) -ge 0 ] || return 1; sleep 1; done
@@ -10,7 +10,8 @@ within() {
 
 has_address() { ip -4 -o address | grep -qF " $1/"; }
 
-# enter SECONDS ADDRESS [LINK DEVICE]…: the input is the lasting host key. The first one stays readable at the cloud's metadata service.
+# enter SECONDS ADDRESS [LINK DEVICE]…: installs the permanent SSH host key from standard input, waits for the private
+# address and links the volumes. The initial key is replaced because the cloud's metadata service exposes it.
 enter() {
     seconds=$1 address=$2 key=/etc/ssh/ssh_host_ed25519_key; shift 2
     (umask 077; cat > $key.new)
@@ -31,7 +32,8 @@ enter() {
 
 enabled() { systemctl list-unit-files --state=enabled --no-legend | cut -d' ' -f1; }
 
-# prepare_image PACKAGE…: no engine starts, and nothing stays by which two servers could be taken for one.
+# prepare_image PACKAGE…: installs packages without starting their services, then removes the machine's identity so that
+# the disk can be cloned.
 prepare_image() {
     export DEBIAN_FRONTEND=noninteractive
     before=$(enabled)

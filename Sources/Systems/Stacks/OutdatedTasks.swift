@@ -2,11 +2,11 @@ import EngineTypes
 import Estate
 import Planning
 
-/// The parts of the Swarm that may still run with earlier settings than the estate's.
+/// The stacks, tasks and jobs that may still be running with outdated settings.
 struct OutdatedTasks: Sendable, Equatable {
     /// The stacks that stay outdated until they are deployed.
     var stacks: [String] = []
-    /// The updates, tasks and jobs that end by themselves, each in words that follow "waiting for".
+    /// The updates, tasks and jobs that will finish on their own, each as a phrase that follows "waiting for".
     var ending: [String] = []
 }
 
@@ -30,7 +30,7 @@ extension OutdatedTasks {
         }
     }
 
-    /// Nil if no manager answers.
+    /// Reads the outdated tasks from the Swarm. Returns nil if no manager responds.
     static func read(from hosts: any HostAccess, for design: Design) async -> OutdatedTasks? {
         guard let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)),
             let swarm = try? await SwarmListing(of: hosts.docker(on: manager))
@@ -44,7 +44,7 @@ extension Docker.Service {
         spec.labels?[Labels.configuration] != wanted.configuration || updateStatus?.state == .paused
     }
 
-    /// A task on a host that is down stays listed as running.
+    /// Whether old tasks are still being replaced. Ignores hosts that are down, whose tasks stay listed as running.
     fileprivate func isReplacingTasks(in swarm: SwarmListing) -> Bool {
         [.updating, .rollbackStarted].contains(updateStatus?.state)
             || swarm.tasks(of: self).contains {

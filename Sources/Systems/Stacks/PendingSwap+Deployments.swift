@@ -3,9 +3,10 @@ package import Estate
 package import Planning
 
 extension PendingSwap {
-    /// Returns why a stack cannot be deployed now. A deployment runs jobs and starts new services, which no hold keeps stopped.
+    /// Returns an error if this unfinished data swap makes deploying the stack unsafe. A deployment runs jobs and
+    /// starts new services, which the swap has not paused.
     ///
-    /// - Parameter present: nil if no agent lists the volumes.
+    /// - Parameter present: the existing volumes, or nil if no agent could list them.
     package func refusal(of stack: Stack, in estate: Estate, services: [Docker.Service], present: EstateVolumes?)
         -> Failure?
     {
@@ -21,14 +22,15 @@ extension PendingSwap {
         )
     }
 
-    /// A removal would delete the holds, and a later deployment would know nothing of the rollback.
+    /// Returns an error if the stack is part of this unfinished swap. Removing it would delete the service labels that
+    /// tell later deployments about the swap.
     package func refusal(toRemove stack: String) -> Failure? {
         guard stacks.contains(stack) else { return nil }
         return Failure(
             .refused,
             "the stack \(stack) cannot be removed until \(title) has finished",
             next:
-                "put the stack back and run `\(command)`, or give that up with `trivet service resume` for each held service"
+                "put the stack back and run `\(command)`, or cancel the operation with `trivet service resume` for each held service"
         )
     }
 

@@ -1,7 +1,7 @@
 import EngineTypes
 package import Planning
 
-/// What people are told of one that did not end well.
+/// The error messages for a roll-out that failed, timed out or was interrupted.
 extension RollOut {
     package var title: String {
         switch subject {
@@ -10,75 +10,76 @@ extension RollOut {
         }
     }
 
-    /// - Parameter missing: what was waited for last.
+    /// Returns the error for a timeout. `missing` describes what the roll-out was still waiting for.
     package func late(_ missing: String) -> Failure {
         switch subject {
         case .stack(let name):
             Failure(
                 .timeout,
-                "\(title) does not serve yet: waiting for \(missing)",
+                "\(title) is not ready yet: waiting for \(missing)",
                 next: "trivet ps \(name), then trivet logs \(name)_SERVICE"
             )
         case .service(let name, _):
             Failure(
                 .timeout,
-                "the change of \(name) is not complete: waiting for \(missing)",
-                next: "\(rest); `trivet ps \(name) --all` and `trivet logs \(name)` tell more"
+                "the change to \(name) is not complete: waiting for \(missing)",
+                next: "\(rest); see `trivet ps \(name) --all` and `trivet logs \(name)`"
             )
         }
     }
 
-    /// The operator did not wait for the end.
+    /// The error for when the operator stops waiting for the roll-out.
     package var left: Failure {
         switch subject {
         case .stack(let name):
             Failure(
                 .interrupted,
-                "you stopped watching \(title); Swarm goes on with its roll-out",
-                next: "`trivet ps \(name)` tells how far it is"
+                "you stopped watching \(title); Swarm continues the roll-out",
+                next: "run `trivet ps \(name)` to see the progress"
             )
         case .service(let name, _):
             Failure(
                 .interrupted,
                 "you stopped watching \(name); \(rest)",
-                next: "`trivet ps \(name)` tells how far it is"
+                next: "run `trivet ps \(name)` to see the progress"
             )
         }
     }
 
-    /// - Parameter words: the reason, and what its task said.
+    /// Returns the error for a service that failed to start. `words` holds the reason and the task's output.
     package func failed(_ service: String, _ words: [String]) -> Failure {
         let (name, next) =
             switch subject {
             case .stack(let stack):
                 (
                     "\(stack)_\(service)",
-                    "fix it, then `trivet deploy \(stack)`; more: `trivet logs \(stack)_\(service)`, `trivet ps \(stack)`"
+                    "fix the cause, then run `trivet deploy \(stack)`; for details: `trivet logs \(stack)_\(service)`, `trivet ps \(stack)`"
                 )
-            case .service: (service, "`trivet logs \(service)` and `trivet ps \(service) --all` tell more")
+            case .service: (service, "see `trivet logs \(service)` and `trivet ps \(service) --all`")
             }
         let wasUnhealthy = words.contains { Docker.Task.Cause(error: $0) == .unhealthy }
         let hint = "If it was still starting or migrating, give its health check a longer `start_period`."
         return Failure(
             .refused,
-            "the service \(name) does not come up",
+            "the service \(name) failed to start",
             words: (words + (wasUnhealthy ? [hint] : [])).joined(separator: "\n"),
             next: next
         )
     }
 
-    /// - Parameter lack: what the version before still lacks; nil when it serves.
+    /// Adds the result of the rollback to an error. `lack` describes the missing tasks, or is nil if the previous
+    /// version is running.
     package func rolledBack(_ failure: Failure, lack: String?) -> Failure {
         var failure = failure
         failure.what +=
-            lack.map { ", and its version before does not serve yet: waiting for \($0)" }
-            ?? "; its version before serves again"
+            lack.map { ", and its previous version is not ready yet: waiting for \($0)" }
+            ?? "; its previous version is running again"
         return failure
     }
 
-    /// What becomes of a service that nobody watches any more.
+    /// A phrase that explains what happens to the service after Trivet stops waiting.
     private var rest: String {
-        if case .service(_, .move) = subject { return "what has not moved yet stays where it can run" }
-        return "Swarm goes on with it"
+        if case .service(_, .move) = subject { return "tasks that have not moved yet may run on any eligible host" }
+        return "Swarm continues the update"
     }
 }

@@ -2,29 +2,29 @@ package import EngineTypes
 import Estate
 package import Planning
 
-/// Follows a stack to the end of its deployment, or a service to the end of a change. Pure: what Swarm says goes in, the judgement
-/// comes out.
+/// Decides from Swarm's state whether a stack deployment or a service change has finished, is in progress or has
+/// failed.
 package struct RollOut: Sendable {
     package enum Subject: Sendable, Equatable {
         case stack(String)
-        /// Under its whole name, such as `site_web`.
+        /// A change to one service, identified by its full name, such as `site_web`.
         case service(String, ServiceChange)
     }
 
     package enum Judgement: Sendable, Equatable {
         case done
-        /// What is still missing, for the progress line.
+        /// The roll-out is in progress. The text follows "waiting for" in the progress line.
         case waiting(String)
         case failed(Defeat)
     }
 
-    /// A service that does not come up.
+    /// Describes a service that failed to start.
     package struct Defeat: Sendable, Equatable {
         package var service: String
         package var reason: String
-        /// The task whose log tells more.
+        /// The ID of the failed task whose log has the details.
         package var task: String?
-        /// Swarm brings the version before back.
+        /// Whether Swarm is rolling back, or has rolled back, to the previous version.
         package var isRolledBack: Bool
 
         package init(service: String, reason: String, task: String?, isRolledBack: Bool = false) {
@@ -35,7 +35,7 @@ package struct RollOut: Sendable {
         }
     }
 
-    /// As many tasks of a service may fail before it is given up.
+    /// The number of failed tasks at which a service's roll-out counts as failed.
     private static let patience = 2
 
     package func follows(_ service: Docker.Service) -> Bool {
@@ -49,7 +49,7 @@ package struct RollOut: Sendable {
     package let subject: Subject
     private var services: [String]?
 
-    /// - Parameter services: limits it to these services of the stack.
+    /// - Parameter services: the services of the stack to follow, or nil for all.
     package init(stack: String, services: [String]? = nil) {
         self.services = services
         subject = .stack(stack)
@@ -59,9 +59,9 @@ package struct RollOut: Sendable {
         subject = .service(service, change)
     }
 
-    /// - Parameter earlier: tasks that were there before it began; their failures do not count.
+    /// - Parameter earlier: the IDs of the tasks that existed before the roll-out. Their failures are ignored.
     package func judge(_ swarm: SwarmListing, earlier: Set<String>) -> Judgement {
-        guard !swarm.services.isEmpty else { return .waiting("Swarm to answer") }
+        guard !swarm.services.isEmpty else { return .waiting("Swarm to respond") }
         var missing: [String] = []
         for service in swarm.services {
             switch judge(service, swarm.tasks(of: service), earlier: earlier) {
@@ -73,19 +73,20 @@ package struct RollOut: Sendable {
         return missing.isEmpty ? .done : .waiting(missing.joined(separator: ", "))
     }
 
-    /// What a service that was rolled back still lacks; nil once its version before serves.
+    /// Describes the progress of a service's rollback, such as `web 1 of 2`. Returns nil once the previous version is
+    /// fully running.
     package func lack(of name: String, in swarm: SwarmListing) -> String? {
         guard let service = swarm.services.first(where: { short($0.spec.name) == name }) else { return nil }
         let tasks = swarm.tasks(of: service)
         let running = tasks.count(where: \.isServing)
         let wanted = service.wanted(among: tasks)
-        // Of several tasks some may still be of the version that failed.
+        // During the rollback of several replicas, some running tasks may still have the failed version.
         let isWhole = running >= wanted && (wanted < 2 || service.updateStatus?.state != .rollbackStarted)
         return isWhole ? nil : "\(name) \(running) of \(wanted)"
     }
 
-    /// What ended or waiting tasks complain of, by service; later ones of a service count. Swarm forgets tasks soon, so
-    /// a follower keeps what it has seen.
+    /// Returns the latest error of each service's failed or pending tasks. Swarm soon discards old tasks, so the caller
+    /// should keep the results.
     package func complaints(_ swarm: SwarmListing, earlier: Set<String>) -> [String: Complaint] {
         swarm.tasks.reversed().reduce(into: [:]) { all, task in
             guard !earlier.contains(task.id), !task.error.isEmpty else { return }
@@ -94,24 +95,24 @@ package struct RollOut: Sendable {
         }
     }
 
-    /// Tasks on their way up. Swarm forgets one that does not get there, and gives out no log of it before it does.
+    /// Returns the tasks that are starting. Swarm serves no logs for them yet, and discards those that fail to start.
     package func young(_ swarm: SwarmListing, earlier: Set<String>) -> [Young] {
         swarm.tasks.filter { !earlier.contains($0.id) && $0.state == .starting }
             .map { Young(service: short($0.service), task: $0.id, node: $0.host) }
     }
 
-    /// A task that starts, and the host name of its node.
+    /// A starting task and the host name of its node.
     package struct Young: Sendable, Equatable {
         package var service: String
         package var task: String
         package var node: String
     }
 
-    /// What a task that does not come up has to say for itself.
+    /// The diagnostic output of a task that fails to start.
     package struct Said: Sendable, Equatable {
-        /// The last lines of its log.
+        /// The last lines of the task's log.
         package var lines: String?
-        /// What its health check said last.
+        /// The output of the task's latest health check.
         package var check: String?
 
         package init(lines: String? = nil, check: String? = nil) {
@@ -119,7 +120,8 @@ package struct RollOut: Sendable {
             self.check = check
         }
 
-        /// A container that is gone says nothing any more; what it said before still counts.
+        /// Merges in newer output. Keeps the earlier output if there is none, for example because the container is
+        /// gone.
         package mutating func take(_ new: Said?) {
             lines = new?.lines ?? lines
             check = new?.check ?? check
@@ -128,7 +130,7 @@ package struct RollOut: Sendable {
         package var words: [String] { [lines, check].compactMap(\.self) }
     }
 
-    /// The container of a task, asked on its own host.
+    /// Builds a command that prints a task's container ID. It must run on the task's host.
     package static func container(of task: String) -> Command {
         Command(
             "docker",
@@ -137,7 +139,7 @@ package struct RollOut: Sendable {
         )
     }
 
-    /// What its last health check said, such as `health check: exit code 1: no answer`.
+    /// Builds a command that prints a container's health check results, such as `health check: exit code 1: timeout`.
     package static func health(of container: String) -> Command {
         let format =
             "{{if .State.Health}}{{range .State.Health.Log}}health check: exit code {{.ExitCode}}: {{.Output}}\n{{end}}{{end}}"
@@ -146,13 +148,13 @@ package struct RollOut: Sendable {
 
     private var isOfStack: Bool { if case .stack = subject { true } else { false } }
 
-    /// Below its stack a service needs no more than its own name.
+    /// Removes the stack prefix from a service name when the roll-out covers a stack.
     private func short(_ service: String) -> String {
         guard case .stack(let stack) = subject, service.hasPrefix("\(stack)_") else { return service }
         return String(service.dropFirst(stack.count + 1))
     }
 
-    /// A task, the host name of its node, and its words.
+    /// A task's error message, with its ID and the host name of its node.
     package struct Complaint: Sendable, Equatable {
         package var task: String
         package var node: String
@@ -164,13 +166,14 @@ package struct RollOut: Sendable {
             self.words = words
         }
 
-        /// Why a task ended tells more than what the next one waits for.
+        /// Returns the newer error, unless that task is still unscheduled. The error of a task that reached a node is
+        /// more useful.
         package func followed(by next: Complaint) -> Complaint { next.node.isEmpty && !node.isEmpty ? self : next }
     }
 
     private func judge(_ service: Docker.Service, _ tasks: [SwarmListing.Task], earlier: Set<String>) -> Judgement {
         let name = short(service.spec.name)
-        // The deployment has seen it to its end.
+        // The deployment has already waited for this job to complete.
         if isOfStack, service.spec.labels?[Labels.run] != nil { return .done }
         let failed = tasks.filter { !earlier.contains($0.id) && $0.hasFailed }
         let words = failed.first?.error
@@ -192,12 +195,12 @@ package struct RollOut: Sendable {
         let wanted = service.wanted(among: tasks)
         if state == .updating {
             let new = isOfStack ? running.count { !earlier.contains($0.id) } : count
-            // Swarm takes an update for good only when its tasks have run for a while.
+            // Swarm completes an update only after the new tasks have run for a while.
             if new >= wanted { return .waiting("\(name) to stay up") }
             return .waiting("\(name) \(new) of \(wanted)\(Self.complaint(tasks))")
         }
         if count >= wanted {
-            // What Swarm lists on a host that is down does not end before it is back.
+            // Ignore tasks on hosts that are down, which stay listed as running until the host returns.
             let isEnding = tasks.contains { $0.state == .running && $0.node?.status?.state != .down }
             guard wanted == 0, case .service = subject, isEnding else { return .done }
             return .waiting("\(name) to stop")
@@ -208,13 +211,13 @@ package struct RollOut: Sendable {
         return .waiting("\(name) \(count) of \(wanted)\(Self.complaint(tasks))")
     }
 
-    /// States of an update that does not come to its end.
+    /// The messages for the Swarm update states that mean failure.
     private static let endings: [Docker.UpdateState: String] = [
         .rollbackStarted: "Swarm rolled it back", .rollbackCompleted: "Swarm rolled it back",
         .rollbackPaused: "Swarm could not roll it back", .paused: "Swarm paused the update",
     ]
 
-    /// Why a task finds no host.
+    /// Returns the scheduler's error for a pending task, in parentheses, or an empty string.
     private static func complaint(_ tasks: [SwarmListing.Task]) -> String {
         let stuck = tasks.first {
             $0.desired == .running && $0.state == .pending && !$0.error.isEmpty
@@ -222,7 +225,7 @@ package struct RollOut: Sendable {
         return stuck.map { " (\($0.error))" } ?? ""
     }
 
-    /// Whether a running task is one that the change is to bring.
+    /// Whether a running task satisfies the change: it is new after a restart, or on the target host after a move.
     private func isAsked(_ task: SwarmListing.Task, _ earlier: Set<String>) -> Bool {
         switch subject {
         case .service(_, .restart): !earlier.contains(task.id)
@@ -233,7 +236,7 @@ package struct RollOut: Sendable {
 }
 
 extension Docker.Service {
-    /// A global service has a task on each host that takes it.
+    /// Returns the desired number of tasks. For a global service, this is one per eligible host.
     fileprivate func wanted(among tasks: [SwarmListing.Task]) -> Int {
         spec.mode?.replicated.map { $0.replicas ?? 1 }
             ?? Set(tasks.filter { [.running, .ready].contains($0.desired) }.map(\.host)).count
@@ -241,7 +244,8 @@ extension Docker.Service {
 }
 
 extension SwarmListing.Task {
-    /// Its host may still have the network that a removed stack of the same name had; the next task finds the new one.
+    /// Whether the task ended with an error. Subnet errors are ignored: the host may still have the network of a
+    /// removed stack with the same name, and the next task gets the new one.
     fileprivate var hasFailed: Bool {
         hasEnded && !error.isEmpty && Docker.Task.Cause(error: error) != .addressOutsideSubnet
     }

@@ -1,7 +1,7 @@
 import EngineTypes
 package import Planning
 
-/// Tells a slow roll-out from one that is stuck.
+/// Distinguishes a slow roll-out from one that is stuck.
 ///
 /// Only the first new task of each replica counts, so a service that restarts again and again makes no progress.
 package struct RollOutProgress: Sendable {
@@ -20,7 +20,7 @@ package struct RollOutProgress: Sendable {
         timeout: 10
     )
 
-    /// By the name of the replica.
+    /// The first new task of each replica, keyed by replica name.
     private var attempts: [String: Attempt] = [:]
 
     package init() {}

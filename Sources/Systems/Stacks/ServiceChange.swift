@@ -2,26 +2,26 @@ package import EngineTypes
 import Estate
 package import Planning
 
-/// What people ask of one service between two applies. Pure: what Swarm says goes in, Docker's commands come out.
+/// A change to one running service outside `trivet apply`, and the Docker commands that perform it.
 package enum ServiceChange: Sendable, Equatable {
     case restart
-    /// No task runs until somebody resumes it, whatever is applied meanwhile.
+    /// Stops all tasks until the service is resumed. The pause persists across `trivet apply`.
     case pause
-    /// A pause that Trivet ends by itself, after it has exchanged the service's data.
+    /// Pauses the service while Trivet swaps its data. Trivet resumes it afterwards.
     case hold(PendingSwap)
-    /// Ends the hold of one swap. The service starts unless another swap or the operator keeps it paused.
+    /// Ends the pause for one data swap. The service starts unless another swap or the operator keeps it paused.
     case release(PendingSwap)
-    /// Ends the pause and every hold.
+    /// Resumes the service, whether the operator or a data swap paused it.
     case resume
     case scale(Int)
     case move(to: String)
 
-    /// A service as Swarm has it.
+    /// The current replica count and pause state of a Swarm service.
     package struct Service: Sendable, Equatable {
         package var name: String
-        /// Nil where each host runs one task.
+        /// The number of replicas, or nil for a global service.
         package var replicas: Int?
-        /// The replicas that it has again when it is resumed.
+        /// The number of replicas to restore on resume, or nil if the service is not paused.
         package var paused: Int?
         package var hold: DataHold?
 
@@ -39,7 +39,8 @@ package enum ServiceChange: Sendable, Equatable {
         }
     }
 
-    /// What begins it; nil where it is so already. It waits for no task: a ``RollOut`` follows them.
+    /// Returns the command that starts the change, or nil if nothing needs to change. The command does not wait for
+    /// tasks; use ``RollOut`` for that.
     package func command(for service: Service) throws -> Command? {
         func update(_ arguments: [String]) -> Command? {
             arguments.isEmpty
@@ -47,7 +48,7 @@ package enum ServiceChange: Sendable, Equatable {
         }
         func replicas() throws -> Int {
             guard let replicas = service.replicas else {
-                throw refusal("\(service.name) runs once on each host", "change `deploy.mode` in its Compose file")
+                throw refusal("\(service.name) is a global service", "change `deploy.mode` in its Compose file")
             }
             return replicas
         }
@@ -79,7 +80,7 @@ package enum ServiceChange: Sendable, Equatable {
         return service.hold?.staysPaused == false && remainingHold(of: service) == nil
     }
 
-    /// The hold that the service has after the change.
+    /// Returns the data swaps that still keep the service paused after this change, or nil if there are none.
     package func remainingHold(of service: Service) -> DataHold? {
         var hold = service.hold ?? DataHold(swaps: [], staysPaused: service.paused != nil)
         switch self {
@@ -99,41 +100,41 @@ package enum ServiceChange: Sendable, Equatable {
         return try hold.labels().sorted { $0.key < $1.key }.flatMap { ["--label-add", "\($0.key)=\($0.value)"] }
     }
 
-    /// What ends it, however it went; nil where nothing is left to do.
+    /// Returns the clean-up command to run after the change succeeds or fails, or nil if none is needed.
     package func end(for service: Service) -> Command? {
         guard case .move(let host) = self else { return nil }
         return Command("sh", ["-c", Self.release, "trivet-service", service.name, host])
     }
 
-    /// Tasks stay where they may stay: without the constraint the service may go elsewhere again when the host fails. Another
-    /// deployment may have taken it away already, and an update for nothing would be what that is rolled back to.
+    /// A script that removes a move's placement constraint. Tasks stay in place, but can fail over again. It does
+    /// nothing if another deployment has removed the constraint, because a needless update would replace that
+    /// deployment's rollback target.
     private static let release = """
         case $(docker service inspect --format '{{.Spec.TaskTemplate.Placement}}' -- "$1") in
         *"node.hostname==$2"*) docker service update --quiet --detach --constraint-rm "node.hostname==$2" "$1" ;;
         esac
         """
 
-    /// Why no host can take what is to move there.
-    ///
-    /// - Parameter nodes: the Swarm's.
+    /// Returns an error if the target host of a move cannot accept tasks, given the Swarm's nodes.
     package func refusal(among nodes: [SwarmNode]) -> Failure? {
         guard case .move(let host) = self else { return nil }
-        // A host that was replaced is there twice.
+        // A host that was replaced appears twice in the node list.
         let lives = nodes.filter { $0.name == host }
         if lives.contains(where: { $0.ready && !$0.isDrained }) { return nil }
         if lives.contains(where: \.isDrained) {
-            return refusal("\(host) is drained and takes no services", "trivet host resume \(host)")
+            return refusal("\(host) is drained and does not accept tasks", "trivet host resume \(host)")
         }
         return lives.isEmpty
             ? refusal("\(host) is not part of the Swarm yet", "trivet apply")
-            : refusal("the Swarm does not reach \(host)", "`trivet status` tells what is wrong there")
+            : refusal("the Swarm cannot reach \(host)", "run `trivet status` to check that host")
     }
 
-    /// The constraint must not be left behind, whatever happens to who asked: it goes when the session does that began this.
+    /// Builds a command that adds a temporary placement constraint. A background process removes it when the calling
+    /// session ends, so it is never left behind.
     private static func move(_ service: String, to host: String) -> Command {
         let script = """
             case $(docker service inspect --format '{{.Spec.TaskTemplate.Placement}}' -- "$1") in
-            *node.hostname*) echo 'its Compose file says on which host it runs' >&2; exit 1 ;;
+            *node.hostname*) echo 'its Compose file pins it to a host' >&2; exit 1 ;;
             esac
             trap '' HUP INT TERM
             setsid sh -c 'tail --pid="$3" -s 0.2 -f /dev/null; '"$3" trivet-service "$1" "$2" "$PPID" < /dev/null > /dev/null 2>&1 &
@@ -144,20 +145,20 @@ package enum ServiceChange: Sendable, Equatable {
 
     private func refusal(_ what: String, _ next: String) -> Failure { Failure(.refused, what, next: next) }
 
-    /// What is true afterwards, for people and the journal.
+    /// Describes the result of the change, for the operator and the journal.
     package func outcome(_ service: Service) -> String {
         let name = service.name
         return switch self {
         case .restart: "\(name) was restarted"
-        case .pause, .hold: "\(name) is paused: nothing of it runs until `trivet service resume \(name)`"
-        case .release where starts(service): "\(name) runs again"
+        case .pause, .hold: "\(name) is paused: no tasks run until `trivet service resume \(name)`"
+        case .release where starts(service): "\(name) is running again"
         case .release:
             remainingHold(of: service)?.next.map { "\(name) stays stopped until `\($0.command)` has finished" }
                 ?? "\(name) stays paused until `trivet service resume \(name)`"
-        case .resume: service.paused == nil ? "\(name) was not paused" : "\(name) runs again"
+        case .resume: service.paused == nil ? "\(name) was not paused" : "\(name) is running again"
         case .scale(let count):
-            "\(name) has \(count) tasks, until the next apply: `deploy.replicas` in its Compose file keeps them"
-        case .move(let host): "\(name) runs on \(host), and goes elsewhere when that fails"
+            "\(name) has \(count) tasks until the next apply; set `deploy.replicas` in its Compose file to keep them"
+        case .move(let host): "\(name) runs on \(host), and moves to another host if that one fails"
         }
     }
 }

@@ -2,7 +2,7 @@ import Escaping
 package import Estate
 package import Planning
 
-/// The stacks themselves: applied on one manager, for the estate as a whole.
+/// Deploys the estate's stacks through one Swarm manager.
 package enum StacksSystem: System {
     package static let name = SystemName("stacks")
 
@@ -23,8 +23,8 @@ package enum StacksSystem: System {
         }
     }
 
-    /// Every plan follows the tags of the operator's own images. Those are in the estate's registry or in one with a login.
-    /// On Docker Hub, only the images under the login's user name count.
+    /// Whether the plan resolves an image's tag again. Every plan does so for the operator's own images: those in the
+    /// estate's registry or in one with a login. On Docker Hub, only images under the login's user name count.
     private static func isFollowed(_ image: String, in design: Design) -> Bool {
         let server = ImageReference.server(of: image)
         if design.isOfOneStack || server == design.estate.registry?.server { return true }
@@ -41,7 +41,7 @@ package enum StacksSystem: System {
         )
     }
 
-    /// Stacks that carry the estate's label and left the estate file.
+    /// Returns removal items for the deployed stacks that have the estate's label but are no longer in the estate file.
     package static func departed(_ listed: CommandResult, from design: Design) -> [Item] {
         let labelled = listed.lines.map { $0.split(separator: " ").map(String.init) }
             .filter { $0.count == 2 && $0[1] == design.estate.name }.map { $0[0] }

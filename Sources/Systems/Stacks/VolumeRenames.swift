@@ -18,7 +18,8 @@ package struct VolumeRenames: Sendable {
         stack.volumes.filter { users(of: $0.name).isEmpty }
     }
 
-    /// - Parameter present: nil if no agent lists the volumes. Then only the mounted ones are known.
+    /// - Parameter present: the existing volumes, or nil if no agent could list them. In that case, only mounted
+    ///   volumes are considered.
     package func warnings(for stack: Stack, present: EstateVolumes?) -> [String] {
         let existing = Set(present?.volumes.map(\.name) ?? services.flatMap(\.trivetVolumes))
         let abandoned = existing.subtracting(design.stacks.flatMap(\.volumeNames)).sorted()

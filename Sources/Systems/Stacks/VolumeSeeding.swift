@@ -1,19 +1,20 @@
 import Estate
 package import Planning
 
-/// Fills the volumes that stand for directories beside Compose files, before their stacks can make them empty.
+/// Copies directories next to Compose files into the volumes that replace them. This runs before the deployment, which
+/// would create the volumes empty.
 package struct VolumeSeeding: ClusterStep {
     package struct Action: ClusterAction {
         var volume: DeployableVolume
-        /// Where the files are sent.
+        /// The host to which the files are sent.
         var receiver: String
-        /// Nil where hosts share their volumes.
+        /// The host that gets the local volume, or nil if the volume is on shared storage.
         package var host: String?
 
         package var changesCluster: Bool { false }
         package var id: String { "fill \(volume.name)" + (host.map { " on \($0)" } ?? "") }
         package var change: Change {
-            Change(.create, "make the volume \(volume.name) with the files of \(volume.seed ?? "")")
+            Change(.create, "create the volume \(volume.name) with the files of \(volume.seed ?? "")")
         }
     }
 
@@ -21,10 +22,10 @@ package struct VolumeSeeding: ClusterStep {
     private let design: Design
     private let volumes: [DeployableVolume]
 
-    package var subject: String { "the volumes of directories" }
+    package var subject: String { "the initial content of the volumes" }
     package var hint: String { "see `trivet volume list`, then run the same command again" }
 
-    /// Nil where no volume stands for a directory.
+    /// Returns nil if no volume takes its initial content from a directory.
     init?(_ design: Design) {
         volumes = design.stacks.flatMap(\.volumes).filter { $0.seed != nil }
         guard !volumes.isEmpty else { return nil }
@@ -50,7 +51,7 @@ package struct VolumeSeeding: ClusterStep {
     package func decide(_ present: [String: [String]]) -> Decision<Action> {
         let hosts = design.estate.hosts.map(\.name).filter { present[$0] != nil }
         guard let first = hosts.first else {
-            return Decision(failure: Failure(.timeout, "no host tells which volumes there are", next: "trivet status"))
+            return Decision(failure: Failure(.timeout, "cannot list the volumes on any host", next: "trivet status"))
         }
         let actions = volumes.flatMap { volume -> [Action] in
             let lacking = hosts.filter { present[$0]?.contains(volume.name) == false }

@@ -1,15 +1,15 @@
 # shellcheck shell=sh
-# Fills a new volume from a directory of the operator's. It is unpacked aside and gets its name when it is whole, so a volume that
-# exists is never touched.
+# Fills a new volume from a directory on the operator's machine. The files are unpacked into a staging directory that is
+# renamed when complete, so an existing volume is never changed.
 
-# send DIRECTORY COMMAND…: on the operator's machine, by a shell with `pipefail`.
+# send DIRECTORY COMMAND…: pipes a tar archive into COMMAND. Runs on the operator's machine, with `pipefail` set.
 send() {
     directory=$1
     shift
     tar -C "$directory" --numeric-owner --sparse --exclude=secrets.yaml.age --exclude=.gitkeep -cf - . | "$@"
 }
 
-# arrive ROOT ENGINE
+# arrive ROOT ENGINE: changes to the storage root, checks that CephFS is mounted, and creates the working directories.
 arrive() {
     set -eu
     cd "$1"
@@ -17,7 +17,7 @@ arrive() {
     mkdir -p -m 700 .making volumes
 }
 
-# unpack ROOT ENGINE VOLUME
+# unpack ROOT ENGINE VOLUME: extracts a tar archive from standard input into the staging directory.
 unpack() {
     arrive "$1" "$2"
     for one in ".replacing/$3"/*; do
@@ -30,7 +30,7 @@ unpack() {
     tar -C ".making/seed-$3" --numeric-owner -xpf - || { rm -rf --one-file-system ".making/seed-$3"; exit 1; }
 }
 
-# publish ROOT ENGINE VOLUME OWNER
+# publish ROOT ENGINE VOLUME OWNER: renames the staging directory to the volume, unless the volume exists.
 publish() {
     arrive "$1" "$2"
     [ -z "$4" ] || chown -Rh "$4" ".making/seed-$3"

@@ -1,14 +1,14 @@
-/// Tasks that Swarm holds back until another has ended, which never ran and never will. When a version fails, Swarm makes its next
-/// task before it begins to roll back. With a fixed port there is room for one of the two: where that is the version before, it waits a
-/// minute for the end of the other.
+/// Detects tasks that Swarm holds in the ready state while it waits for a predecessor that never ran.
 ///
-/// Pure: tasks that are ready and held back go in, those that should be looked at come out.
+/// When an update fails, Swarm creates another task of the failed version before it starts the rollback. With a fixed
+/// port, only one of the two versions can be scheduled. If that is the previous version, it waits a minute for the
+/// other task to stop.
 /// See docs/internals/swarm.md, "Rolling updates and rollbacks".
 package struct HeldTasks: Sendable {
     package struct Task: Sendable, Equatable {
         package var id: String
         package var service: String
-        /// What its service waits between two tasks.
+        /// The delay that the service is configured to wait between two tasks.
         package var delay: Duration
 
         package init(id: String, service: String, delay: Duration) {
@@ -21,9 +21,9 @@ package struct HeldTasks: Sendable {
     /// A task of the same service.
     package struct Sibling: Sendable, Equatable {
         package var id: String
-        /// Its number within the service, or its host where one runs on each.
+        /// The task's slot number, or its host for a global service.
         package var place: String
-        /// It has a host, and has not ended there.
+        /// Whether the task is assigned to a host and has not ended.
         package var isAlive: Bool
 
         package init(id: String, place: String, isAlive: Bool) {
@@ -33,17 +33,20 @@ package struct HeldTasks: Sendable {
         }
     }
 
-    /// Longer than Swarm takes from the end of one task to the start of the next.
+    /// The wait before a held task is inspected. It exceeds Swarm's normal gap between stopping one task and starting
+    /// the next.
     private static let patience = Duration.seconds(3)
 
-    /// Since when a task is held back, or was last looked at.
+    /// The time at which each task was first seen held back or was last inspected.
     private var since: [String: Duration] = [:]
 
     package init() {}
 
+    /// Returns the held tasks that have waited long enough to be inspected.
+    ///
     /// - Parameters:
-    ///   - isLeader: whether this host's Docker leads the Swarm.
-    ///   - now: time since any fixed moment.
+    ///   - isLeader: whether this host is the Swarm leader.
+    ///   - now: a monotonic time.
     package mutating func next(_ held: [Task], isLeader: Bool, now: Duration) -> [Task] {
         let held = isLeader ? held : []
         since = held.reduce(into: [:]) { $0[$1.id] = since[$1.id] ?? now }
@@ -52,7 +55,7 @@ package struct HeldTasks: Sendable {
         return due
     }
 
-    /// Whether nothing lives that the task could wait for.
+    /// Whether the task is waiting in vain, because its slot has no other live task.
     package static func isForgotten(_ task: String, among all: [Sibling]) -> Bool {
         guard let own = all.first(where: { $0.id == task }), own.isAlive else { return false }
         return !all.contains { $0.id != task && $0.place == own.place && $0.isAlive }

@@ -2,7 +2,7 @@ package import EngineTypes
 package import Estate
 package import Planning
 
-/// The labels that the estate file gives to hosts.
+/// Applies the host labels from the estate file.
 package enum LabelsSystem: System {
     package static let name = SystemName("labels")
 
@@ -10,11 +10,11 @@ package enum LabelsSystem: System {
     package static func clusterStep(in design: Design) -> (any ClusterStep)? { NodeLabels(design.estate.hosts) }
 }
 
-/// Keeps them on the Swarm's nodes. Labels that somebody gave by hand stay.
+/// Synchronises the estate file's host labels to the Swarm nodes. Labels that were added manually are kept.
 package struct NodeLabels: ClusterStep {
     package struct State: Sendable {
         var manager: String?
-        /// By host; one that is not in the Swarm yet is absent.
+        /// The Swarm nodes, keyed by host name. Hosts that have not joined yet are absent.
         package var nodes: [String: Docker.Node] = [:]
     }
 
@@ -30,7 +30,7 @@ package struct NodeLabels: ClusterStep {
                 .change,
                 "set the labels of \(target.name)",
                 details: target.labels.map { "\($0): \($1)" }.sorted() + removed.map { "\($0): removed" },
-                caution: removed.isEmpty ? nil : "services that ask for a removed label leave the host"
+                caution: removed.isEmpty ? nil : "services that require a removed label leave the host"
             )
         }
     }
@@ -41,7 +41,7 @@ package struct NodeLabels: ClusterStep {
 
     package init(_ hosts: [Host]) { self.hosts = hosts }
 
-    /// All that a node has once the estate is applied.
+    /// Returns all labels that a node should have after `trivet apply`.
     package static func labels(of node: Docker.Node?, as host: Host) -> [String: String] {
         var labels = node?.spec?.labels ?? [:]
         for key in labels[Labels.given]?.split(separator: ",") ?? [] { labels[String(key)] = nil }
@@ -49,7 +49,7 @@ package struct NodeLabels: ClusterStep {
         return labels.merging(host.labels) { $1 }
     }
 
-    /// Most estates have no labels: one question shows it.
+    /// Reads the node labels. Most estates have none, which a single request can confirm.
     package func observe(_ access: any HostAccess) async -> State {
         if hosts.allSatisfy(\.labels.isEmpty), let first = access.reachable.first,
             let nodes = try? await access.docker(on: first, within: 2).nodes(),
@@ -89,13 +89,13 @@ package struct NodeLabels: ClusterStep {
     }
 
     package func perform(_ action: Action, _ state: State, _ work: StepWork) async throws {
-        let what = "\(action.target.name) did not get its labels"
+        let what = "cannot set the labels of \(action.target.name)"
         guard let manager = state.manager, let node = state.nodes[action.target.name] else {
             throw Failure(
                 .refused,
                 what,
                 words: "it is not part of the Swarm",
-                next: "bring it back, then run `trivet apply` again"
+                next: "bring the host back, then run `trivet apply` again"
             )
         }
         let present = node.spec?.labels ?? [:]

@@ -3,7 +3,7 @@ import Escaping
 import FoundationEssentials
 import Planning
 
-/// Reads from the Docker of another host. It can change nothing there.
+/// A read-only client for the Docker API of a remote host.
 package struct RemoteDocker: Docker.SwarmSource {
     let hosts: any HostAccess
     let host: String

@@ -1,13 +1,12 @@
-/// Tasks that Swarm's scheduler has forgotten. It drops a waiting task that fits nowhere just when its service was changed in
-/// something else than its tasks, a label for one, and never looks at it again (moby issue 53722).
+/// Detects pending tasks that Swarm's scheduler has forgotten. The scheduler drops an unschedulable task if its service
+/// is updated at that moment outside the task template, for example in a label (moby issue 53722).
 ///
-/// Pure: waiting tasks go in, services that are to be restarted come out. A task that the scheduler knows gets a host at once, or
-/// words that say why not.
+/// A task that the scheduler still tracks immediately gets either a node or an error message.
 package struct StuckTasks: Sendable {
     package struct Task: Sendable, Equatable {
         package var id: String
         package var service: String
-        /// Why it waits, in the scheduler's words.
+        /// The scheduler's explanation of why the task is pending.
         package var words: String?
 
         package init(id: String, service: String, words: String?) {
@@ -17,18 +16,20 @@ package struct StuckTasks: Sendable {
         }
     }
 
-    /// Far longer than a scheduler takes, on a machine that is busy too.
+    /// The wait before a pending task counts as stuck. Scheduling takes far less time, even on a busy machine.
     private static let patience = Duration.seconds(10)
 
-    /// Since when a task has waited without a word.
+    /// The time since which each task has been pending without a scheduler message.
     private var since: [String: Duration] = [:]
     private var freed: Set<String> = []
 
     package init() {}
 
+    /// Returns the services that must be restarted because they have a stuck task.
+    ///
     /// - Parameters:
-    ///   - isLeader: whether this host's Docker leads the Swarm; its scheduler is the one that counts.
-    ///   - now: time since any fixed moment.
+    ///   - isLeader: whether this host is the Swarm leader, which runs the scheduler.
+    ///   - now: a monotonic time.
     package mutating func next(_ waiting: [Task], isLeader: Bool, now: Duration) -> [String] {
         let mute = isLeader ? waiting.filter { ($0.words ?? "").isEmpty } : []
         since = Dictionary(mute.map { ($0.id, since[$0.id] ?? now) }) { first, _ in first }

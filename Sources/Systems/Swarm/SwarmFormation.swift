@@ -1,7 +1,7 @@
 package import Planning
 
-/// Forms the Swarm and keeps it as the estate says. Pure: what was seen goes in, what is left to do comes out.
-/// It looks at what is, never at what was done last time.
+/// Computes the actions that make the Swarm's membership and settings match the estate. It uses only the observed
+/// state, never a record of earlier runs.
 package struct SwarmFormation: Sendable {
     package var goal: SwarmGoal
 
@@ -13,11 +13,11 @@ package struct SwarmFormation: Sendable {
         case promote(node: String, host: String, via: String)
         case demote(node: String, host: String, via: String)
         case configure(via: String)
-        /// A node that the estate no longer has, or an earlier life of a host.
+        /// Removes the node of a host that has left the estate, or a stale node of a host that has rejoined.
         case remove(node: String, name: String, manager: Bool, alive: Bool, via: String)
     }
 
-    /// Everything left to do, in order, or why nothing may be done.
+    /// Returns the remaining actions in order, or the failure that prevents all of them.
     package func actions(seen: [String: HostSwarm]) -> Result<[Action], Failure> {
         if let obstacle = obstacle(seen) { return .failure(obstacle) }
         let members = joinedHosts(seen)
@@ -27,7 +27,8 @@ package struct SwarmFormation: Sendable {
             return .success(bootstrap(on: first, others: ready.filter { $0 != first }))
         }
         let gone = departed(members.map(\.state.node), nodes: nodes, seen: seen, via: lead.host)
-        // A dead manager that still counts would let the quorum hang on the one that has just come.
+        // Remove dead nodes before any join. A dead manager still counts, so the quorum would depend on the new
+        // manager.
         var actions = gone.filter { !$0.isOfLiving }
         actions += ready.map { .join(host: $0.host, via: lead.host, manager: $0.manager) }
         actions += roles(members, nodes: nodes, via: lead.host)
@@ -54,7 +55,7 @@ package struct SwarmFormation: Sendable {
         [.initialize(host: first.host)] + others.map { .join(host: $0.host, via: first.host, manager: $0.manager) }
     }
 
-    /// Managers are made before others are unmade, so that the quorum never shrinks on the way.
+    /// Returns the role changes. Promotions come before demotions, so that the number of managers never dips.
     private func roles(_ members: [JoinedHost], nodes: [SwarmNode], via: String) -> [Action] {
         func node(_ id: String) -> SwarmNode? { nodes.first { $0.id == id } }
         let promoted: [Action] = members.compactMap { member in
@@ -70,7 +71,8 @@ package struct SwarmFormation: Sendable {
         return promoted + demoted
     }
 
-    /// Nodes that are none of the estate's hosts. While a host cannot be seen, a node that may be its own stays.
+    /// Returns removals for the nodes that belong to no host of the estate. A node is kept if it may belong to an
+    /// unreachable host.
     private func departed(_ known: [String], nodes: [SwarmNode], seen: [String: HostSwarm], via: String) -> [Action] {
         let unseen = goal.members.filter { seen[$0.host] == nil || seen[$0.host] == .noEngine(hasState: true) }
         return nodes.filter { !known.contains($0.id) }.compactMap { node in
@@ -80,13 +82,13 @@ package struct SwarmFormation: Sendable {
         }
     }
 
-    /// What manual action is required.
+    /// Returns a problem with the Swarm that the operator must fix manually, or nil.
     private func obstacle(_ seen: [String: HostSwarm]) -> Failure? {
         for member in goal.members {
             if case .broken(let words)? = seen[member.host] {
                 return Failure(
                     .refused,
-                    "Docker's Swarm state is broken there",
+                    "Docker's Swarm state is broken on this host",
                     host: member.host,
                     words: words,
                     next:
@@ -103,9 +105,9 @@ package struct SwarmFormation: Sendable {
         if members.isEmpty, !unseen.isEmpty {
             return Failure(
                 .unreachable,
-                "a Swarm may already live on \(unseen.joined(separator: ", ")), which cannot be seen: no second one is made",
+                "a Swarm may already exist on \(unseen.joined(separator: ", ")), which cannot be reached, so Trivet will not create a second one",
                 next:
-                    "bring \(unseen.joined(separator: ", ")) back, or take it out of the estate file, then `trivet apply` again"
+                    "bring \(unseen.joined(separator: ", ")) back, or remove it from the estate file, then run `trivet apply` again"
             )
         }
         return nil
@@ -119,23 +121,24 @@ package struct SwarmFormation: Sendable {
         let other = members.first { $0.state.cluster != nil && $0.state.cluster != main }?.host ?? ""
         return Failure(
             .refused,
-            "it is in another Swarm than the rest",
+            "the host is in a different Swarm from the other hosts",
             host: other,
-            next: "if nothing there is needed: `docker swarm leave --force` on it, then `trivet apply` again"
+            next: "if that Swarm is not needed, run `docker swarm leave --force` on the host, then `trivet apply`"
         )
     }
 
-    /// A single host may do without an address of the private network. Docker cannot give a Swarm's first manager another one.
+    /// Rejects adding hosts to a single-host Swarm that advertises 127.0.0.1. Docker cannot change the first manager's
+    /// address.
     private func unreachable(_ members: [JoinedHost]) -> Failure? {
         guard goal.members.count > 1, let host = members.first(where: { $0.state.address == "127.0.0.1" })?.host else {
             return nil
         }
         return Failure(
             .refused,
-            "its Swarm is from a time when it was alone: no other host can join",
+            "its Swarm was created for a single host on 127.0.0.1, so no other host can join",
             host: host,
             next:
-                "follow \"From one server to three\" in docs/reference/estate-file.md: a new Swarm is formed, and all stacks are deployed again"
+                "follow docs/getting-started/three-servers.md to form a new Swarm and deploy all stacks again"
         )
     }
 
@@ -144,16 +147,16 @@ package struct SwarmFormation: Sendable {
         let missing = goal.members.filter { seen[$0.host]?.member == nil }.map(\.host)
         return Failure(
             .refused,
-            "the Swarm has no leader: of its managers only \(managers.joined(separator: ", ")) can be seen",
+            "the Swarm has no leader: of its managers, only \(managers.joined(separator: ", ")) can be reached",
             next: missing.isEmpty
                 ? "wait for the election (20 s), then run the same command again"
-                : "start \(missing.joined(separator: ", ")); containers keep running meanwhile, nothing can change"
+                : "start \(missing.joined(separator: ", ")); until then, containers keep running but cannot be changed"
         )
     }
 }
 
 extension SwarmFormation.Action {
-    /// All are the Swarm's own; ``change`` names the host.
+    /// Always nil, because these actions apply to the whole Swarm. ``change`` names the affected host.
     package var host: String? { nil }
     package var changesCluster: Bool { true }
 
@@ -170,20 +173,20 @@ extension SwarmFormation.Action {
 
     fileprivate var isOfLiving: Bool { if case .remove(_, _, _, let alive, _) = self { alive } else { false } }
 
-    /// For the plan, in words.
+    /// The description of this action in the plan.
     package var change: Change {
         switch self {
         case .initialize(let host): Change(.create, "form a Swarm on \(host)")
         case .join(let host, _, let manager): Change(.create, "\(host) joins as \(manager ? "manager" : "worker")")
         case .promote(_, let host, _): Change(.change, "\(host) becomes a manager")
-        case .demote(_, let host, _): Change(.change, "\(host) is a worker from now on")
+        case .demote(_, let host, _): Change(.change, "\(host) becomes a worker")
         case .configure: Change(.change, "set heartbeat and task history")
         case .remove(_, let name, _, let alive, _):
             Change(
                 .remove,
                 "remove the node \(name) from the Swarm",
                 details: [
-                    alive ? "it has left the estate" : "it is down, and no host of the estate is that node any more"
+                    alive ? "it has left the estate" : "it is down and no longer belongs to a host of the estate"
                 ],
                 caution: alive ? "its containers move to other hosts" : nil
             )

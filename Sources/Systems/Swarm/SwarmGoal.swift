@@ -1,4 +1,4 @@
-/// The Swarm as it is to be.
+/// The desired members and settings of the Swarm.
 package struct SwarmGoal: Sendable, Equatable, Codable {
     package struct Member: Sendable, Equatable, Codable {
         package var host: String
@@ -13,12 +13,12 @@ package struct SwarmGoal: Sendable, Equatable, Codable {
     }
 
     package var members: [Member]
-    /// Seconds between two heartbeats of a node, ± 0.5; three missed ones and it is down. Docker's default is 5.
-    /// With 2 a pause of 3 s may take a host down; with 3, one of 5 s.
+    /// The node heartbeat period in seconds, with a jitter of ± 0.5. Docker's default is 5. Three missed heartbeats
+    /// mark a node as down, which can happen after a stall of 3 s with a period of 2, or 5 s with a period of 3.
     package var heartbeat: Int
-    /// Ended tasks of a replica that are kept: after a failed version and its rollback its logs are still there.
+    /// The number of finished tasks to keep per replica, so that a failed version's logs survive its rollback.
     package var taskHistory: Int
-    /// Where overlay networks get their ranges; fixed when the Swarm is made.
+    /// The address pool for overlay networks. It cannot change after the Swarm is created.
     package var addressPool: String
 
     package init(members: [Member], heartbeat: Int, taskHistory: Int = 5, addressPool: String = "10.201.0.0/16") {

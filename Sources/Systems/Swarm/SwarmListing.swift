@@ -2,18 +2,18 @@ package import EngineTypes
 import Estate
 import Planning
 
-/// Services, tasks and nodes as a manager lists them, joined by their names.
+/// A Swarm manager's lists of services, tasks and nodes, with each task linked to its service and node.
 package struct SwarmListing: Sendable {
     package struct Task {
         package var id: String
         package var service: String
-        /// `site_web.1` and, of a global service, `site_web.NODE`.
+        /// The task's name, such as `site_web.1`, or `site_web.NODE` for a global service.
         package var name: String
         package var node: Docker.Node?
         package var desired: Docker.TaskState?
         package var state: Docker.TaskState?
         package var error: String
-        /// It has done its work, and no other takes its place.
+        /// Whether the task has completed successfully and will not be replaced.
         package var hasFinished: Bool
 
         package var host: String { node?.name ?? "" }
@@ -25,12 +25,12 @@ package struct SwarmListing: Sendable {
 
     package let services: [Docker.Service]
     package let nodes: [Docker.Node]
-    /// The newest first.
+    /// The tasks of the listed services, newest first.
     package let tasks: [Task]
 
     package var taskIdentifiers: Set<String> { Set(tasks.map(\.id)) }
 
-    /// - Parameter isWanted: chooses the services.
+    /// - Parameter isWanted: selects the services to include.
     package init(of docker: some Docker.SwarmSource, where isWanted: (Docker.Service) -> Bool = { _ in true })
         async throws
     {
@@ -63,7 +63,8 @@ package struct SwarmListing: Sendable {
 }
 
 extension Docker.Service {
-    /// Its tasks that have done their work. Visitors would miss one that has routes.
+    /// Returns the tasks that have completed and will not be replaced. A service with routes has none, because it must
+    /// keep running.
     package func finished(among tasks: [Docker.Task]) -> [Docker.Task] {
         guard mayEnd, spec.labels?[Labels.routes] == nil else { return [] }
         return tasks.filter { $0.service == id && $0.desiredState != .remove }.newest.filter(\.isComplete)

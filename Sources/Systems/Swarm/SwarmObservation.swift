@@ -2,9 +2,9 @@ import EngineTypes
 import FoundationEssentials
 package import Planning
 
-/// A host as its Docker sees the Swarm. A host that cannot be reached has none.
+/// The Swarm membership of a reachable host, as its Docker daemon reports it.
 package enum HostSwarm: Sendable, Equatable {
-    /// Docker does not answer, or is not installed yet; it may hold a Swarm's state all the same.
+    /// Docker is not responding or not installed. `hasState` is true if the host may still have Swarm state on disk.
     case noEngine(hasState: Bool)
     case inactive
     case member(SwarmMember)
@@ -14,24 +14,24 @@ package enum HostSwarm: Sendable, Equatable {
         if case .member(let member) = self { member } else { nil }
     }
 
-    /// Whether it may be a manager that only does not say so now.
+    /// Whether the host is a Swarm manager, or could be one whose Docker daemon is not responding.
     package var mayManage: Bool { member?.manager ?? (self == .noEngine(hasState: true)) }
 
-    /// As it will be once Docker runs there: a host that never was in a Swarm is outside of one.
+    /// The membership to expect once Docker is running. A host without Swarm state will be inactive.
     package var onceRunning: HostSwarm { self == .noEngine(hasState: false) ? .inactive : self }
 }
 
 /// A host that is in a Swarm.
 package struct SwarmMember: Sendable, Equatable {
     package var node: String
-    /// Nil on a worker: Docker tells it no more.
+    /// The Swarm's cluster ID. Docker does not report it on workers.
     package var cluster: String?
     package var manager: Bool
-    /// Nil on a worker, and on a manager without quorum.
+    /// The Swarm's nodes, or nil on a worker or a manager without a quorum.
     package var nodes: [SwarmNode]?
     package var heartbeat: Int
     package var taskHistory: Int
-    /// By which the others know it; nil where Docker does not say.
+    /// The address that the node advertises, or nil if Docker does not report one.
     package var address: String?
 
     package init(
@@ -61,7 +61,7 @@ package struct SwarmNode: Sendable, Equatable {
     package var manager: Bool
     package var leader: Bool
     package var ready: Bool
-    /// Nothing is started there, and what ran moved away.
+    /// Whether the node's availability is `drain`, so that it runs no tasks.
     package var isDrained: Bool
 
     package init(
@@ -83,17 +83,17 @@ package struct SwarmNode: Sendable, Equatable {
     }
 }
 
-/// The commands that see it, and how their answers read.
+/// The commands that inspect a host's Swarm membership, and the parsers for their output.
 package enum SwarmObservation {
     package static let info = Command("docker", ["info", "--format", "{{json .Swarm}}"], timeout: 20)
-    /// Succeeds where Docker keeps the state of a Swarm, running or not.
+    /// A command that succeeds if the host has Swarm state on disk, whether or not Docker is running.
     package static let state = Command("test", ["-e", "/var/lib/docker/swarm/docker-state.json"])
     package static let nodes = Command("docker", ["node", "ls", "--format", "{{json .}}"], timeout: 20)
 
     /// - Parameters:
-    ///   - info: the answer to ``info``; nil when the command could not be run at all.
-    ///   - state: the answer to ``state``; without one the host is taken to have one.
-    ///   - nodes: the answer to ``nodes``.
+    ///   - info: the result of ``info``, or nil if the command could not be run.
+    ///   - state: the result of ``state``. If nil, the host is assumed to have Swarm state.
+    ///   - nodes: the result of ``nodes``.
     package static func read(info: CommandResult?, state: CommandResult?, nodes: CommandResult?) -> HostSwarm {
         let silent = HostSwarm.noEngine(hasState: state?.succeeded ?? true)
         guard let info, info.succeeded, let swarm = try? JSONDecoder().decode(Info.self, from: Data(info.output.utf8))
@@ -101,7 +101,7 @@ package enum SwarmObservation {
             return silent
         }
         switch swarm.LocalNodeState {
-        // Docker's client answers in its stead when the engine is away.
+        // The Docker CLI prints an empty state when the daemon is down.
         case nil, .other(""): return silent
         case .inactive: return .inactive
         case .active: return .member(member(swarm, nodes))
@@ -169,7 +169,7 @@ package enum SwarmObservation {
 }
 
 extension SwarmObservation {
-    /// Whether Docker refuses a change because what it changes is not as it was read any more; it says so by its text alone.
+    /// Whether Docker rejected an update because of a concurrent change. Only the error text identifies this case.
     package static func hasChangedMeanwhile(_ result: CommandResult) -> Bool {
         !result.succeeded && result.errors.contains("update out of sequence")
     }

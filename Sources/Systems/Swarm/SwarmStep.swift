@@ -1,6 +1,6 @@
 package import Planning
 
-/// Forms the Swarm, as ``SwarmFormation`` says.
+/// Forms the Swarm by performing the actions that ``SwarmFormation`` computes.
 package struct SwarmStep: ClusterStep {
     package let goal: SwarmGoal
 
@@ -18,7 +18,7 @@ package struct SwarmStep: ClusterStep {
         }
     }
 
-    /// Hosts without a Docker get one first.
+    /// Predicts the state after the earlier plan steps have installed Docker on the hosts that lack it.
     package func expecting(_ steps: [Plan.Step], in state: [String: HostSwarm]) -> [String: HostSwarm] {
         state.mapValues(\.onceRunning)
     }
@@ -30,8 +30,8 @@ package struct SwarmStep: ClusterStep {
 
 /// The Swarm as the hosts' Docker engines see it.
 package enum SwarmState {
-    /// One manager with a quorum tells of all nodes, so no second one is asked. The first host mostly is one, and is asked
-    /// before it has said so.
+    /// Reads each host's Swarm membership. Only one manager with a quorum is queried for the node list. The first host
+    /// is usually a manager, so that query starts before its role is known.
     package static func read(_ hosts: any HostAccess) async -> [String: HostSwarm] {
         let first = hosts.reachable.first
         async let early = ask(SwarmObservation.nodes, first, of: hosts)
@@ -59,7 +59,7 @@ package enum SwarmState {
         return try? await hosts.run(command, on: host)
     }
 
-    /// Waits until a manager speaks for the Swarm: an election takes some seconds, in which Docker hardly answers.
+    /// Waits until a Swarm manager has a quorum. Docker barely responds during the few seconds of an election.
     package static func awaitManager(
         _ hosts: any HostAccess,
         within patience: Duration,
@@ -74,7 +74,7 @@ package enum SwarmState {
         }
     }
 
-    /// A host that can speak for the whole Swarm: the leader's where it can be reached, else any manager with quorum.
+    /// Returns the host to send Swarm commands to: the leader if it is reachable, otherwise any manager with a quorum.
     package static func manager(among hosts: any HostAccess, seen: [String: HostSwarm]) -> String? {
         let able = hosts.reachable.first { seen[$0]?.member?.nodes != nil }
         let leader = able.flatMap { seen[$0]?.member?.nodes?.first(where: \.leader)?.id }
@@ -83,7 +83,7 @@ package enum SwarmState {
     }
 }
 
-/// Performs what the step asks for.
+/// Runs the Docker commands for the actions of ``SwarmFormation``.
 private struct SwarmWork {
     let goal: SwarmGoal
     let hosts: any HostAccess
@@ -98,9 +98,9 @@ private struct SwarmWork {
         case .join(let host, let via, let manager):
             try await join(host, via: via, manager: manager)
         case .promote(let node, _, let via):
-            try await docker(["node", "promote", node], on: via, what: "making it a manager failed")
+            try await docker(["node", "promote", node], on: via, what: "promoting the node to manager failed")
         case .demote(let node, _, let via):
-            try await docker(["node", "demote", node], on: via, what: "making it a worker failed")
+            try await docker(["node", "demote", node], on: via, what: "demoting the node to worker failed")
         case .configure(let via):
             try await docker(["swarm", "update"] + configuration, on: via, what: "setting the Swarm's options failed")
         case .remove(let node, _, let manager, let alive, let via):
@@ -108,10 +108,10 @@ private struct SwarmWork {
                 try await docker(
                     ["node", "update", "--availability", "drain", node],
                     on: via,
-                    what: "draining it failed"
+                    what: "draining the node failed"
                 )
             }
-            if manager { try await docker(["node", "demote", node], on: via, what: "demoting it failed") }
+            if manager { try await docker(["node", "demote", node], on: via, what: "demoting the node failed") }
             try await docker(["node", "rm", "--force", node], on: via, what: "removing the node failed")
         }
     }
@@ -125,7 +125,7 @@ private struct SwarmWork {
         let token = try await docker(
             ["swarm", "join-token", "-q", role],
             on: via,
-            what: "asking for a join token failed"
+            what: "requesting a join token failed"
         )
         let address = try member(host).address
         let remote = try member(via).address
@@ -162,7 +162,7 @@ private struct SwarmWork {
 }
 
 extension HostAccess {
-    /// A node changes by itself too, when its Docker has something to tell: then the change is asked for again.
+    /// Runs a Swarm command and retries on "update out of sequence", which a node's own status updates can cause.
     package func changeSwarm(_ command: Command, on host: String) async throws -> CommandResult {
         var result = try await run(command, on: host)
         for _ in 0..<4 where SwarmObservation.hasChangedMeanwhile(result) { result = try await run(command, on: host) }

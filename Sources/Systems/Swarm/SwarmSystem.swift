@@ -1,7 +1,7 @@
 package import Estate
 package import Planning
 
-/// Docker Engine, and the Swarm that the hosts form.
+/// Installs Docker Engine and joins the hosts into a Swarm.
 package enum SwarmSystem: System {
     package static let name = SystemName("containers")
     package static let held = ["docker.io"]
@@ -10,10 +10,11 @@ package enum SwarmSystem: System {
         let release = design.facts[host.name]?.release
         // Debian 12 has the client inside docker.io.
         let docker = release == "bookworm" ? ["docker.io"] : ["docker.io", "docker-cli"]
-        // Docker only recommends AppArmor's tools. Without them it runs containers unconfined, and says nothing.
+        // Docker's package only recommends the AppArmor tools. Without them, Docker silently runs containers
+        // unconfined.
         let hasAppArmor = design.facts[host.name]?.kernelHasAppArmor ?? false
         let packages = docker + (hasAppArmor ? ["apparmor"] : [])
-        // Existing networks follow this default with Docker's restart, which the plan shows.
+        // Existing networks adopt this default MTU when Docker restarts. The plan shows that restart.
         let defaultMTU = release == "bookworm" ? nil : shortMTU(in: design)
         return (design.estate.hosts.count > 2 ? SwarmLead.resources : []) + [
             .file(File("/etc/docker/daemon.json", SealedText(settings(mtu: defaultMTU)))),
@@ -26,7 +27,7 @@ package enum SwarmSystem: System {
                     ready: Command("docker", ["info", "--format", "{{.ServerVersion}}"]),
                     rejoined: Command("sh", ["-c", isInQuorum]),
                     whole: hasAppArmor ? hasRulesAndProfile : hasRules,
-                    caution: "the containers of this host stop and start again, or move"
+                    caution: "the containers on this host restart or move to other hosts"
                 )
             ),
         ]
@@ -34,7 +35,8 @@ package enum SwarmSystem: System {
 
     private static let hasRules = Command("iptables", ["-w", "5", "-t", "nat", "-S", "DOCKER"])
 
-    /// Docker loads its AppArmor profile when it starts, and only if the tools are there by then.
+    /// Checks that Docker's iptables rules and AppArmor profile are loaded. Docker loads the profile only at start-up,
+    /// and only if the AppArmor tools are installed.
     private static let hasRulesAndProfile = Command(
         "sh",
         [
@@ -46,7 +48,8 @@ package enum SwarmSystem: System {
         ]
     )
 
-    /// A manager is back when it lists the nodes; a worker, or a host outside of a Swarm, at once.
+    /// A script that checks that a restarted manager can list the Swarm's nodes. Workers and hosts outside a Swarm pass
+    /// immediately.
     private static let isInQuorum = """
         case $(docker info --format '{{.Swarm.LocalNodeState}} {{.Swarm.ControlAvailable}}') in
         'active true') timeout 20 docker node ls -q ;;
@@ -57,8 +60,9 @@ package enum SwarmSystem: System {
 
     private static let portsDropIn = "/etc/systemd/system/docker.service.d/trivet-ports.conf"
 
-    /// Docker reads the range when it starts, and gives out ports from its beginning: a peer that still has a task's address from
-    /// before would soon reach another service there. So each start begins an eighth further on.
+    /// A drop-in that shifts the start of the ephemeral port range by an eighth at each Docker start. Docker allocates
+    /// ports from the start of the range, so a peer with a stale task address would otherwise soon reach a different
+    /// service.
     private static let ports = #"""
         [Service]
         ExecStartPre=-/bin/sh -c '\
@@ -70,19 +74,19 @@ package enum SwarmSystem: System {
 
         """#
 
-    /// The smallest MTU of the private interfaces, if it is less than overlay networks assume. Their packets would be fragmented, and
-    /// some networks lose the second fragment.
+    /// The smallest MTU of the private interfaces, if it is less than overlay networks assume. Their packets would be
+    /// fragmented, and some networks lose the second fragment.
     private static func shortMTU(in design: Design) -> Int? {
         let all = design.estate.hosts.compactMap { design.facts[$0.name]?.mtu(with: $0.address) }
         return all.min().flatMap { $0 < 1500 ? $0 : nil }
     }
 
-    /// The MTU that each of a stack's networks must name itself, because Debian 12's Docker has no default for it.
+    /// The MTU to set on each stack network, because Docker on Debian 12 cannot configure a default MTU for them.
     package static func mtuOfStackNetworks(in design: Design) -> Int? {
         design.facts.values.contains { $0.release == "bookworm" } ? shortMTU(in: design) : nil
     }
 
-    /// `log-driver: local` keeps logs small by itself; Docker's default never throws any away.
+    /// Renders `daemon.json`. The `local` log driver rotates logs, which Docker's default driver does not.
     private static func settings(mtu: Int?) -> String {
         let options = mtu.map { "\"overlay\": { \"com.docker.network.driver.mtu\": \"\($0)\" }" }
         return """
@@ -98,7 +102,8 @@ package enum SwarmSystem: System {
 
     package static func clusterStep(in design: Design) -> (any ClusterStep)? { SwarmStep(swarm(of: design.estate)) }
 
-    /// Three managers, five from seven hosts on; the first of the file, so that the choice is stable.
+    /// Returns the desired Swarm: one manager, three from three hosts, and five from seven. The first hosts in the
+    /// estate file are the managers, so the choice is stable.
     package static func swarm(of estate: Estate) -> SwarmGoal {
         let managers =
             switch estate.hosts.count {
@@ -110,7 +115,8 @@ package enum SwarmSystem: System {
             members: estate.hosts.enumerated().map { index, host in
                 SwarmGoal.Member(host: host.name, address: host.address, manager: index < managers)
             },
-            // From three hosts on the agents move what may run twice, and Swarm's verdict is left with what may not.
+            // With three or more hosts, the agents fail over the services that can safely run twice. Only the other
+            // services depend on Swarm's heartbeat.
             heartbeat: (estate.hosts.count < 3 ? 2 : 3) * estate.timeoutFactor
         )
     }

@@ -3,9 +3,10 @@ import Estate
 import FoundationEssentials
 import Planning
 
-/// Reads and changes what an estate has at Cloudflare, from the operator's machine: no host has the key to the account.
+/// Reads and changes the estate's Cloudflare resources. It runs on the operator's machine, because hosts never get the
+/// API token.
 package struct CloudflareAccess: Sendable {
-    /// What a token must be allowed for a call, in the dashboard's words.
+    /// The API token permission that a call needs, as named in Cloudflare's dashboard.
     private enum Permission: String {
         case tunnel = "Account · Cloudflare Tunnel · Edit"
         case zone = "Zone · Zone · Read"
@@ -15,7 +16,7 @@ package struct CloudflareAccess: Sendable {
     }
 
     let client: any Cloudflare.AccountAPI
-    /// Between two looks at a connector that is not connected yet.
+    /// The polling interval while waiting for a connector to connect.
     let pause: Duration
 
     package init(client: any Cloudflare.AccountAPI, pause: Duration = .seconds(1)) {
@@ -26,19 +27,20 @@ package struct CloudflareAccess: Sendable {
     func state(_ goal: TunnelGoal, _ hosts: any HostAccess) async -> TunnelState {
         var state = TunnelState()
         do {
-            async let zones = call(.zone, "looking for the zones") { try await client.zones() }
-            state.tunnel = try await call(.tunnel, "looking for the tunnel") {
+            async let zones = call(.zone, "listing the zones") { try await client.zones() }
+            state.tunnel = try await call(.tunnel, "looking up the tunnel") {
                 try await client.tunnel(named: goal.estate)
             }
             state.zones = Dictionary(try await zones.map { ($0.name, $0) }) { first, _ in first }
             if let tunnel = state.tunnel { try await read(tunnel, goal, &state) }
             try await readRecords(goal, &state)
-            // A token needs the right to read them only in an estate that has or had any.
+            // Read the Access settings only if the estate has or had protected names, so that other tokens need no such
+            // permission.
             if !goal.protected.isEmpty || state.ingress.contains(where: { $0.hostname != nil }) {
                 try await readLogins(&state)
             }
         } catch {
-            state.failures = [Failure.of(error, while: "looking at Cloudflare")]
+            state.failures = [Failure.of(error, while: "reading the Cloudflare configuration")]
             return state
         }
         state.unconnected = await unconnected(state, goal, hosts)
@@ -58,7 +60,8 @@ package struct CloudflareAccess: Sendable {
         state.networks = try await networks
     }
 
-    /// One question a zone for all that is ours, also in zones that have left the estate, and one for each name that is not there yet.
+    /// Reads the estate's DNS records with one request per zone, including zones removed from the estate file. Then
+    /// checks each missing name for conflicting records.
     private func readRecords(_ goal: TunnelGoal, _ state: inout TunnelState) async throws {
         let zones = state.zones.values
         state.records = try await withThrowingTaskGroup(of: [Cloudflare.Record].self) { group in
@@ -82,14 +85,14 @@ package struct CloudflareAccess: Sendable {
     }
 
     private func readLogins(_ state: inout TunnelState) async throws {
-        async let policies = call(.access, "reading who may log in") { try await client.policies() }
-        async let applications = call(.access, "reading who may log in") { try await client.applications() }
+        async let policies = call(.access, "reading the Access policies") { try await client.policies() }
+        async let applications = call(.access, "reading the Access applications") { try await client.applications() }
         state.organization = try await call(.team, "reading the team's name") { try await client.organization() }
         state.policies = try await policies
         state.applications = try await applications
     }
 
-    /// Those whose files or whose running connector differ.
+    /// Returns the hosts whose tunnel token or connector service is missing or out of date.
     private func unconnected(_ state: TunnelState, _ goal: TunnelGoal, _ hosts: any HostAccess) async -> [String] {
         guard !goal.isLeaving else { return [] }
         guard let tunnel = state.tunnel, state.secretAge == 0 else { return hosts.reachable }
@@ -98,7 +101,8 @@ package struct CloudflareAccess: Sendable {
         return hosts.reachable.filter { areRight[$0] != true }
     }
 
-    /// Connectors that no host of the estate has; nobody knows while a host does not answer.
+    /// Returns the connectors that belong to no host of the estate. The list is empty unless every host reports its
+    /// connector.
     private func strangers(_ state: TunnelState, _ goal: TunnelGoal, _ hosts: any HostAccess) async -> [String] {
         guard state.unconnected.isEmpty, !state.connectors.isEmpty, !goal.isLeaving, goal.only == nil else { return [] }
         let own = await hosts.each { host in try await status(of: host, hosts)?.connector }.byHost
@@ -123,7 +127,8 @@ package struct CloudflareAccess: Sendable {
         TunnelToken(account: goal.account, tunnel: tunnel.id, secret: goal.secrets.first?.reveal() ?? "").text
     }
 
-    /// A call's error in the one shape, with the permission that it needs.
+    /// Runs an API call and converts Cloudflare's errors to `Failure`, naming the required permission if access is
+    /// denied.
     private func call<Value: Sendable>(
         _ permission: Permission,
         _ what: String,
@@ -134,9 +139,9 @@ package struct CloudflareAccess: Sendable {
         } catch let failure as Cloudflare.Failure where failure.isOfPermission {
             throw Failure(
                 .refused,
-                "\(what) failed: the token may not do that",
+                "\(what) failed: the Cloudflare API token lacks a permission",
                 words: "\(failure)",
-                next: "give it \(permission.rawValue) at dash.cloudflare.com/profile/api-tokens"
+                next: "grant the token \(permission.rawValue) at dash.cloudflare.com/profile/api-tokens"
             )
         } catch let failure as Cloudflare.Failure where !failure.isAmbiguous {
             throw Failure(.refused, "\(what) failed", words: "\(failure)", next: "run `trivet apply` again")
@@ -144,14 +149,14 @@ package struct CloudflareAccess: Sendable {
     }
 }
 
-/// What is done.
+/// Performs tunnel actions through the Cloudflare API and on the hosts.
 extension CloudflareAccess {
     func perform(_ action: TunnelAction, _ goal: TunnelGoal, _ state: TunnelState, _ work: StepWork) async throws {
         do {
             try await order(action, goal, state, work)
         } catch let failure as Cloudflare.Failure where failure.isAmbiguous {
-            // It may have been done all the same. The step looks before it does anything again.
-            await work.report("\(failure); looking whether it was done")
+            // The request may have succeeded anyway. The step reads the state again before it retries.
+            await work.report("\(failure); checking whether the request succeeded")
         }
     }
 
@@ -160,18 +165,18 @@ extension CloudflareAccess {
         let secret = goal.secrets.first?.reveal() ?? ""
         switch action {
         case .make(let name):
-            try await call(.tunnel, "making the tunnel") { try await client.makeTunnel(named: name, secret: secret) }
+            try await call(.tunnel, "creating the tunnel") { try await client.makeTunnel(named: name, secret: secret) }
         case .rotate(let id):
             try await call(.tunnel, "changing the tunnel's secret") { try await client.change(secret: secret, of: id) }
         case .sendAway(let connector):
             guard let tunnel = state.tunnel else { return }
-            try await call(.tunnel, "sending a connector away") {
+            try await call(.tunnel, "disconnecting a connector") {
                 try await client.disconnect(tunnel.id, connector: connector)
             }
         case .configure:
             guard let tunnel = state.tunnel else { return }
             let rules = Cloudflare.Configuration(goal.ingress(state))
-            try await call(.tunnel, "telling the tunnel where requests go") {
+            try await call(.tunnel, "configuring the tunnel's ingress rules") {
                 try await client.configure(tunnel.id, rules)
             }
         case .protect(let name): try await protect(name, goal, state)
@@ -209,7 +214,7 @@ extension CloudflareAccess {
             proxied: true,
             comment: goal.mark
         )
-        try await call(.records, "making the record of \(name)") {
+        try await call(.records, "creating the DNS record for \(name)") {
             try await client.change(Cloudflare.RecordChanges(gone: old.compactMap(\.id), new: [record]), of: zone.id)
         }
     }
@@ -217,17 +222,17 @@ extension CloudflareAccess {
     private func protect(_ name: ProtectedName, _ goal: TunnelGoal, _ state: TunnelState) async throws {
         let title = "\(goal.mark) \(name.hostName)"
         let policy = Cloudflare.AccessPolicy(name: title, people: name.people)
-        try await call(.access, "asking for a login at \(name.hostName)") {
+        try await call(.access, "setting up Cloudflare Access for \(name.hostName)") {
             var id = state.policy(for: name, goal.mark)?.id ?? ""
             if id.isEmpty { id = try await client.make(policy) } else { try await client.replace(id, with: policy) }
-            // One that somebody changed is made again.
+            // Recreate an existing Access application, because it may have been edited manually.
             if let old = state.application(for: name, goal.mark)?.id { try await client.delete(application: old) }
             try await client.make(Cloudflare.AccessApplication(name: title, domain: name.hostName, policy: id))
         }
     }
 
     private func unprotect(_ application: Cloudflare.AccessApplication, _ state: TunnelState) async throws {
-        try await call(.access, "removing a login") {
+        try await call(.access, "removing a Cloudflare Access application") {
             if let id = application.id { try await client.delete(application: id) }
             if let id = state.policies.first(where: { $0.name == application.name })?.id {
                 try await client.delete(policy: id)
@@ -245,7 +250,8 @@ extension CloudflareAccess {
         try await awaitConnection(of: host, goal, work)
     }
 
-    /// A host that Cloudflare does not reach holds nobody up while another is reached; `trivet status` tells of it.
+    /// Waits for a host's connector to connect. A timeout is fatal only if no other host is connected; otherwise
+    /// `trivet status` reports it.
     private func awaitConnection(of host: String, _ goal: TunnelGoal, _ work: StepWork) async throws {
         var last: TunnelStatus?
         for _ in 1...60 where !work.isStopping() {
@@ -259,10 +265,10 @@ extension CloudflareAccess {
         let connected = others.filter { $0.value > 0 }.keys.sorted().joined(separator: " and ")
         let failure = Failure(
             .timeout,
-            "it has no connection to Cloudflare",
+            "the host has no connection to Cloudflare",
             host: host,
             words: last?.problem,
-            next: "see that it reaches port 7844 outside, by UDP or TCP"
+            next: "allow outbound UDP or TCP traffic from the host to port 7844"
         )
         guard !connected.isEmpty else { throw failure }
         await work.report("\(failure.what); requests come through \(connected)")
@@ -276,7 +282,7 @@ extension TunnelState {
     }
 }
 
-/// By which a connector logs in: the account, the tunnel and its secret, as JSON in base64.
+/// A connector's credentials: the account, tunnel ID and secret, as base64-encoded JSON.
 struct TunnelToken: Codable, Sendable {
     enum CodingKeys: String, CodingKey {
         case account = "a"

@@ -2,18 +2,18 @@ package import EngineTypes
 package import Estate
 package import Planning
 
-/// One thing done at Cloudflare, or on a host for it.
+/// One change to the Cloudflare Tunnel setup, made through the API or on a host.
 package enum TunnelAction: ClusterAction, Equatable {
     case make(String)
     case rotate(String)
-    /// A connector that no host of the estate has.
+    /// Disconnects a connector that belongs to no host of the estate.
     case sendAway(String)
     case protect(ProtectedName)
     case configure
     case connect(String)
     case open(String)
     case close(Cloudflare.NetworkRoute)
-    /// A new record, in place of what the name has.
+    /// Points a host name at the tunnel, replacing its existing DNS records.
     case point(String, instead: [Cloudflare.Record])
     case remove(Cloudflare.Record)
     case unprotect(Cloudflare.AccessApplication)
@@ -40,30 +40,31 @@ package enum TunnelAction: ClusterAction, Equatable {
 
     package var change: Change {
         switch self {
-        case .make(let name): Change(.create, "make the tunnel \(name) at Cloudflare")
+        case .make(let name): Change(.create, "create the tunnel \(name) at Cloudflare")
         case .rotate:
-            Change(.change, "give the tunnel a new secret", details: ["hosts get it one after the other"])
+            Change(.change, "give the tunnel a new secret", details: ["hosts receive it one at a time"])
         case .sendAway(let connector):
             Change(
                 .remove,
-                "send away the connector \(connector), which no host has",
-                details: ["where it comes back somebody else has the tunnel's secret: `trivet edge rotate`"]
+                "disconnect the connector \(connector), which belongs to no host",
+                details: ["if it reconnects, someone else has the tunnel's secret: run `trivet edge rotate`"]
             )
         case .protect(let name):
-            Change(.change, "\(name.hostName): let in \(name.people.joined(separator: ", ")) alone, after a login")
-        case .configure: Change(.change, "tell the tunnel where requests go")
+            Change(.change, "\(name.hostName): require a login and allow only \(name.people.joined(separator: ", "))")
+        case .configure: Change(.change, "configure the tunnel's ingress rules")
         case .connect: Change(.change, "connect to Cloudflare")
         case .open(let network): Change(.create, "let laptops with Cloudflare's client reach \(network)")
-        case .close(let route): Change(.remove, "let laptops reach \(route.network) no more")
+        case .close(let route): Change(.remove, "remove access to \(route.network) through the tunnel")
         case .point(let name, let old): Self.point(name, old)
         case .remove(let record):
-            Change(.remove, "\(record.name) leads nowhere any more", details: ["its route was removed"])
-        case .unprotect(let application): Change(.remove, "\(application.domain ?? ""): ask for no login any more")
+            Change(.remove, "remove the DNS record for \(record.name)", details: ["its route was removed"])
+        case .unprotect(let application): Change(.remove, "\(application.domain ?? ""): stop requiring a login")
         case .delete(let tunnel): Change(.remove, "delete the tunnel \(tunnel.name) at Cloudflare")
         }
     }
 
-    /// What comes after needs numbers that only Cloudflare gives, or the next host waits for this one.
+    /// Whether the state must be read again after this action. Later actions need IDs that Cloudflare assigns, and
+    /// hosts connect one at a time.
     package var changesCluster: Bool {
         switch self {
         case .make, .rotate, .protect, .connect: true
@@ -78,7 +79,7 @@ package enum TunnelAction: ClusterAction, Equatable {
             .change,
             "\(name) → this estate",
             details: ["was \(words)"],
-            caution: old.contains { $0.comment?.hasPrefix("trivet:") != true } ? "\(name) leads elsewhere today" : nil
+            caution: old.contains { $0.comment?.hasPrefix("trivet:") != true } ? "\(name) points elsewhere now" : nil
         )
     }
 }

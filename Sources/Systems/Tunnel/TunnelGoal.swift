@@ -2,25 +2,25 @@ package import EngineTypes
 package import Estate
 package import Planning
 
-/// What an estate wants to be at Cloudflare. Pure.
+/// The estate's desired Cloudflare configuration.
 /// See docs/internals/edge.md, "Cloudflare's tunnel".
 package struct TunnelGoal: Sendable, Equatable {
     package var estate: String
     package var account: String
     package var zones: [String]
-    /// Names of routes that the Internet reaches, in order.
+    /// The host names of the public routes, in order.
     package var names: [String]
     package var protected: [ProtectedName]
-    /// The private network, where laptops may reach it.
+    /// The private network range to expose to devices with Cloudflare's client, or nil to expose none.
     package var network: String?
-    /// Where Caddy listens on each host.
+    /// The port on which Caddy listens on each host.
     package var port: Int
     package var hosts: [String]
-    /// Names of a single stack's deployment: others are left as they are.
+    /// Limits DNS changes to these host names when a single stack is deployed.
     package var only: Set<String>?
-    /// Whether names that lead elsewhere today may lead here.
+    /// Whether to replace existing DNS records that point elsewhere.
     package var takesOver: Bool
-    /// Of the tunnel, in base64, the newest first: by them it is known as the estate's.
+    /// The estate's tunnel secrets in base64, newest first. A tunnel belongs to the estate if it has one of them.
     package var secrets: [Secret]
 
     package init(
@@ -49,12 +49,13 @@ package struct TunnelGoal: Sendable, Equatable {
         self.secrets = secrets
     }
 
-    /// On what Trivet made there, so that nothing else is touched.
+    /// The tag on the Cloudflare resources that Trivet creates, so that it leaves all others alone.
     var mark: String { "trivet:\(estate)" }
-    /// An estate without zones leaves Cloudflare.
+    /// Whether the estate's Cloudflare resources should be removed, because it lists no zones.
     var isLeaving: Bool { zones.isEmpty }
 
-    /// One rule for all names; those with a login have one that checks it on the host too.
+    /// Returns the tunnel's ingress rules: one per protected name, which makes the connector verify the login too, and
+    /// a catch-all.
     func ingress(_ state: TunnelState) -> [Cloudflare.Ingress] {
         let service = "http://127.0.0.1:\(port)"
         let checked = protected.map { name in
@@ -71,26 +72,26 @@ package struct TunnelGoal: Sendable, Equatable {
     func isOurs(_ name: String) -> Bool { only?.contains(name) ?? true }
 }
 
-/// What is at Cloudflare now, and on the hosts of it.
+/// The current state of the tunnel, at Cloudflare and on the hosts.
 package struct TunnelState: Sendable {
     package var tunnel: Cloudflare.Tunnel?
-    /// Which of the estate's secrets the tunnel has, 0 for the newest; nil for none of them.
+    /// The index of the tunnel's secret among the estate's secrets, with 0 for the newest. It is nil if none matches.
     package var secretAge: Int?
-    /// Their numbers.
+    /// The IDs of the connected connectors.
     package var connectors: [String] = []
-    /// Those that no host of the estate has.
+    /// The IDs of the connectors that belong to no host of the estate.
     package var strangers: [String] = []
     package var ingress: [Cloudflare.Ingress] = []
     package var zones: [String: Cloudflare.Zone] = [:]
-    /// With the estate's mark.
+    /// The DNS records that Trivet created for this estate.
     package var records: [Cloudflare.Record] = []
-    /// Records of wanted names that somebody else made.
+    /// Conflicting DNS records that this estate did not create, keyed by host name.
     package var foreign: [String: [Cloudflare.Record]] = [:]
     package var networks: [Cloudflare.NetworkRoute] = []
     package var organization: Cloudflare.Organization?
     package var policies: [Cloudflare.AccessPolicy] = []
     package var applications: [Cloudflare.AccessApplication] = []
-    /// Hosts whose connector is not as it should be.
+    /// The hosts whose connector is missing or out of date.
     package var unconnected: [String] = []
     package var failures: [Failure] = []
 
@@ -104,7 +105,7 @@ package struct TunnelState: Sendable {
         policies.first { $0.name == "\(mark) \(name.hostName)" }
     }
 
-    /// Whether exactly these people pass.
+    /// Whether Cloudflare Access admits exactly the configured users to this host name.
     func isProtected(_ name: ProtectedName, _ mark: String) -> Bool {
         guard let policy = policy(for: name, mark), let application = application(for: name, mark) else { return false }
         return Set(policy.include) == Set(name.people.map(Cloudflare.AccessRule.init))

@@ -1,9 +1,9 @@
-/// How one host's connector is.
+/// The status of one host's Cloudflare Tunnel connector.
 package struct TunnelStatus: Sendable, Equatable, Codable {
     package var host: String
-    /// To Cloudflare; four when all is well, nil where no connector runs.
+    /// The number of connections to Cloudflare, normally four. It is nil if the host has no connector.
     package var connections: Int?
-    /// By which Cloudflare knows it.
+    /// The connector's ID at Cloudflare.
     package var connector: String?
     package var problem: String?
 
@@ -15,14 +15,14 @@ package struct TunnelStatus: Sendable, Equatable, Codable {
     }
 }
 
-/// When a host's connector runs. Cloudflare sends requests to any that is connected, also to one whose Caddy is dead: then it must
-/// not be. Pure.
+/// Decides when to start or stop a host's connector. Cloudflare sends requests to every connected connector, so it must
+/// stop while the local Caddy is down.
 package struct ConnectorGate: Sendable, Equatable {
     package enum Order: String, Sendable { case start, stop }
 
-    /// So many looks in a row must say the same.
+    /// The number of consecutive health checks that must agree before the connector is started or stopped.
     private static let certainty = 2
-    /// What it was last told; nil while nobody knows how it is.
+    /// The last command issued to the connector, or nil if its state is unknown.
     private var last: Order?
     private var count = 0
 
@@ -41,6 +41,6 @@ package struct ConnectorGate: Sendable, Equatable {
         return wanted
     }
 
-    /// It did not work: it is tried again.
+    /// Records that the last start or stop did not happen, so that it is retried.
     package mutating func failed() { last = nil }
 }

@@ -2,8 +2,8 @@ import EngineTypes
 import Estate
 package import Planning
 
-/// Keeps the estate's tunnel, its names and its logins at Cloudflare. What has not the estate's mark is never touched, unless a name
-/// may be taken over.
+/// Reconciles the estate's Cloudflare tunnel, DNS records and Access applications. It changes only resources that
+/// Trivet created, except for records replaced with `--take-over`.
 package struct TunnelStep: ClusterStep {
     let goal: TunnelGoal
     let api: CloudflareAccess
@@ -13,7 +13,7 @@ package struct TunnelStep: ClusterStep {
         self.api = api
     }
 
-    package var subject: String { "the way in through Cloudflare" }
+    package var subject: String { "the Cloudflare tunnel" }
     package var hint: String { "see `trivet routes`, then run `trivet apply` again" }
 
     package func observe(_ hosts: any HostAccess) async -> TunnelState { await api.state(goal, hosts) }
@@ -36,13 +36,13 @@ package struct TunnelStep: ClusterStep {
         try await api.perform(action, goal, state, work)
     }
 
-    /// What the connectors have on hosts is this step's.
+    /// Claims the connector's token file and unit for this step, so that they are not removed as unused.
     package func keeps(_ resource: ResourceID, on host: String) -> Bool {
         !goal.isLeaving && goal.hosts.contains(host)
             && TunnelSystem.connector(token: Secret("")).contains { $0.id == resource }
     }
 
-    /// All that must stand before a name leads here; a single stack's deployment leaves it as it is.
+    /// Returns the actions that must precede the DNS changes. The deployment of a single stack skips them.
     private func groundwork(_ state: TunnelState) -> [TunnelAction] {
         guard goal.only == nil else { return [] }
         var actions: [TunnelAction] = []
@@ -66,7 +66,7 @@ package struct TunnelStep: ClusterStep {
     private func names(_ state: TunnelState) -> (actions: [TunnelAction], refusals: [Failure]) {
         var actions: [TunnelAction] = []
         var refusals: [Failure] = []
-        // A stack that is deployed before its estate has a tunnel gets its names with the next `trivet apply`.
+        // A stack that is deployed before the tunnel exists gets its DNS records with the next `trivet apply`.
         let isReady = goal.only == nil || state.secretAge == 0
         for name in goal.names where isReady && goal.isOurs(name) && isActive(name, state) {
             let own = state.records.filter { $0.name == name }
@@ -96,7 +96,7 @@ package struct TunnelStep: ClusterStep {
     }
 }
 
-/// Why names stay as they are.
+/// The errors that prevent DNS records from being changed.
 extension TunnelStep {
     private func zones(_ state: TunnelState) -> [Failure] {
         goal.zones.compactMap { name in
@@ -112,8 +112,9 @@ extension TunnelStep {
             let servers = (zone.servers ?? []).joined(separator: " and ")
             return Failure(
                 .refused,
-                "\(name) still uses its old name servers, so Cloudflare does not answer for it",
-                next: "set \(servers.isEmpty ? "the servers that the dashboard names" : servers) at your registrar"
+                "\(name) still uses its old name servers, so Cloudflare does not serve its DNS records",
+                next:
+                    "set \(servers.isEmpty ? "the name servers from Cloudflare's dashboard" : servers) at your registrar"
             )
         }
     }
@@ -122,15 +123,15 @@ extension TunnelStep {
         let first = records.map { "\($0.type) \($0.content)" }.joined(separator: ", ")
         return Failure(
             .refused,
-            "\(name) leads to \(first), a record that Trivet did not make",
-            next: "`trivet apply --take-over` replaces it; then visitors come here"
+            "\(name) already has a DNS record that Trivet did not create: \(first)",
+            next: "run `trivet apply --take-over` to replace it and send visitors to this estate"
         )
     }
 
     private static func foreign(_ tunnel: Cloudflare.Tunnel, _ state: TunnelState) -> Failure {
         Failure(
             .refused,
-            "the account already has a tunnel \(tunnel.name), with \(state.connectors.count) connectors, that is not of this estate",
+            "the account already has a tunnel \(tunnel.name), with \(state.connectors.count) connectors, that does not belong to this estate",
             next: "give this estate another name, or delete that tunnel at one.dash.cloudflare.com"
         )
     }

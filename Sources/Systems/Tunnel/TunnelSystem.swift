@@ -3,16 +3,17 @@ import Escaping
 package import Estate
 package import Planning
 
-/// Cloudflare's connector on every host: it takes requests from there to the host's own Caddy, with no port open.
+/// Installs cloudflared on every host. It forwards requests from Cloudflare to the local Caddy, with no inbound port
+/// open.
 package enum TunnelSystem: System {
     package static let name = SystemName("tunnel")
     package static let unit = "trivet-tunnel.service"
     package static let token = "/etc/trivet/tunnel/token"
-    /// Where it says how many connections it has.
+    /// The local port on which cloudflared reports its number of connections.
     package static let readyPort = 20241
     package static let held = ["cloudflared"]
     static let user = "trivet-tunnel"
-    /// The firewall knows it by its number, the same on all hosts.
+    /// The UID of cloudflared's user. It is fixed because the firewall rules match on it.
     static let userID = 7844
     private static let unitPath = "/etc/systemd/system/\(unit)"
 
@@ -55,7 +56,8 @@ package enum TunnelSystem: System {
         return TunnelStep(goal: goal, api: CloudflareAccess(client: api))
     }
 
-    /// What only the tunnel's own step can bring, because Cloudflare gives the tunnel its number.
+    /// Returns the connector's token file and unit. ``TunnelStep`` installs them, because the token contains the tunnel
+    /// ID that Cloudflare assigns.
     static func connector(token secret: Secret) -> [Resource] {
         [
             .file(File(token, SealedText(secret: "token of the tunnel", secret), mode: "0600")),
@@ -63,7 +65,8 @@ package enum TunnelSystem: System {
         ]
     }
 
-    /// The buffers that QUIC wants for its throughput, unless somebody gave more; it works without.
+    /// A script that raises the socket buffer limits for better QUIC throughput, unless they are already higher. The
+    /// tunnel also works without it.
     private static let buffers =
         "for i in r w; do f=/proc/sys/net/core/$${i}mem_max; [ $$(cat $$f) -ge 7500000 ] || echo 7500000 > $$f; done"
 

@@ -1,11 +1,11 @@
-/// What Grafana shows: a folder of dashboards, a line a panel.
+/// The built-in Grafana dashboards and their panels.
 package enum Dashboards {
     enum Shape: String { case number = "stat", curves = "timeseries", bars = "bargauge", table }
 
     package struct Panel: Sendable {
         package var title: String
         package var query: String
-        /// As Grafana calls it.
+        /// Grafana's unit identifier, such as `bytes` or `percentunit`.
         var unit: String
         var shape: Shape
 
@@ -20,7 +20,7 @@ package enum Dashboards {
     package struct Dashboard: Sendable {
         package var name: String
         var title: String
-        /// Whether it shows one host, which is chosen above it: `$host`.
+        /// Whether the dashboard shows a single host, selected with the `$host` variable.
         var isOfHost = false
         package var panels: [Panel]
     }
@@ -34,7 +34,7 @@ package enum Dashboards {
     ]
 
     private static let estate = [
-        Panel("Hosts that answer", #"count(up{job="node"} == 1)"#, "none", .number),
+        Panel("Hosts up", #"count(up{job="node"} == 1)"#, "none", .number),
         Panel(
             "Services with too few tasks",
             "count(max by (service) (trivet_service_running_tasks) < max by (service) (trivet_service_desired_tasks)) or vector(0)",
@@ -48,13 +48,13 @@ package enum Dashboards {
             .number
         ),
         Panel(
-            "Alerts that fire",
+            "Firing alerts",
             #"count(ALERTS{alertstate="firing",severity=~"critical|warning"}) or vector(0)"#,
             "none",
             .number
         ),
         Panel(
-            "Processors",
+            "CPU usage",
             #"1 - avg by (instance) (rate(node_cpu_seconds_total{mode="idle"}[$__rate_interval]))"#,
             "percentunit"
         ),
@@ -65,9 +65,9 @@ package enum Dashboards {
             "percentunit",
             .bars
         ),
-        Panel("Watches: how long an answer takes", #"max by (instance) (probe_duration_seconds{job="watch"})"#, "s"),
+        Panel("Watch response time", #"max by (instance) (probe_duration_seconds{job="watch"})"#, "s"),
         Panel(
-            "Certificates: days until their end",
+            "Certificates: days until expiry",
             "min by (instance) (probe_ssl_earliest_cert_expiry - time()) / 86400",
             "d",
             .bars
@@ -76,12 +76,12 @@ package enum Dashboards {
 
     private static let host = [
         Panel(
-            "Processors by what they do",
+            "CPU usage by mode",
             #"avg by (mode) (rate(node_cpu_seconds_total{instance="$host",mode!="idle"}[$__rate_interval]))"#,
             "percentunit"
         ),
         Panel(
-            "Load of each core",
+            "Load per core",
             #"node_load5{instance="$host"} / on (instance) count by (instance) (node_cpu_seconds_total{mode="idle"})"#
         ),
         Panel("Memory", #"{__name__=~"node_memory_(MemTotal|MemAvailable|Cached)_bytes",instance="$host"}"#, "bytes"),
@@ -91,17 +91,17 @@ package enum Dashboards {
             "percentunit"
         ),
         Panel(
-            "Disks: read, and written below the line",
+            "Disk throughput: read (+) and written (-)",
             #"rate(node_disk_read_bytes_total{instance="$host"}[$__rate_interval]) or -rate(node_disk_written_bytes_total{instance="$host"}[$__rate_interval])"#,
             "Bps"
         ),
         Panel(
-            "Disks: how long a write takes",
+            "Disk write latency",
             #"rate(node_disk_write_time_seconds_total{instance="$host"}[$__rate_interval]) / rate(node_disk_writes_completed_total{instance="$host"}[$__rate_interval])"#,
             "s"
         ),
         Panel(
-            "Network: received, and sent below the line",
+            "Network traffic: received (+) and sent (-)",
             #"rate(node_network_receive_bytes_total{instance="$host"}[$__rate_interval]) or -rate(node_network_transmit_bytes_total{instance="$host"}[$__rate_interval])"#,
             "Bps"
         ),
@@ -109,44 +109,44 @@ package enum Dashboards {
     ]
 
     private static let services = [
-        Panel("Tasks that run", "max by (stack, service) (trivet_service_running_tasks)", "none", .table),
+        Panel("Running tasks", "max by (stack, service) (trivet_service_running_tasks)", "none", .table),
         Panel(
-            "Tasks that failed within an hour",
+            "Task failures in the last hour",
             "max by (service) (increase(trivet_service_task_failures_total[1h]))"
         ),
-        Panel("Healthy tasks of each route", "max by (route) (trivet_route_upstreams)"),
-        Panel("Watches that fail", #"1 - min by (instance) (probe_success{job="watch"})"#),
-        Panel("Age of what is watched", "time() - max by (watch) (trivet_watch_changed_timestamp_seconds)", "s"),
+        Panel("Healthy tasks per route", "max by (route) (trivet_route_upstreams)"),
+        Panel("Failing watches", #"1 - min by (instance) (probe_success{job="watch"})"#),
+        Panel("Age of watched data", "time() - max by (watch) (trivet_watch_changed_timestamp_seconds)", "s"),
     ]
 
     private static let databases = [
         Panel("Synced members", "count(mysql_global_status_wsrep_local_state == 4)", "none", .number),
         Panel("Statements", "rate(mysql_global_status_questions[$__rate_interval])", "ops"),
         Panel(
-            "How long 99 of 100 statements take at most",
+            "Statement latency (99th percentile)",
             "histogram_quantile(0.99, sum by (le, instance) (rate(trivet_router_statement_seconds_bucket[$__rate_interval])))",
             "s"
         ),
         Panel(
-            "Share of the time that writes wait for the slowest member",
+            "Time paused by Galera flow control",
             "rate(mysql_global_status_wsrep_flow_control_paused_ns[$__rate_interval]) / 1e9",
             "percentunit"
         ),
-        Panel("Writes that wait to be taken over", "mysql_global_status_wsrep_local_recv_queue"),
+        Panel("Galera receive queue", "mysql_global_status_wsrep_local_recv_queue"),
         Panel("Connections", "mysql_global_status_threads_connected"),
         Panel(
-            "Share of the reads that the disk answers",
+            "InnoDB buffer pool miss rate",
             "rate(mysql_global_status_innodb_buffer_pool_reads[$__rate_interval]) / rate(mysql_global_status_innodb_buffer_pool_read_requests[$__rate_interval])",
             "percentunit"
         ),
     ]
 
     private static let storage = [
-        Panel("Health: 0 well, 1 warns, 2 broken", "max(trivet_ceph_health)", "none", .number),
+        Panel("Health: 0 healthy, 1 warning, 2 error", "max(trivet_ceph_health)", "none", .number),
         Panel("In use", "max(trivet_ceph_used_bytes) / max(trivet_ceph_size_bytes)", "percentunit", .number),
         Panel("Growth", "max(trivet_ceph_used_bytes)", "bytes"),
         Panel(
-            "Volumes: share of the quota",
+            "Volume quota usage",
             "topk(15, max by (volume) (trivet_volume_used_bytes / trivet_volume_quota_bytes))",
             "percentunit",
             .bars

@@ -3,11 +3,13 @@ import Escaping
 import Estate
 import FoundationEssentials
 
-/// Trivet's own stack with Grafana: all it knows stands in its configs, so it needs no volume and runs anywhere.
+/// The files of the built-in Grafana stack. It is provisioned entirely from Swarm configs, so it needs no volume and
+/// can run on any host.
 package enum GrafanaFiles {
     private static let source = JSONValue.object(["type": "prometheus", "uid": "trivet-prometheus"])
 
-    /// By their paths, the Compose file first. Values in its `${…}` come from `StackSpec.grafana`.
+    /// The contents of the stack's files, keyed by path. `StackSpec.grafana` supplies the Compose file's `${…}`
+    /// variables.
     package static let all: [String: String] = {
         let directory = StackSpec.grafanaFile.replacingBytes("compose.yaml", with: "")
         let own = configs.map { ("\(directory)\($0.name)", text($0.content)) }
@@ -25,7 +27,7 @@ package enum GrafanaFiles {
         var content: JSONValue
     }
 
-    /// What lies where in the container.
+    /// The Swarm configs and their mount paths in the Grafana container.
     private static let configs: [Config] =
         [
             Config(name: "sources", target: "/etc/grafana/provisioning/datasources/trivet.yaml", content: sources),
@@ -52,7 +54,7 @@ package enum GrafanaFiles {
         ],
         "configs": .array(configs.map { ["source": .string($0.name), "target": .string($0.target)] }),
         "healthcheck": [
-            // Grafana's images have one or the other.
+            // A Grafana image contains either wget or curl.
             "test": ["CMD-SHELL", .string("wget -qO /dev/null \(health) || curl -fsSo /dev/null \(health)")],
             "interval": "10s",
             "start_period": "60s",
@@ -60,7 +62,8 @@ package enum GrafanaFiles {
         "mem_limit": "512M",
     ]
 
-    /// The edge of its own host passes questions on to a Prometheus that answers. Grafana puts in what begins with a dollar.
+    /// Grafana's data source. It queries the local Caddy, which proxies to a working Prometheus server. Grafana expands
+    /// the `$` variables.
     private static let sources: JSONValue = [
         "apiVersion": 1,
         "datasources": [
@@ -81,7 +84,7 @@ package enum GrafanaFiles {
         ],
     ]
 
-    /// Numbers in a row of four, all else in two columns below.
+    /// Renders a dashboard with its stat panels in a row of four, and the other panels in two columns below.
     private static func dashboard(_ dashboard: Dashboards.Dashboard) -> JSONValue {
         let numbers = dashboard.panels.filter { $0.shape == .number }
         let others = dashboard.panels.filter { $0.shape != .number }
@@ -124,15 +127,15 @@ package enum GrafanaFiles {
         ]
     }
 
-    /// JSON is YAML too.
+    /// Encodes a value as JSON, which is also valid YAML.
     private static func text(_ value: JSONValue) -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // Texts, numbers and lists of them always encode.
+        // Encoding strings, numbers and lists cannot fail.
         return String(decoding: (try? encoder.encode(value)) ?? Data(), as: UTF8.self)
     }
 
-    /// What Grafana shows to be let through to the numbers.
+    /// Returns the Authorization header that Grafana must send to query metrics.
     static func login(_ password: Secret) -> SealedText {
         let pair = Data("grafana:\(password.reveal())".utf8).base64EncodedString()
         return SealedText(parts: [.text("Basic "), .secret(name: "grafana", Secret(pair))])

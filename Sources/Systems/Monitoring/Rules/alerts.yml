@@ -7,7 +7,7 @@ groups:
     keep_firing_for: 1m
     labels: { severity: critical }
     annotations:
-      summary: "{{ $labels.instance }} does not answer"
+      summary: "{{ $labels.instance }} does not respond"
       next: "trivet status"
   - alert: ExporterDown
     expr: up{job=~"node|trivet|database|prometheus|alertmanager"} == 0 unless on (instance) ALERTS{alertname="HostDown", alertstate="firing"}
@@ -49,7 +49,7 @@ groups:
     for: 2m
     labels: { severity: critical }
     annotations:
-      summary: "{{ $labels.mountpoint }} on {{ $labels.instance }} hangs"
+      summary: "{{ $labels.mountpoint }} on {{ $labels.instance }} is not responding"
       next: "trivet storage"
   - alert: FsyncGuardDown
     expr: trivet_fsync_guard_active == 0
@@ -86,7 +86,7 @@ groups:
       summary: "{{ $labels.instance }} ran out of memory: the kernel killed a process"
       next: "trivet host shell {{ $labels.instance }} -- journalctl -kg 'Killed process' -n5"
   - alert: ClockWrong
-    # Where the machine below keeps the time, this host cannot synchronise it.
+    # Ignore the sync status on hosts whose clock is controlled by the underlying machine.
     expr: abs(node_timex_offset_seconds) > 0.03 or (node_timex_sync_status == 0 and node_timex_maxerror_seconds >= 16 unless on (instance) trivet_clock_foreign == 1)
     for: 10m
     labels: { severity: warning }
@@ -108,12 +108,12 @@ groups:
       summary: "the Swarm has no leader: tasks keep running, but none is restarted"
       next: "trivet status"
   - alert: RouteDown
-    # A service that is paused has none, and one that is new or was just resumed may take its time.
+    # Exclude paused services, and give new or resumed services three minutes to start.
     expr: max by (route, service) (trivet_route_upstreams) == 0 unless on (service) (max by (service) (trivet_service_desired_tasks) == 0 or max by (service) (trivet_service_desired_tasks offset 3m) == 0 or (max by (service) (trivet_service_desired_tasks) unless max by (service) (trivet_service_desired_tasks offset 3m)))
     for: 1m
     labels: { severity: critical }
     annotations:
-      summary: "{{ $labels.route }} is down: no healthy task of {{ $labels.service }}"
+      summary: "{{ $labels.route }} is down: {{ $labels.service }} has no healthy task"
       next: "trivet logs {{ $labels.service }}"
   - alert: ServiceDown
     expr: max by (stack, service) (trivet_service_running_tasks) == 0 and max by (stack, service) (trivet_service_desired_tasks) > 0 and max by (stack, service) (trivet_service_desired_tasks offset 3m) > 0
@@ -130,26 +130,28 @@ groups:
       summary: "{{ $labels.service }} runs only {{ $value }} of its tasks"
       next: "trivet ps {{ $labels.service }} --all"
   - alert: ServiceCrashes
-    # What never ran, such as without its image, is told of by the other alerts. Of three Prometheus makes 3.2.
+    # Other alerts cover tasks that never started, for example because the image is missing. The threshold is 3.5
+    # because Prometheus extrapolates three crashes to 3.2.
     expr: max by (stack, service) (increase(trivet_service_task_crashes_total[15m])) > 3.5 unless on () ALERTS{alertname="HostDown", alertstate="firing"}
     labels: { severity: warning, follows: host }
     annotations:
-      summary: "{{ $labels.service }} ended {{ $value | printf \"%.0f\" }} times in 15 minutes"
+      summary: "{{ $labels.service }} crashed {{ $value | printf \"%.0f\" }} times in 15 minutes"
       next: "trivet logs {{ $labels.service }} --since 15m"
   - alert: UpdateFailed
-    # The version before serves in full again. Swarm calls the update failed until the next one, also where nobody wants it any more.
+    # A completed rollback alerts for only an hour, because the previous version is running again and Swarm reports the
+    # failure until the next update.
     expr: max by (stack, service, state) (trivet_service_update_state{state=~"paused|rollback_paused"} or trivet_service_update_state{state="rollback_completed"} and on (instance, service) time() - trivet_service_update_end_timestamp_seconds < 3600) == 1
     for: 1m
     labels: { severity: warning }
     annotations:
-      summary: "the update of {{ $labels.service }} {{ if eq $labels.state \"rollback_completed\" }}failed, the version before runs again{{ else }}is stuck{{ end }}"
+      summary: "the update of {{ $labels.service }} {{ if eq $labels.state \"rollback_completed\" }}failed and was rolled back{{ else }}is stuck{{ end }}"
       next: "trivet events"
   - alert: ServiceMetricsMissing
     expr: up{job="services"} == 0 unless on () ALERTS{alertname="HostDown", alertstate="firing"}
     for: 10m
     labels: { severity: warning, follows: host }
     annotations:
-      summary: "{{ $labels.instance }} gives no metrics"
+      summary: "cannot scrape metrics from {{ $labels.instance }}"
       next: "trivet logs {{ $labels.service }}"
   - alert: EdgeStale
     expr: trivet_agent_edge_fed == 0
@@ -170,21 +172,21 @@ groups:
     for: 1m
     labels: { severity: critical }
     annotations:
-      summary: "a part of the files cannot be used"
+      summary: "part of the shared storage (CephFS) is unavailable"
       next: "trivet storage"
   - alert: StorageWarns
     expr: max(trivet_ceph_health) == 1 unless on () ALERTS{alertname="HostDown", alertstate="firing"}
     for: 20m
     labels: { severity: warning, follows: host }
     annotations:
-      summary: "copies of files are missing, or Ceph warns or answers slowly"
+      summary: "Ceph is missing replicas, reports a health warning or responds slowly"
       next: "trivet storage"
   - alert: StorageFull
     expr: max(trivet_ceph_used_bytes) / max(trivet_ceph_size_bytes) > SHARE
     for: 15m
     labels: { severity: warning }
     annotations:
-      summary: "the storage is {{ $value | humanizePercentage }} full; writes stop at 95 %"
+      summary: "the shared storage is {{ $value | humanizePercentage }} full; writes stop at 95 %"
       next: "trivet volume list"
   - alert: VolumeFull
     expr: max by (volume) (trivet_volume_used_bytes / trivet_volume_quota_bytes) > SHARE
@@ -227,14 +229,14 @@ groups:
     for: 10m
     labels: { severity: warning }
     annotations:
-      summary: "certificates of the estate's own end in {{ $value | humanizeDuration }}"
+      summary: "the estate's internal certificates expire in {{ $value | humanizeDuration }}"
       next: "trivet {{ $labels.renewed_by }}"
   - alert: BackupProblem
     expr: max(trivet_backup_problems) > 0
     for: 5m
     labels: { severity: warning }
     annotations:
-      summary: "backups fail or are late: {{ $value }}"
+      summary: "failed or overdue backups: {{ $value }}"
       next: "trivet backup"
   - alert: TunnelDown
     expr: sum(trivet_tunnel_connections) == 0
@@ -248,7 +250,7 @@ groups:
     for: 1m
     labels: { severity: critical }
     annotations:
-      summary: "Alertmanager on {{ $labels.instance }} cannot send by {{ $labels.integration }}"
+      summary: "Alertmanager on {{ $labels.instance }} cannot send notifications via {{ $labels.integration }}"
       next: '{{ if eq $labels.integration "telegram" }}trivet alerts test{{ else }}trivet host shell {{ $labels.instance }} -- journalctl -u prometheus-alertmanager -n20{{ end }}'
   - alert: MonitoringBroken
     expr: prometheus_config_last_reload_successful == 0 or increase(prometheus_rule_evaluation_failures_total[5m]) > 0 or alertmanager_config_last_reload_successful == 0

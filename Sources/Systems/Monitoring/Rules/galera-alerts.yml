@@ -2,7 +2,7 @@ groups:
 - name: trivet
   rules:
   - alert: DatabaseDown
-    # A member that is up counts until it says itself that it cannot be used: its numbers may just be late.
+    # A running member counts as usable until it reports otherwise, because its Galera metrics may just be late.
     expr: count(mysql_up) > 0 unless count(mysql_up == 1 unless on (instance) (mysql_global_status_wsrep_cluster_status != 1 or mysql_global_status_wsrep_ready != 1)) > 0
     for: 30s
     labels: { severity: critical }
@@ -28,5 +28,5 @@ groups:
     for: 5m
     labels: { severity: warning }
     annotations:
-      summary: "writes wait {{ $value | humanizePercentage }} of the time for the slowest member"
+      summary: "database writes wait {{ $value | humanizePercentage }} of the time for the slowest member"
       next: "trivet db top"

@@ -6,5 +6,5 @@ groups:
     for: 1m
     labels: { severity: critical }
     annotations:
-      summary: "the database does not answer"
+      summary: "the database does not respond"
       next: "trivet db status"
