@@ -7,7 +7,7 @@ import Workspace
 
 /// The printed page from which an estate can be recovered.
 package struct RecoverySheet: Workflow {
-    package static let question = "Enter the key from the recovery sheet: "
+    package static let question = "Enter the recovery line from the sheet: "
 
     package let context: OperationContext
     private let estate: Estate
@@ -26,10 +26,10 @@ package struct RecoverySheet: Workflow {
     package func check(_ line: RecoveryLine) async throws {
         let estate = try await RecoverySource(spec, context).estate(line)
         say(
-            "The recovery key opens the backups at \(spec.target): \(estate.files.count) files of the estate, "
+            "The recovery line opens the backups at \(spec.target): \(estate.files.count) files of the estate, "
                 + (estate.isSealed
                     ? "as they were applied."
-                    : "which `trivet apply` has not signed for this key, so a host could have changed them.")
+                    : "which `trivet apply` has not signed for this line, so a host could have changed them.")
         )
     }
 
@@ -69,7 +69,7 @@ package struct RecoverySheet: Workflow {
 
                 trivet recover \(spec.target)\(spec.user.map { " --user \($0)" } ?? "")
 
-            It asks for this key:
+            It asks for this recovery line:
 
                 \(line.line.reveal())
 

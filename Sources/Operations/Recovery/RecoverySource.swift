@@ -66,7 +66,7 @@ package struct RecoverySource: Sendable {
                 "the estate could not be read from \(target)",
                 words: Failure.tail(results[0].errors, lines: 4),
                 next:
-                    "compare the key and the repository with the recovery sheet, and check that restic is installed: apt-get install restic"
+                    "compare the recovery line and the repository with the recovery sheet, and check that restic is installed: apt-get install restic"
             )
         }
         // The list of running images is optional for a recovery.
