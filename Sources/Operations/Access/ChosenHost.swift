@@ -2,7 +2,7 @@ package import Estate
 import Planning
 
 extension Estate {
-    /// The host that somebody named.
+    /// Returns the host with this name, or throws an error for the operator if there is none.
     package func chosen(_ name: String) throws -> Host {
         guard let host = host(named: name) else {
             throw Failure.unknown("the estate has no host", [name], among: hosts.map(\.name))
@@ -12,7 +12,7 @@ extension Estate {
 }
 
 extension Estate {
-    /// The hosts that somebody named, in the order of the estate; all when there are no names.
+    /// Returns the named hosts in the estate's order, or all hosts if `names` is empty.
     func chosen(_ names: [String]) throws -> [Host] {
         let unknown = names.filter { host(named: $0) == nil }
         guard unknown.isEmpty else {

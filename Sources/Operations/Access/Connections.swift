@@ -5,33 +5,33 @@ package import Hosts
 package import Planning
 import Systems
 
-/// Opens connections to hosts for as long as a body runs: SSH sessions, or a simulated estate in a test.
+/// Opens connections to hosts for the duration of a closure. They are SSH sessions, or simulated in tests.
 package protocol Connections: Sendable {
     /// Connects to all hosts in parallel. Those that cannot be reached are listed as failures.
     func withAll<Value: Sendable>(_ hosts: [Host], _ body: @Sendable (any OpenHosts) async throws -> Value) async throws
         -> Value
 
-    /// Goes on with the first host that can be reached.
+    /// Runs `body` with the first reachable host.
     ///
-    /// - Parameter fallback: whether the next host gets its turn when the body fails.
+    /// - Parameter fallback: whether to try the next host if `body` fails.
     func withAny<Value: Sendable>(
         _ hosts: [Host],
         fallback: Bool,
         _ body: @escaping @Sendable (OpenHost) async throws -> Value
     ) async throws -> Value
 
-    /// Runs a body that changes nothing on one host, and on further hosts too while it is slow.
+    /// Runs a read-only `body` on one host. If that is slow, it tries further hosts in parallel.
     func withFastest<Value: Sendable>(_ hosts: [Host], _ body: @escaping @Sendable (OpenHost) async throws -> Value)
         async throws -> Value
 }
 
 /// Hosts to which connections are open.
 package protocol OpenHosts: HostAccess {
-    /// The same hosts, with a new connection for each request to a host whose connection has ended.
+    /// Access to the same hosts that reconnects for each request once a host's connection has closed.
     var reconnecting: any HostAccess { get }
     /// Takes the estate's lock on every reachable host, until the connections close.
     func lock(for holder: LockHolder) async throws
-    /// Passes on an agent's response in whole lines, for as long as it lasts.
+    /// Streams an agent's response, in chunks of whole lines.
     func stream(_ request: AgentRequest, on host: String, chunk: @escaping @Sendable (String) async -> Void)
         async throws
 }
@@ -58,7 +58,7 @@ package struct OpenHost: Sendable {
         try await hosts.agent(AgentRequest("GET", target), on: name, within: 6)
     }
 
-    /// Passes on the lines of a log as they come.
+    /// Streams a log, and passes on each entry as it arrives.
     package func log(_ target: String, _ hear: @escaping LogReader.Hear) async throws {
         let decoder = StatusCoding.decoder()
         try await hosts.stream(AgentRequest("GET", target), on: name) { chunk in

@@ -1,12 +1,12 @@
 package import Planning
 
-/// The operator, as a workflow sees them: a terminal, or prepared answers in a test.
+/// A workflow's interface to the operator: a terminal, or scripted input in tests.
 package protocol Dialogue: Sendable {
     /// The name that locks and journals show, such as `root@laptop`.
     var operatorName: String { get }
     /// Whether the operator has agreed in advance, with `--yes`.
     var assumeYes: Bool { get set }
-    /// Whether anybody can answer a question.
+    /// Whether the operator can be prompted for input.
     var isInteractive: Bool { get }
     func say(_ text: String)
     /// Prints a result for scripts, on standard output.
@@ -19,11 +19,11 @@ package protocol Dialogue: Sendable {
     func showProgress(on hosts: [String], _ body: (@escaping ProgressSink) async -> [Failure]) async -> [Failure]
     /// From now on, the first Ctrl-C only asks the workflow to stop.
     ///
-    /// - Parameter isWatching: whether the work goes on without this command, so that only the watching ends.
+    /// - Parameter isWatching: whether the work continues on the hosts, so that Ctrl-C only stops the progress display.
     func catchInterrupts(isWatching: Bool) -> any Interruption
 }
 
-/// One line that tells how far long work has come.
+/// A terminal line that shows the progress of a long operation.
 package protocol ProgressLine: Sendable {
     func show(_ text: @autoclosure () -> String)
     func finish()
@@ -32,27 +32,27 @@ package protocol ProgressLine: Sendable {
 package protocol Interruption: Sendable {
     /// Whether the operator has pressed Ctrl-C.
     var stopping: Bool { get }
-    /// Says that all work has begun, so that Ctrl-C only ends the watching.
+    /// Marks all work as started. From now on, Ctrl-C only stops waiting for it.
     func watch()
 }
 
 extension Dialogue {
-    /// Asks whether to go on, and throws if the operator does not agree.
+    /// Prompts for confirmation, and throws if the operator declines.
     ///
     /// - Parameters:
-    ///   - outcome: what is true in that case, such as `nothing was removed`.
-    ///   - isNeedless: skips the question.
+    ///   - outcome: the error message if the operator declines, such as `nothing was removed`.
+    ///   - isNeedless: skips the prompt.
     package func agree(_ question: String, otherwise outcome: String, unless isNeedless: Bool = false) throws {
         guard !assumeYes, !isNeedless else { return }
         guard isInteractive else {
-            throw Failure(.declined, "\(outcome): without a terminal nobody can be asked", next: "add --yes")
+            throw Failure(.declined, "\(outcome): cannot ask for confirmation without a terminal", next: "add --yes")
         }
         guard confirm(question) else { throw Failure(.declined, outcome) }
     }
 
-    /// - Parameter hosts: the reason for each host's silence, by its name.
+    /// - Parameter hosts: the error of each unresponsive host, by host name.
     package func reportSilent(_ hosts: [String: String]) {
-        for (host, reason) in hosts.sorted(by: { $0.key < $1.key }) { say("\(host) does not answer: \(reason)") }
+        for (host, reason) in hosts.sorted(by: { $0.key < $1.key }) { say("\(host) does not respond: \(reason)") }
     }
 
     func catchInterrupts() -> any Interruption { catchInterrupts(isWatching: false) }

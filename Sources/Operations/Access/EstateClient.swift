@@ -7,13 +7,13 @@ package import Systems
 import Timeouts
 import Workspace
 
-/// Questions to the estate, answered by whichever agent answers first.
+/// Sends API requests to the estate, through whichever agent responds first.
 package struct EstateClient: Workflow {
     package let context: OperationContext
 
     package init(_ context: OperationContext) { self.context = context }
 
-    /// - Parameter seconds: for the whole of it, however many hosts are asked.
+    /// - Parameter seconds: the total timeout, regardless of how many hosts are tried.
     package func get<Value: Decodable & Sendable>(
         _ route: AgentRoute<NoContent, Value>,
         within seconds: Double = 10
@@ -26,13 +26,14 @@ package struct EstateClient: Workflow {
         } onExpiry: {
             Failure(
                 .timeout,
-                "no host answered within \(Int(TimeoutFactor.stretch(seconds))) s",
-                next: "look at the hosts' load, then run the same command again"
+                "no host responded within \(Int(TimeoutFactor.stretch(seconds))) s",
+                next: "check the hosts' load, then run the same command again"
             )
         }
     }
 
-    /// The whole estate, as those see it who see most of it.
+    /// Returns the estate's status. If the first response is incomplete, it queries all hosts and uses the most
+    /// complete one.
     package func status() async throws -> EstateStatus {
         let first = try await get(StatusAPI.estate)
         guard first.isPartial else { return first }
@@ -41,13 +42,13 @@ package struct EstateClient: Workflow {
         let views = await withTaskGroup(of: EstateStatus?.self) { group in
             for host in hosts {
                 group.addTask {
-                    // One that cannot be reached does not hold up the others' answers.
+                    // The timeout keeps an unreachable host from delaying the result.
                     try? await withDeadline(seconds: 5) {
                         try await connections.withAny([host], fallback: false) {
                             try await $0.get(StatusAPI.estate, within: 5)
                         }
                     } onExpiry: {
-                        Failure(.timeout, "no answer")
+                        Failure(.timeout, "no response")
                     }
                 }
             }
@@ -58,7 +59,7 @@ package struct EstateClient: Workflow {
 
     /// Sends a request to one agent, and does not repeat it on another.
     ///
-    /// - Parameter hosts: the hosts that may get it; all when nil.
+    /// - Parameter hosts: the hosts that may receive the request, or nil for all.
     @discardableResult
     package func send<Body: Encodable & Sendable, Value: Decodable & Sendable>(
         _ route: AgentRoute<Body, Value>,
@@ -71,7 +72,7 @@ package struct EstateClient: Workflow {
         }
     }
 
-    /// The same question over one session, again and again, until its host goes or the task ends.
+    /// Polls a route over one SSH session, until its host fails or the task is cancelled.
     package func watch<Value: Decodable & Sendable>(
         _ route: AgentRoute<NoContent, Value>,
         every pause: Duration,
@@ -85,9 +86,9 @@ package struct EstateClient: Workflow {
         }
     }
 
-    /// Several questions to the first host that answers, side by side over one session.
+    /// Runs `body` with a session to the first reachable host. Several requests can share that session in parallel.
     ///
-    /// - Parameter fallback: whether the next host is asked when one cannot answer.
+    /// - Parameter fallback: whether to try the next host if `body` fails.
     package func withAny<Value: Sendable>(
         fallback: Bool,
         _ body: @escaping @Sendable (OpenHost) async throws -> Value

@@ -3,10 +3,10 @@ import Glibc
 import Synchronization
 import Systems
 
-/// A file or a pipe, read for as long as somebody wants it.
+/// Reads a file or a pipe in chunks, and can be interrupted.
 struct LoadInput: Sendable {
     let descriptor: Int32
-    /// Sent behind everything.
+    /// The marker that is sent after the last byte of the input.
     let end: String
     private let isOver = Once()
 
@@ -15,7 +15,7 @@ struct LoadInput: Sendable {
         self.end = end
     }
 
-    /// Nil when all is sent, or when it is to stop; then its end is missing.
+    /// Returns the next chunk, or nil at the end. After an interruption, it returns nil without the end marker.
     func next(_ report: LoadReport, stopping: () -> Bool) async -> [UInt8]? {
         while !stopping(), !Task.isCancelled, !isOver.isDone {
             guard isReady() else { continue }
@@ -35,21 +35,21 @@ struct LoadInput: Sendable {
         return nil
     }
 
-    /// Waits for a moment only, so that an interrupt is heard.
+    /// Whether input is available. It waits only 200 ms, so that Ctrl-C is noticed quickly.
     private func isReady() -> Bool {
         var look = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
         return unsafe poll(&look, 1, 200) > 0
     }
 }
 
-/// Something that happens once.
+/// A thread-safe flag that can be set but never cleared.
 final class Once: Sendable {
     private let done = Atomic(false)
     var isDone: Bool { done.load(ordering: .relaxed) }
     func set() { done.store(true, ordering: .relaxed) }
 }
 
-/// How far a load is, for people.
+/// Shows the progress of a data transfer, and keeps its last error lines.
 final class LoadReport: Sendable {
     private struct State {
         var bytes = 0
@@ -76,7 +76,8 @@ final class LoadReport: Sendable {
 
     func add(_ bytes: Int) { show { $0 + bytes } }
 
-    /// A line of errors: how far the dump of another server is, or words that matter when it fails.
+    /// Handles a line from standard error. A `dd` progress line updates the display, and other lines are kept for the
+    /// error message.
     func read(_ line: String) {
         if let bytes = LoadProgress.copied(line) { return show { _ in bytes } }
         guard !line.hasSuffix(" records in"), !line.hasSuffix(" records out") else { return }

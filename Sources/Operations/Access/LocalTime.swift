@@ -2,7 +2,7 @@ package import FoundationEssentials
 import Glibc
 
 package enum LocalTime {
-    /// `2026-12-20 14:03:27`, by this machine's clock.
+    /// Formats a date as `2026-12-20 14:03:27`, in the local time zone.
     package static func text(_ date: Date) -> String {
         var seconds = time_t(date.timeIntervalSince1970)
         var parts = unsafe tm()
@@ -12,17 +12,17 @@ package enum LocalTime {
         return unsafe "\(parts.tm_year + 1900)-\(day.joined(separator: "-")) \(time.joined(separator: ":"))"
     }
 
-    /// What something is called that another has taken the place of.
+    /// Returns the timestamped name under which a replaced database or volume is kept.
     static func replaced(_ name: String, at date: Date) -> String {
-        // A database's name has 64 letters at most.
+        // Database names are limited to 64 characters.
         "\(name.prefix(36))_replaced_\(text(date).filter { $0 != ":" }.map { $0.isNumber ? "\($0)" : "_" }.joined())"
     }
 
     private static func padded(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
 
-    /// By this machine's clock.
+    /// Builds a date from its components, in the local time zone.
     ///
-    /// - Parameter numbers: year, month, day, hour, minute and, where wanted, second.
+    /// - Parameter numbers: year, month, day, hour, minute and optionally second.
     package static func date(_ numbers: [Int32]) -> Date? {
         guard numbers.count >= 5 else { return nil }
         var parts = unsafe tm()

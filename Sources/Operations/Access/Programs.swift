@@ -1,12 +1,13 @@
 import Hosts
 package import Planning
 
-/// Runs programs on the operator's machine. Data that is too large for a session goes to hosts this way, through `ssh`.
+/// Runs programs on the operator's machine. Large transfers to hosts use this to run their own `ssh` process.
 package protocol Programs: Sendable {
     func run(_ command: Command) async throws -> CommandResult
-    /// Passes on each line of both outputs, and returns the exit status.
+    /// Runs a program, passes on each line of standard output and standard error, and returns the exit status.
     func follow(_ command: Command, onLine: @escaping @Sendable (String) async -> Void) async throws -> Int32
-    /// Writes pieces to the input until there is none, passes on each line of errors, and returns the exit status.
+    /// Runs a program and writes `pieces` to its standard input until that returns nil. It passes on each line of
+    /// standard error, and returns the exit status.
     func feed(
         _ command: Command,
         pieces: @escaping @Sendable () async -> [UInt8]?,

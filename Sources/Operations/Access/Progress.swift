@@ -1,13 +1,13 @@
 package import Planning
 
-/// What happens while a plan is performed.
+/// An event during the execution of a plan.
 package enum Progress: Sendable {
     case started(Plan.Step)
-    /// A line from the host about the step under way there.
+    /// A progress message about the step that is running on a host.
     case note(host: String?, String)
     case finished(Plan.Step, seconds: Double)
     case failed(Plan.Step, Failure)
 }
 
-/// Where progress goes.
+/// A callback that receives progress events.
 package typealias ProgressSink = @Sendable (Progress) async -> Void

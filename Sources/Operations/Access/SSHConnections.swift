@@ -37,6 +37,6 @@ extension OpenHost {
 extension Sessions: OpenHosts {
     package var reconnecting: any HostAccess { LastingSessions(self) }
 
-    /// Locks in the order of the estate, so that one of two simultaneous changes gets all hosts.
+    /// Locks the hosts in a fixed order, so that one of two concurrent commands gets all the locks.
     package func lock(for holder: LockHolder) async throws { for session in open { try await session.lock(holder) } }
 }

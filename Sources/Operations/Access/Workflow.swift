@@ -5,7 +5,7 @@ import Planning
 import Systems
 package import Workspace
 
-/// Everything outside itself that a workflow uses. Tests replace the hosts, the programs, the operator and the clock.
+/// The dependencies of a workflow. Tests replace the hosts, the programs, the operator and the clock.
 package struct OperationContext: Sendable {
     package let workspace: Workspace
     package var dialogue: any Dialogue
@@ -19,7 +19,7 @@ package struct OperationContext: Sendable {
         connections = SSHConnections(workspace: workspace)
     }
 
-    /// The same context for a step to which the operator has already agreed.
+    /// A copy of the context that skips confirmations, for a step that the operator has already approved.
     var agreed: OperationContext {
         var context = self
         context.dialogue.assumeYes = true
@@ -27,7 +27,7 @@ package struct OperationContext: Sendable {
     }
 }
 
-/// The work behind a command.
+/// The implementation of a `trivet` command, without its argument parsing.
 package protocol Workflow: Sendable {
     var context: OperationContext { get }
 }
@@ -42,7 +42,7 @@ extension Workflow {
 
     func say(_ text: String) { dialogue.say(text) }
 
-    /// - Parameter command: what other operators are told while they cannot get the lock.
+    /// - Parameter command: the command name that other operators see while the lock is held.
     func lock(_ hosts: any OpenHosts, for command: String) async throws {
         try await hosts.lock(for: LockHolder(who: dialogue.operatorName, what: command))
     }
@@ -51,7 +51,7 @@ extension Workflow {
     ///
     /// - Parameters:
     ///   - subject: the host, service or data that changes.
-    ///   - estate: a series of changes passes the estate that it began with, because the file may be edited meanwhile.
+    ///   - estate: the estate that a series of changes started with, in case the file is edited meanwhile.
     func change(
         _ subject: String,
         by command: String,
@@ -72,7 +72,8 @@ extension Workflow {
         }
     }
 
-    /// Prefers the journal of the host that has changed. It connects again, because that host may have rebooted.
+    /// Records an event, preferably in the journal of the changed host. It reconnects, because that host may have
+    /// rebooted.
     private func record(_ note: JournalNote, among all: [Host]) async {
         for hosts in [all.filter { $0.name == note.subject }, all] where !hosts.isEmpty {
             let recorded = try? await connections.withAny(hosts, fallback: true) {

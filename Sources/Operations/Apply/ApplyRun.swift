@@ -4,23 +4,24 @@ import Planning
 import Systems
 import Workspace
 
-/// The way of every change: look, show, ask, lock, perform, follow, note. A question that nobody answers locks no host.
+/// Runs an apply: it plans, asks for confirmation, locks the hosts, executes the plan, waits for rollouts and records
+/// the result. No host is locked while the prompt is open.
 struct ApplyRun: Workflow {
     enum Confirmation: Sendable {
         case yes
-        /// The name of a host of which something is lost for good.
+        /// The operator must type this host name, because the plan permanently removes something of that host.
         case name(String)
     }
 
     let context: OperationContext
     var intent: Design
     var sessions: any OpenHosts
-    /// Seconds.
+    /// The time that each stack gets to become healthy, in seconds.
     var timeout: Int
     /// Whether the plan is complete without the hosts that cannot be reached.
     var needsOnlyOneHost = false
     var confirmation = Confirmation.yes
-    /// Throws when the plan is not what was meant.
+    /// Inspects the plan before it is shown, and throws to reject it.
     var review: @Sendable (Plan) throws -> Void = { _ in }
 
     func perform(what: String) async throws {
@@ -32,7 +33,7 @@ struct ApplyRun: Workflow {
             guard survey.plan.unseen.isEmpty else { throw Failures(all: survey.plan.unseen) }
             return
         }
-        for failure in survey.plan.unseen { say("left out: \(failure)\n") }
+        for failure in survey.plan.unseen { say("skipped: \(failure)\n") }
         if !dialogue.assumeYes {
             try ask()
             try await lock(sessions, for: what)
@@ -54,14 +55,14 @@ struct ApplyRun: Workflow {
         return survey
     }
 
-    /// Others may have changed the hosts while the question stood there.
+    /// Throws if the plan differs from the confirmed one. The hosts may have changed while the prompt was open.
     static func compare(_ plan: Plan, with agreed: Plan, asShownBy dialogue: any Dialogue) throws {
         guard dialogue.text(of: plan, full: true) != dialogue.text(of: agreed, full: true) || !plan.obstacles.isEmpty
         else { return }
         throw Failure(
             .refused,
-            "the hosts are not as they were when you were asked, so nothing was changed",
-            next: "run the same command again: it shows what is left to do"
+            "the plan changed while waiting for your confirmation, so nothing was changed",
+            next: "run the same command again to see the new plan"
         )
     }
 
@@ -72,7 +73,11 @@ struct ApplyRun: Workflow {
     private func ask() throws {
         guard !dialogue.assumeYes else { return }
         guard dialogue.isInteractive else {
-            throw Failure(.declined, "nothing was changed: without a terminal nobody can be asked", next: "add --yes")
+            throw Failure(
+                .declined,
+                "nothing was changed: cannot ask for confirmation without a terminal",
+                next: "add --yes"
+            )
         }
         let isAgreed =
             switch confirmation {
@@ -100,8 +105,8 @@ struct ApplyRun: Workflow {
         }
     }
 
-    /// Into the journal of each host what changed there, and of one host what changed for the whole estate.
-    /// A host whose agent does not run yet has no journal to write to.
+    /// Records each host's changes in its journal, and estate-wide changes on the first reachable host. Hosts without a
+    /// running agent are skipped.
     private func note(_ survey: Survey, what: String, failures: [Failure]) async {
         let speaker = sessions.reachable.first
         let estate = intent.estate.name
@@ -117,7 +122,7 @@ struct ApplyRun: Workflow {
     }
 }
 
-/// Hosts whose unreachable members are not reported as failures.
+/// Wraps the host connections, so that unreachable hosts are not reported as failures.
 private struct ReachableHosts: HostsThroughOthers {
     let hosts: any HostAccess
     var failures: [Failure] { [] }

@@ -2,7 +2,8 @@ package import Planning
 import Systems
 
 extension Blueprint {
-    /// Only what was asked for; the stages stay in their places.
+    /// Returns the blueprint with only the selected hosts and systems. Stages keep their indices, even if they become
+    /// empty.
     func selecting(_ selection: Selection) -> Blueprint {
         Blueprint(
             stages: stages.map { stage in
@@ -19,9 +20,10 @@ extension Blueprint {
         )
     }
 
-    /// Adds the removal of what hosts have from earlier and the estate no longer wants, to the last stage of hosts.
+    /// Schedules the removal of resources that hosts still have but the estate no longer defines. The removals go into
+    /// the last per-host stage.
     mutating func retire(from hosts: any HostAccess, full: Blueprint, selection: Selection) {
-        // One stack's deployment removes nothing else.
+        // Deploying a single stack never removes other resources.
         guard selection.stack == nil else { return }
         let last = stages.lastIndex { if case .hosts = $0 { true } else { false } }
         guard let last, case .hosts(var all) = stages[last] else { return }
@@ -40,7 +42,7 @@ extension Blueprint {
         stages.compactMap { stage in if case .step(_, let step) = stage { step } else { nil } }
     }
 
-    /// Everything a host is to have, over all stages.
+    /// Returns a host's desired resources from all stages.
     func items(on host: String) -> [Item] {
         stages.flatMap { stage -> [Item] in
             if case .hosts(let all) = stage { all[host] ?? [] } else { [] }
@@ -49,7 +51,7 @@ extension Blueprint {
 }
 
 extension Selection {
-    /// Of `trivet deploy`.
+    /// Creates the selection for `trivet deploy`: one stack, with volumes and the tunnel.
     package init(stack: String) {
         self.init(only: [StacksSystem.name, TunnelSystem.name, VolumesSystem.name])
         self.stack = stack

@@ -3,7 +3,7 @@ import Planning
 import Systems
 import Workspace
 
-/// Deploys one stack, and changes nothing else of the estate.
+/// Deploys one stack, and leaves the rest of the estate unchanged.
 package struct Deployment: Workflow {
     package let context: OperationContext
 
@@ -30,7 +30,8 @@ package struct Deployment: Workflow {
         try await tellOfClosedPorts(of: chosen, intent)
     }
 
-    /// Ports of `network.open` are the hosts' firewall's, which a deployment leaves as it is.
+    /// Warns if the stack's ports in `network.open` may still be closed, because a deployment does not change the
+    /// firewall.
     private func tellOfClosedPorts(
         of stack: Stack,
         _ intent: Design
@@ -47,6 +48,6 @@ package struct Deployment: Workflow {
         }
         guard !plan.steps.isEmpty else { return }
         let list = ports.map { "\($0)" }.joined(separator: ", ")
-        say("note: the hosts' firewall is not as \(workspace.file) says: `trivet apply` opens port \(list)")
+        say("note: the hosts' firewall does not match \(workspace.file): run `trivet apply` to open port \(list)")
     }
 }

@@ -1,12 +1,13 @@
 package import Planning
 import Systems
 
-/// Performs a plan: hosts side by side, engines one host at a time, to the end wherever it can.
+/// Executes a plan. Hosts work in parallel, but engines such as Docker restart on one host at a time. After a failure,
+/// unaffected steps still run.
 package struct Execution: Sendable {
     private let survey: Survey
     private let hosts: any HostAccess
     private let sink: ProgressSink
-    /// True once the operator asked to stop: what is under way is finished, nothing new begins.
+    /// Returns true once the operator has pressed Ctrl-C. Running steps then finish, and no new ones start.
     private let isStopping: @Sendable () -> Bool
     private let turnstile = Turnstile()
     private let time: Stopwatch
@@ -25,7 +26,7 @@ package struct Execution: Sendable {
         self.isStopping = isStopping
     }
 
-    /// - Returns: all that failed; empty when everything is done.
+    /// - Returns: all failures, or an empty array on success.
     package func run() async -> [Failure] {
         var failures: [Failure] = []
         var lost: Set<String> = []
@@ -74,7 +75,7 @@ package struct Execution: Sendable {
         }
     }
 
-    /// In order, until one fails: what comes after may need what came before.
+    /// Runs one host's steps in order. It stops at the first failure, because later steps may depend on earlier ones.
     private func perform(_ steps: [Plan.Step], items: [Item], on host: String) async -> Failure? {
         for step in steps {
             guard !isStopping() else { return Failure.stopped.on(host) }
@@ -89,7 +90,7 @@ package struct Execution: Sendable {
         guard await turnstile.enter() else {
             return Failure(
                 .failed,
-                "\(step.resource.name) was not restarted, because that failed on another host",
+                "\(step.resource.name) was not restarted, because its restart failed on another host",
                 next: "fix the other host, then run `trivet apply` again"
             )
         }
@@ -123,19 +124,20 @@ package struct Execution: Sendable {
         )
         let failures = await runner.run(step)
         guard !lost.isEmpty, failures.contains(where: { $0.kind == .unreachable }) else { return failures }
-        // What it could not see are the hosts that have just failed, and those have said why.
-        let what = "\(step.subject) was left as it is, because \(lost.sorted().joined(separator: ", ")) failed"
-        return [Failure(.failed, what, next: "fix that, then run `trivet apply` again")]
+        // The unreachable hosts are those that failed earlier, and their errors have already been reported.
+        let what = "\(step.subject) was not changed, because \(lost.sorted().joined(separator: ", ")) failed"
+        return [Failure(.failed, what, next: "fix the errors above, then run `trivet apply` again")]
     }
 
-    /// The estate's own: one after the other on one manager, each tried whatever became of the others.
+    /// Runs estate-wide steps, such as stack deployments, in order on one Swarm manager. A failure does not stop the
+    /// rest.
     private func perform(_ steps: [Plan.Step], items: [Item]) async -> [Failure] {
         guard let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts)) else {
             return [
                 Failure(
                     .refused,
                     "no Swarm manager with a quorum can be reached, so no stack was changed",
-                    next: "fix what failed above, then run `trivet apply` again"
+                    next: "fix the errors above, then run `trivet apply` again"
                 )
             ]
         }

@@ -2,7 +2,8 @@ import Estate
 import Planning
 import Systems
 
-/// Whether the networks, configs, secrets and volumes are there that stacks take from outside: Docker refuses the whole stack otherwise.
+/// Checks that the stacks' external networks, configs, secrets and volumes exist. Docker rejects the whole stack if one
+/// is missing.
 enum ExternalCheck {
     private static let question = Command(
         "sh",
@@ -15,12 +16,12 @@ enum ExternalCheck {
         ]
     )
 
-    /// By the names of the stacks that cannot be deployed.
+    /// Returns an error for each stack that cannot be deployed, by stack name.
     static func refusals(_ stacks: [Stack], _ hosts: any HostAccess) async -> [String: Failure] {
         let kinds = Set(stacks.flatMap(\.externals).map(\.kind))
         guard !kinds.isEmpty, let first = hosts.reachable.first else { return [:] }
         let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts))
-        // A Swarm that is yet to be formed has nothing.
+        // Before the Swarm is initialised, it has no networks, configs or secrets.
         var there: [String] = []
         if let manager {
             guard let answer = try? await hosts.run(question, on: manager), answer.succeeded else { return [:] }
@@ -33,7 +34,7 @@ enum ExternalCheck {
         return refusals(stacks, there: there, manager: manager ?? first)
     }
 
-    /// - Parameter there: lines such as `network proxy`.
+    /// - Parameter there: the existing resources, as lines such as `network proxy`.
     static func refusals(_ stacks: [Stack], there: [String], manager: String) -> [String: Failure] {
         let made =
             stacks.flatMap(\.networks).map { "network \($0)" } + ["host", "bridge", "none"].map { "network \($0)" }
@@ -45,7 +46,7 @@ enum ExternalCheck {
             let names = missing.map { "the \($0.kind.rawValue) \($0.name)" }.joined(separator: ", ")
             refusals[stack.name] = Failure(
                 .refused,
-                "the stack \(stack.name) needs what is not there: \(names)",
+                "the stack \(stack.name) needs external resources that do not exist: \(names)",
                 next: remedy(for: first, on: manager)
             )
         }
@@ -54,12 +55,12 @@ enum ExternalCheck {
     private static func remedy(for part: ExternalPart, on manager: String) -> String {
         switch part.kind {
         case .network:
-            "remove it from the Compose file if it led to a proxy, which routes replace; else make it on \(manager): "
+            "remove it from the Compose file if it was for a reverse proxy, which routes replace. Otherwise create it on \(manager): "
                 + "docker network create --driver overlay --attachable \(part.name)"
         case .volume:
-            "remove `external:` for a volume of the stack's own, or make it on \(manager): docker volume create --driver trivet \(part.name)"
+            "remove `external:` to give the stack its own volume, or create it on \(manager): docker volume create --driver trivet \(part.name)"
         case .config, .secret:
-            "write `file:` instead of `external:`, or make it on \(manager): docker \(part.kind.rawValue) create \(part.name) FILE"
+            "use `file:` instead of `external:`, or create it on \(manager): docker \(part.kind.rawValue) create \(part.name) FILE"
         }
     }
 }

@@ -3,7 +3,8 @@ import Estate
 import Planning
 import Systems
 
-/// Finds overlay networks on Debian 12 that were created without the private network's MTU. Docker cannot change an existing network.
+/// Finds overlay networks on Debian 12 that were created without the private network's MTU. Docker cannot change an
+/// existing network.
 enum NetworkMTUCheck {
     private static let listing: Command = {
         let format = "{{if not (index .Options \"\(StackDocument.mtuOption)\")}}{{.Name}}{{end}}"

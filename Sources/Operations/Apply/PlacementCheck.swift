@@ -3,9 +3,9 @@ import Estate
 import Planning
 import Systems
 
-/// Whether some host meets all constraints of each service: Swarm waits for one without a word.
+/// Checks that some host meets each service's placement constraints. Swarm would otherwise wait silently forever.
 enum PlacementCheck {
-    /// By the names of the stacks that cannot be deployed.
+    /// Returns an error for each stack that cannot be deployed, by stack name.
     static func refusals(in design: Design, _ hosts: any HostAccess) async -> [String: Failure] {
         guard design.stacks.flatMap(\.services).contains(where: { !$0.constraints.isEmpty }) else { return [:] }
         return refusals(in: design, nodes: await NodeLabels(design.estate.hosts).read(hosts).nodes)
@@ -41,7 +41,8 @@ enum PlacementCheck {
                 "no host meets the constraints of the stack \(stack.name)",
                 words: homeless.map { "\($0.name): \($0.constraints.joined(separator: ", "))" }.joined(separator: "\n"),
                 next: isMet(first)
-                    ? "`trivet apply` gives the hosts their labels" : remedy ?? "change them so that one host meets all"
+                    ? "run `trivet apply` to set the hosts' labels"
+                    : remedy ?? "change the constraints so that one host meets them all"
             )
         }
     }

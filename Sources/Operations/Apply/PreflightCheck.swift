@@ -3,7 +3,7 @@ import Planning
 import Platform
 import Systems
 
-/// Inspects the hosts to which a plan brings something new, and reports what ``Preflight`` finds in its way.
+/// Inspects each host on which the plan installs something new, and reports the conflicts that ``Preflight`` finds.
 enum PreflightCheck {
     static func obstacles(to plan: Plan, _ blueprint: Blueprint, in design: Design, _ hosts: any HostAccess) async
         -> [Failure]
@@ -16,7 +16,7 @@ enum PreflightCheck {
                 let preflight = Preflight(host, plan: plan, items: items, design: design), preflight.isNeeded
             else { return [] }
             let packages = preflight.packages
-            // It fails on a system without APT, which the inventory then shows.
+            // The simulation fails on a system without APT. The inventory reports that case.
             async let simulation = packages.isEmpty ? nil : try? hosts.run(Apt.simulate(packages), on: name)
             let listing = try await hosts.run(ServerInventory.command, on: name)
             return preflight.obstacles(ServerInventory(listing, simulation: await simulation))

@@ -1,7 +1,7 @@
 import Planning
 
-/// Hosts that are asked each question once: of what several parts of a plan want to know, one answer goes to all. Nothing may be
-/// changed through it.
+/// Caches command results during planning, so that each command runs only once per host. Use it only for read-only
+/// commands.
 actor RepeatedQuestions: HostsThroughOthers {
     private struct Question: Hashable {
         var host: String

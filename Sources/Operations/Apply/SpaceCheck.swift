@@ -3,9 +3,9 @@ import Planning
 import Platform
 import Systems
 
-/// Whether the hosts have room for what is to be deployed.
+/// Checks that the hosts have enough free disk space for a deployment.
 enum SpaceCheck {
-    /// One failure for each host that is too full; a host whose agent does not run yet says nothing.
+    /// Returns an error for each host whose disk is too full. Hosts without a running agent are skipped.
     static func refusals(_ hosts: any HostAccess) async -> [Failure] {
         let answers = await hosts.each { host in
             try await hosts.ask(StatusAPI.space, of: [host], within: 5)
@@ -14,7 +14,7 @@ enum SpaceCheck {
         }
     }
 
-    /// A full disk gets no new tasks: what is already there goes on, and what is to go may go.
+    /// Returns the steps that may run. If a disk is full, only removals may, and running stacks stay as they are.
     static func permitted(_ steps: [Plan.Step], _ refusals: [Failure]) -> [Plan.Step] {
         refusals.isEmpty ? steps : steps.filter { $0.change.action == .remove }
     }

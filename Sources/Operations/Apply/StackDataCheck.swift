@@ -4,7 +4,7 @@ import Estate
 import Planning
 import Systems
 
-/// Checks that the stacks of a plan will find their data.
+/// Checks that no unfinished data swap, renamed volume or host change separates a plan's stacks from their data.
 struct StackDataCheck {
     /// The stacks that cannot be deployed or removed, by name.
     var refusals: [String: Failure] = [:]
@@ -13,7 +13,7 @@ struct StackDataCheck {
     /// - Parameter changed: the names of the stacks that the plan deploys or removes.
     static func run(on changed: Set<String>, in design: Design, _ hosts: any HostAccess) async -> StackDataCheck {
         let stacks = design.stacks.filter { changed.contains($0.name) }
-        // A Swarm that is yet to be formed has no services.
+        // Before the Swarm is initialised, there are no services to check.
         guard !changed.isEmpty, let manager = SwarmState.manager(among: hosts, seen: await SwarmState.read(hosts))
         else {
             return StackDataCheck()

@@ -1,19 +1,19 @@
 import Planning
 
-/// Performs a cluster step: looks, does what follows, and looks again, until nothing is left to do.
+/// Runs a cluster step as a reconciliation loop: it observes the cluster and acts, until nothing is left to do.
 struct StepRunner: Sendable {
     let hosts: any HostAccess
     let system: SystemName
     let stage: Int
     let sink: ProgressSink
-    /// True once the operator asked to stop: what is under way is finished, nothing new begins.
+    /// Returns true once the operator has pressed Ctrl-C. Running actions then finish, and no new ones start.
     let isStopping: @Sendable () -> Bool
     var time = Stopwatch()
 
-    /// So often the same is done; then something undoes it.
+    /// The maximum number of attempts per action. Beyond it, something must be reverting the change.
     private static let mostAttempts = 3
 
-    /// - Returns: what failed; a host's failure does not stop the others.
+    /// - Returns: the failures. A failure on one host does not interrupt the actions running on others.
     func run<Step: ClusterStep>(_ step: Step) async -> [Failure] {
         var attempts: [String: Int] = [:]
         let failures: [Failure]? = try? await time.poll(
@@ -36,23 +36,23 @@ struct StepRunner: Sendable {
             if let failure = decision.failure { return .done([failure]) }
             return decision.waiting.map { .waiting($0, isMoving: decision.isMoving) } ?? .done([])
         } late: {
-            [Failure(.timeout, "\(step.subject) is not ready: it waits for \($0)", next: step.hint)]
+            [Failure(.timeout, "\(step.subject) is not ready: timed out waiting for \($0)", next: step.hint)]
         }
         return failures ?? [.stopped]
     }
 
-    /// Up to the first action after which one must look again.
+    /// Returns the actions to run before observing again. An action that changes the cluster always runs alone.
     private static func round<Action: ClusterAction>(of actions: [Action]) -> ArraySlice<Action> {
         let pivot = actions.firstIndex(where: \.changesCluster)
         return pivot == 0 ? actions.prefix(1) : actions.prefix(pivot ?? actions.count)
     }
 
     private static func undone<Step: ClusterStep>(_ action: Step.Action, _ step: Step) -> Failure {
-        let what = "\(action.change.summary): done \(mostAttempts) times, and still to be done"
+        let what = "\(action.change.summary): the change did not take effect after \(mostAttempts) attempts"
         return Failure(.failed, what, host: action.host, next: step.hint)
     }
 
-    /// In order; what is for single hosts goes side by side.
+    /// Runs the actions in order. Consecutive per-host actions run in parallel across hosts.
     private func perform<Step: ClusterStep>(
         _ actions: ArraySlice<Step.Action>,
         _ state: Step.State,
@@ -92,9 +92,9 @@ struct StepRunner: Sendable {
 }
 
 extension Plan.Step {
-    /// Performs it and tells of it.
+    /// Runs `body` as this step, and reports its start and result to `sink`.
     ///
-    /// - Returns: why it failed.
+    /// - Returns: the failure, or nil on success.
     func follow(_ sink: ProgressSink, _ time: Stopwatch, _ body: () async throws -> Void) async -> Failure? {
         let start = time.now()
         await sink(.started(self))
@@ -113,7 +113,7 @@ extension Plan.Step {
 extension Failure {
     static let stopped = Failure(
         .interrupted,
-        "stopped as you asked; what was begun is finished",
-        next: "trivet apply goes on from here"
+        "interrupted; the steps that had already started have finished",
+        next: "run `trivet apply` to continue"
     )
 }

@@ -3,18 +3,18 @@ package import Planning
 import Platform
 package import Systems
 
-/// What the hosts are, and what they should become.
+/// The result of planning: the desired state of the hosts, and the steps that lead to it.
 package struct Survey: Sendable {
     package var blueprint: Blueprint
     package var plan: Plan
 
-    /// Reads every host, changes nothing.
+    /// Reads every host and computes the plan, without changing anything.
     ///
-    /// - Parameter patience: for a Swarm that elects a leader.
+    /// - Parameter patience: how long to wait for the Swarm to elect a leader.
     package static func make(_ intent: Design, hosts: any HostAccess, patience: Duration = .zero) async throws -> Survey
     {
         guard !hosts.reachable.isEmpty else {
-            // Why is known of each host, and all else would follow from it.
+            // Report only the connection errors. Any other error would be a consequence of them.
             let plan = Plan(estate: intent.estate.name, steps: [], unseen: hosts.failures)
             return Survey(blueprint: Blueprint(stages: []), plan: plan)
         }
@@ -59,14 +59,14 @@ package struct Survey: Sendable {
         return Survey(blueprint: blueprint, plan: plan)
     }
 
-    /// Of a single stack's deployment.
+    /// Reads each host's volume configuration when a single stack is deployed. Returns nil otherwise.
     private static func configs(_ intent: Design, _ hosts: any HostAccess) async -> [String: VolumeConfig]? {
         guard intent.selection.stack != nil else { return nil }
         let read = await hosts.each { try await hosts.run(Command("cat", [VolumeConfig.path]), on: $0).output }.byHost
         return read.compactMapValues(VolumeConfig.init(text:))
     }
 
-    /// One request for everything a host is to have.
+    /// Plans one host's steps. It observes all the host's resources in a single request.
     private static func steps(
         on host: String,
         of hosts: any HostAccess,
@@ -96,14 +96,14 @@ package struct Survey: Sendable {
     }
 }
 
-/// What cluster steps will do.
+/// Plans the cluster-wide steps.
 extension Survey {
     private struct Outlook: Sendable {
         var system: SystemName
         var decide: @Sendable ([Plan.Step]) -> StepOutlook
     }
 
-    /// All look at once, while the hosts look at their own.
+    /// Observes the state for all cluster steps in parallel, while the hosts observe their own resources.
     private static func outlooks(_ blueprint: Blueprint, _ hosts: any HostAccess) async -> [Outlook] {
         await withTaskGroup(of: (Int, Outlook).self) { group in
             for case (let index, .step(let system, let step)) in blueprint.stages.enumerated() {
@@ -125,10 +125,10 @@ extension Plan {
     }
 }
 
-/// The stacks as one manager sees them.
+/// The deployed stacks, as reported by one Swarm manager.
 enum DeployedStacks: Sendable {
     case known([Item], [Observation])
-    /// Without a manager nobody knows what is deployed. The failure says why none was found.
+    /// No Swarm manager was found, so the stacks could not be read. The failure gives the reason.
     case unknown(Failure)
 
     static func read(
@@ -143,7 +143,7 @@ enum DeployedStacks: Sendable {
         let seen = await SwarmState.read(hosts)
         guard let manager = SwarmState.manager(among: hosts, seen: seen) else {
             let isFresh = hosts.failures.isEmpty && seen.values.allSatisfy { $0.onceRunning == .inactive }
-            // Where there never was a Swarm every stack is new.
+            // If the Swarm has never been initialised, every stack is new.
             guard isFresh else { return .unknown(await whyNoManager(hosts, seen: seen)) }
             return .known(items, items.map { _ in Stack.absent })
         }
@@ -151,23 +151,23 @@ enum DeployedStacks: Sendable {
         async let listed = isWhole ? hosts.run(StacksSystem.deployed(estate: design.estate.name), on: manager) : nil
         let observed = try await hosts.observe(items.map(\.resource), on: manager)
         let departed = try await listed.map { StacksSystem.departed($0, from: design) } ?? []
-        // There is nothing to see of what goes.
+        // Stacks that will be removed need no observation.
         return .known(items + departed, observed + departed.map { _ in Observation(json: "{}") })
     }
 
-    /// Asks the hosts that may be managers once more, for Docker's own words. A busy host may only have missed a timeout.
+    /// Queries the possible managers again to get Docker's error messages. A busy host may only have timed out.
     private static func whyNoManager(_ hosts: any HostAccess, seen: [String: HostSwarm]) async -> Failure {
         let candidates = hosts.reachable.filter { seen[$0]?.mayManage ?? true }
         let answers = await hosts.each(candidates) { try await hosts.run(SwarmObservation.nodes, on: $0) }
         let refusals = answers.byHost.sorted { $0.key < $1.key }.map { host, result in
-            "\(host): \(result.succeeded ? "Docker answered only the second time" : Failure.tail(result.errors, lines: 1))"
+            "\(host): \(result.succeeded ? "Docker responded only on the second attempt" : Failure.tail(result.errors, lines: 1))"
         }
         return Failure(
             .unreachable,
-            "no Swarm manager with a quorum can be seen, so the stacks were not looked at",
+            "no Swarm manager with a quorum can be reached, so the stacks were not checked",
             words: (answers.failures.map { "\($0.host ?? ""): \($0.what)" } + refusals).joined(separator: "\n"),
             next: hosts.failures.isEmpty
-                ? "every host answers: check their load and `journalctl -u docker`, then run the same command again"
+                ? "check the hosts' load and `journalctl -u docker`, then run the same command again"
                 : "bring the hosts back, then run the same command again"
         )
     }

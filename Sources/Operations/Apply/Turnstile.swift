@@ -1,5 +1,5 @@
-/// Lets one host at a time through. Once a passage has failed nobody else goes: a restart that broke one host
-/// is not repeated on the next.
+/// A lock that lets one host at a time restart a service. It closes for good after a failure, so that a restart that
+/// broke one host is not repeated on the next.
 actor Turnstile {
     private enum State {
         case free
@@ -8,7 +8,7 @@ actor Turnstile {
     }
     private var state = State.free
 
-    /// - Returns: false when the turnstile has been shut.
+    /// Waits for the lock. Returns false if an earlier holder has failed.
     func enter() async -> Bool {
         switch state {
         case .free:

@@ -3,7 +3,7 @@ import Estate
 import Planning
 import Systems
 
-/// Refuses to group a stack's services where that would leave them stopped, or without their files.
+/// Checks that services which share a volume can be placed on one host without staying down or losing their files.
 enum VolumeGroupCheck {
     static func refusal(of stack: Stack, in design: Design, _ manager: SwarmManager, _ hosts: any HostAccess)
         async throws -> Failure?
@@ -14,14 +14,15 @@ enum VolumeGroupCheck {
             return Failure(
                 .refused,
                 "services of the stack \(stack.name) share a volume, and no agent that can keep them together responds",
-                next: "`trivet apply` upgrades and starts the agents"
+                next: "run `trivet apply` to upgrade and start the agents"
             )
         }
         guard design.estate.storage.engine == .directory else { return nil }
         return refusal(toGather: stack, in: try await manager.listing())
     }
 
-    /// Without CephFS, a service that changes its host leaves all its volumes behind.
+    /// Returns an error if services that share a volume run on different hosts. Without CephFS, moving them together
+    /// would leave volumes behind.
     static func refusal(toGather stack: Stack, in swarm: SwarmListing) -> Failure? {
         for group in VolumeLabel.groups(of: stack.services, volumes: { Set($0.groupVolumes ?? []) }) {
             let names = Set(group.map { "\(stack.name)_\($0.name)" })
@@ -32,7 +33,7 @@ enum VolumeGroupCheck {
                 "services of the stack \(stack.name) share a volume, but run on different hosts and see different files",
                 words: tasks.map { "\($0.name) runs on \($0.host)" }.sorted().joined(separator: "\n"),
                 next: "bring their files to one host with `trivet volume copy`, and the services with "
-                    + "`trivet service move`. To leave them as they are, write `exclusive: false` for the volume"
+                    + "`trivet service move`. To leave them as they are, set `exclusive: false` for the volume"
             )
         }
         return nil

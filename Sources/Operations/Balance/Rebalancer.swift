@@ -4,7 +4,7 @@ import Planning
 package import Systems
 import Workspace
 
-/// Has the leader's agent move tasks, one at a time.
+/// Implements `trivet rebalance`. The agent on the Swarm leader moves the tasks, one at a time.
 package struct Rebalancer: Workflow {
     package let context: OperationContext
 
@@ -21,7 +21,7 @@ package struct Rebalancer: Workflow {
             let client = UpdateClient(context: context, hosts: sessions)
             for move in plan.moves {
                 let now: Balance.Plan = try await client.ask(BalanceAPI.plan)
-                // A task that has just moved may still be ending.
+                // Recheck only a service's first move, because a task that has just moved may still be stopping.
                 if let why = now.stays[move.service], plan.moves.first(where: { $0.service == move.service }) == move {
                     say("\(move.service) stays: \(why)")
                     continue

@@ -4,10 +4,10 @@ import Hosts
 import Planning
 package import Systems
 
-/// Looks at routes from outside, with this machine's DNS and trust, or with those of the lab that the estate lives in.
+/// Probes routes from outside the estate. It uses this machine's DNS and trusted certificates, or those of the lab.
 package struct RouteVisitor: Sendable {
     let web: Web.Visitor
-    /// Where a lab's DNS leads every name; nil outside of labs.
+    /// The addresses to which the lab's DNS resolves every name, or nil outside a lab.
     let addresses: [String]?
 
     package init(web: Web.Visitor, addresses: [String]?) {
@@ -17,12 +17,12 @@ package struct RouteVisitor: Sendable {
 
     package static func visitor(trusting file: String) throws -> Web.Visitor {
         guard let text = HostFile.read(file) else {
-            throw Failure(.invalid, "\(file) cannot be read", next: "name a PEM file with the authority's certificate")
+            throw Failure(.invalid, "\(file) cannot be read", next: "specify a PEM file with the CA certificate")
         }
         do {
             return try Web.Visitor(trusting: text)
         } catch {
-            throw Failure(.invalid, "\(file): \(error)", next: "name a PEM file with the authority's certificate")
+            throw Failure(.invalid, "\(file): \(error)", next: "specify a PEM file with the CA certificate")
         }
     }
 
@@ -47,7 +47,7 @@ package struct RouteVisitor: Sendable {
         return look
     }
 
-    /// As this machine's resolver knows it, `/etc/hosts` included.
+    /// Resolves a name to IPv4 addresses with the system resolver, including `/etc/hosts`.
     private func addresses(of name: String) async -> [String] {
         if let addresses { return addresses }
         let lines = (try? await Shell.run(Command("getent", ["ahostsv4", name], timeout: 10)))?.lines ?? []

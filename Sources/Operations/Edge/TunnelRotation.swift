@@ -12,7 +12,11 @@ package struct TunnelRotation: Workflow {
 
     package func run() async throws {
         guard try workspace.estate().edge.cloudflare != nil else {
-            throw Failure(.invalid, "the estate has no tunnel", next: "docs/guides/https.md says how to get one")
+            throw Failure(
+                .invalid,
+                "the estate has no tunnel",
+                next: "see docs/guides/cloudflare-tunnel.md to set one up"
+            )
         }
         try await Authority.rotateTunnel(workspace.store, by: 1)
         do {

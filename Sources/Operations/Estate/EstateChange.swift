@@ -3,11 +3,11 @@ package import Planning
 package import Systems
 import Workspace
 
-/// Plans or applies the estate. Servers that are missing are ordered first.
+/// Plans or applies the estate. Missing cloud servers are provisioned first.
 package struct EstateChange: Workflow {
     package let context: OperationContext
     let selection: Selection
-    /// The hosts to connect to; all when it is empty.
+    /// The hosts to connect to. An empty list means all hosts.
     let hostNames: [String]
     let takesOver: Bool
 
@@ -20,7 +20,7 @@ package struct EstateChange: Workflow {
 
     package struct Preview: Sendable {
         package var plan: Plan
-        /// While servers are missing, only their order can be planned.
+        /// The cloud servers to provision, if any. Nothing else can be planned until they exist.
         package var servers: ServerPlan?
     }
 
@@ -52,7 +52,9 @@ package struct EstateChange: Workflow {
         if selection.hasEstate, selection.has(StacksSystem.name) { workspace.forgetWhatRan() }
     }
 
-    /// - Returns: whether the operator's agreement also covers the plan for the hosts.
+    /// Provisions the missing cloud servers after a confirmation.
+    ///
+    /// - Returns: whether that confirmation also covers the plan for the hosts.
     private func orderServers(of estate: Estate) async throws -> Bool {
         guard let missing = try await missingServers(of: estate) else { return false }
         let plan = missing.servers.plan
@@ -61,8 +63,8 @@ package struct EstateChange: Workflow {
         // If every host is new, a second plan cannot put anything at risk.
         let isAllNew = !takesOver && plan.steps.count { $0.change.action == .create } == estate.hosts.count
         try dialogue.agree(
-            isAllNew ? "Order them, and apply the estate to them?" : "Order this?",
-            otherwise: "nothing was ordered"
+            isAllNew ? "Provision these servers and apply the estate to them?" : "Provision these resources?",
+            otherwise: "nothing was provisioned"
         )
         try await missing.account.provide(missing.servers.orders)
         return isAllNew
@@ -72,7 +74,8 @@ package struct EstateChange: Workflow {
         try await ServerAccount.missing(in: context, estate.chosen(hostNames), selection)
     }
 
-    /// Asking the cloud may have revealed the addresses of servers, so the estate is then read again.
+    /// Returns the final design. A cloud estate is read again, because querying the provider may have revealed server
+    /// addresses.
     private func completed(_ first: Design) async throws -> Design {
         var intent = first.estate.cloud == nil ? first : try await workspace.intent(selection)
         intent.takesOver = takesOver

@@ -6,7 +6,7 @@ import Planning
 import Trust
 import Workspace
 
-/// Creates what an estate needs beside its file, and leaves what exists as it is.
+/// Creates the estate file, the operator's key, the certificate authority and `known_hosts`. Existing files are kept.
 package struct EstateSetup {
     /// The estate file that the operator has named.
     let namedFile: String?
@@ -28,22 +28,22 @@ package struct EstateSetup {
             let faults = EstateReader.read(text, file: "trivet.yaml").faults
             guard faults.isEmpty else { throw InvalidEstate(faults: faults) }
             try write(text, to: file)
-            made("trivet.yaml, to be edited")
+            made("trivet.yaml, a template for you to edit")
         }
         let workspace = try Workspace(named: namedFile ?? file)
         let key = OperatorKey()
         if try await key.create() {
-            made("your key \(key.path): keep a copy elsewhere, without it the secrets are lost")
+            made("your key \(key.path): keep a copy elsewhere, because the secrets cannot be decrypted without it")
         }
         let named =
             EstateReader.read(try workspace.text(), file: workspace.file).value?.name ?? name ?? defaultName(directory)
         if try await Authority.create(estate: named, directory: workspace.directory, store: workspace.store) {
-            made("authority.pem and its key among the secrets (secrets.yaml.age)")
+            made("the certificate authority (authority.pem, with its key in secrets.yaml.age)")
         }
         let known = KnownHosts(directory: workspace.directory)
         if !HostFile.exists(known.path) {
             try write("", to: known.path)
-            made("known_hosts, empty: `trivet trust` pins your servers' SSH keys in it")
+            made("an empty known_hosts: `trivet trust` pins your servers' SSH keys in it")
         }
         if let token = (try? workspace.estate())?.cloud?.token {
             return dialogue.say("next: `trivet secret set \(token.name)`, `trivet plan`, `trivet apply`")
@@ -65,7 +65,7 @@ package struct EstateSetup {
         return plain.first?.isLetter ?? false ? plain : "my-estate"
     }
 
-    private func made(_ what: String) { dialogue.say("made \(what)") }
+    private func made(_ what: String) { dialogue.say("created \(what)") }
 
     private func write(_ text: String, to path: String) throws {
         do { try Data(text.utf8).write(to: URL(filePath: path), options: .atomic) } catch {
@@ -75,18 +75,18 @@ package struct EstateSetup {
 
     static func template(name: String) -> String {
         """
-        # What your servers are to be. `trivet check` finds its faults, `trivet plan` shows what would change,
-        # `trivet apply` does it. Every key: docs/reference/estate-file.md
+        # This file describes your servers and applications. Validate it with `trivet check`, preview changes with
+        # `trivet plan`, and make them with `trivet apply`. Reference: docs/reference/estate-file.md
         estate: \(name)
 
         hosts:
-          box: local                    # this very machine; for servers of yours take lines like these instead:
+          box: local                    # this machine; for remote servers, use lines like these instead:
           # kestrel: { ssh: root@203.0.113.11, address: 10.0.0.2 }
           # merlin:  { ssh: root@203.0.113.12, address: 10.0.0.3 }
           # osprey:  { ssh: root@203.0.113.13, address: 10.0.0.4 }
 
         # network:
-        #   private: 10.0.0.0/24        # hosts talk to each other here, and only here
+        #   private: 10.0.0.0/24        # all traffic between hosts uses this network
         #   admin: [198.51.100.7]       # outside addresses that may reach SSH
 
         # stacks:

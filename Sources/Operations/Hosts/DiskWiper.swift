@@ -3,12 +3,12 @@ import Planning
 import Systems
 import Workspace
 
-/// Empties a disk that the estate gives to Ceph, after the operator has typed its serial number.
+/// Wipes a disk that is assigned to Ceph, after the operator has typed its serial number.
 package struct DiskWiper: Workflow {
     package let context: OperationContext
     let name: String
     let disk: String
-    /// The answer to the question, given in advance.
+    /// The value of `--serial`, which replaces the confirmation prompt.
     let serial: String?
 
     package init(_ context: OperationContext, name: String, disk: String, serial: String?) {
@@ -41,10 +41,10 @@ package struct DiskWiper: Workflow {
         guard host.disks.contains(disk) else {
             throw Failure(
                 .invalid,
-                "the estate does not give \(disk) to Ceph",
+                "the estate does not assign \(disk) to Ceph",
                 host: name,
                 next: host.disks.isEmpty
-                    ? "write it under hosts.\(name).disks" : "one of: \(host.disks.joined(separator: ", "))"
+                    ? "add it to hosts.\(name).disks" : "choose one of: \(host.disks.joined(separator: ", "))"
             )
         }
         return host
@@ -57,20 +57,24 @@ package struct DiskWiper: Workflow {
         let wanted = portrait.mark.text
         let given = try serial ?? ask(portrait.mark)
         guard given == wanted else {
-            throw Failure(.declined, "that is not the disk's; nothing was wiped", host: name)
+            throw Failure(.declined, "the confirmation does not match the disk; nothing was wiped", host: name)
         }
     }
 
     private func ask(_ mark: DiskWipe.Mark) throws -> String {
         guard dialogue.isInteractive else {
-            throw Failure(.declined, "nothing was wiped: without a terminal nobody can be asked", next: "add --serial")
+            throw Failure(
+                .declined,
+                "nothing was wiped: cannot ask for confirmation without a terminal",
+                next: "add --serial"
+            )
         }
         switch mark {
         case .serial(let serial):
-            return dialogue.ask("All of it will be lost. Type the disk's serial number, \(serial), to wipe it:")
+            return dialogue.ask("All its data will be lost. Type the disk's serial number, \(serial), to wipe it:")
         case .size(let bytes):
             return dialogue.ask(
-                "All of it will be lost. It has no serial number: type its size in bytes, \(bytes), to wipe it:"
+                "All its data will be lost. The disk has no serial number: type its size in bytes, \(bytes), to wipe it:"
             )
         }
     }

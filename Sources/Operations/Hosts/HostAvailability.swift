@@ -2,7 +2,7 @@ import Estate
 import Planning
 import Workspace
 
-/// Drains a host, or lets it take services again.
+/// Drains a host, or makes it active again.
 package struct HostAvailability: Workflow {
     package let context: OperationContext
     let name: String
@@ -18,9 +18,9 @@ package struct HostAvailability: Workflow {
             try await permit(drainer, force: force)
             let left = try await drainer.drain(timeout: .seconds(timeout)) { line in say("\(name)  \(line)") }
             if !left.isEmpty {
-                say("Swarm has no part in these, they still run there: \(left.joined(separator: ", "))")
+                say("These containers are not managed by Swarm and keep running: \(left.joined(separator: ", "))")
             }
-            return "\(name) is drained: what it ran runs elsewhere. `trivet host resume \(name)` ends it."
+            return "\(name) is drained: its services run on other hosts. Undo this with `trivet host resume \(name)`."
         }
     }
 
@@ -29,20 +29,23 @@ package struct HostAvailability: Workflow {
         try await change(workspace.estate().chosen(name).name, by: "trivet host resume") { sessions in
             let drainer = try await HostDrainer.find(name, among: sessions)
             let isRebooting = try await drainer.isRebooting()
-            guard drainer.isDrained || isRebooting else { return "\(name) was not drained: it takes services." }
+            guard drainer.isDrained || isRebooting else {
+                return "\(name) was not drained: it already accepts services."
+            }
             try await drainer.resume(hasCeph: hasCeph)
-            return "\(name) takes services again. What runs on other hosts stays there until its next update."
+            return
+                "\(name) accepts services again. Services that moved to other hosts stay there until their next update."
         }
     }
 
-    /// Against a reason only by force, and never without having said it.
-    func permit(_ drainer: HostDrainer, force: Bool, what: String = "Drained") async throws {
+    /// Throws if it is unsafe to drain the host. With `force`, it prints the reason and continues.
+    func permit(_ drainer: HostDrainer, force: Bool, what: String = "Draining") async throws {
         let reason: Failure?
         do { reason = try await drainer.refusal() } catch {
-            reason = Failure.of(error, while: "asking whether a host can fail right now")
+            reason = Failure.of(error, while: "checking whether the estate is fault-tolerant")
         }
         guard let reason else { return }
         guard force else { throw reason }
-        say("\(what) all the same: \(reason.what)" + (reason.words.map { " (\($0))" } ?? ""))
+        say("\(what) anyway: \(reason.what)" + (reason.words.map { " (\($0))" } ?? ""))
     }
 }

@@ -5,7 +5,7 @@ package import Planning
 import Platform
 import Systems
 
-/// Drains one host of the Swarm, as ``HostDrain`` says, and makes it active again.
+/// Drains one Swarm node, or makes it active again. ``HostDrain`` decides the steps.
 package struct HostDrainer: Sendable {
     private let hosts: any HostAccess
     private let host: String
@@ -13,7 +13,7 @@ package struct HostDrainer: Sendable {
     private let manager: SwarmManager
     private let time: Stopwatch
 
-    /// - Throws: ``Failure`` when the host is not in the Swarm or no manager can speak for it.
+    /// - Throws: ``Failure`` if the host is not in the Swarm, or no manager with a quorum is reachable.
     package static func find(
         _ host: String,
         among hosts: any HostAccess,
@@ -23,7 +23,7 @@ package struct HostDrainer: Sendable {
         guard let manager = SwarmState.manager(among: hosts, seen: seen),
             let nodes = seen.values.lazy.compactMap({ $0.member?.nodes }).first
         else {
-            throw Failure(.unreachable, "no Swarm manager with a quorum can be seen", next: "trivet status")
+            throw Failure(.unreachable, "no Swarm manager with a quorum can be reached", next: "trivet status")
         }
         if !hosts.reachable.contains(host), let failure = hosts.failures.first(where: { $0.host == host }) {
             throw failure
@@ -42,7 +42,7 @@ package struct HostDrainer: Sendable {
 
     package var isDrained: Bool { node.isDrained }
 
-    /// Why it should not be drained now, as the estate's agents see it.
+    /// Returns the reason why draining the host is unsafe now, or nil if it is safe.
     package func refusal() async throws -> Failure? {
         let status = try await hosts.ask(StatusAPI.estate, of: [manager.host], within: 20)
         return HostDrain.refusal(
@@ -52,9 +52,9 @@ package struct HostDrainer: Sendable {
         )
     }
 
-    /// Drains it and waits until what ran there runs elsewhere.
+    /// Drains the host and waits until its tasks run on other hosts.
     ///
-    /// - Returns: containers that still run there, since Swarm has no part in them.
+    /// - Returns: the containers that keep running on it, because Swarm does not manage them.
     package func drain(timeout: Duration, report: Reporter) async throws -> [String] {
         var last = HostDrain.Seen(isDrained: node.isDrained)
         return try await time.poll(
@@ -62,7 +62,7 @@ package struct HostDrainer: Sendable {
             every: .milliseconds(300),
             telling: { await report("waiting for \($0)") }
         ) {
-            // A leader that goes away with its tasks' end keeps nobody from asking again.
+            // Keep polling after an error, because the Swarm leader may go away while the tasks stop.
             guard let seen = try? await look() else { return .waiting(nil) }
             last = seen
             switch HostDrain.next(seen) {
@@ -77,9 +77,10 @@ package struct HostDrainer: Sendable {
         }
     }
 
-    /// What runs elsewhere stays there. A reboot that was begun is over with it: what it told Ceph is taken back.
+    /// Makes the host active again, without moving tasks back. It also cancels an unfinished reboot and clears its Ceph
+    /// flag.
     ///
-    /// - Parameter hasCeph: whether the estate keeps its files on Ceph.
+    /// - Parameter hasCeph: whether the estate stores its volumes on Ceph.
     package func resume(hasCeph: Bool) async throws {
         if hasCeph, await CephMonitors.cluster(through: hosts)?.held.contains(host) ?? false {
             try await CephMonitors.order([HostCephState.holding(host, false)], through: hosts)
@@ -89,7 +90,7 @@ package struct HostDrainer: Sendable {
         guard result.succeeded else { throw refused("active", result) }
     }
 
-    /// Whether a reboot of it was begun and has not ended.
+    /// Whether Trivet has started a reboot of the host that has not finished.
     package func isRebooting() async throws -> Bool {
         try await manager.listing { _ in false }.nodes.contains { $0.id == node.id && HostReboot.note(of: $0) != nil }
     }
@@ -98,7 +99,7 @@ package struct HostDrainer: Sendable {
         let swarm = try await manager.listing()
         guard let current = swarm.nodes.first(where: { $0.id == node.id }) else { return nil }
         var seen = HostDrain.read(current, in: swarm)
-        // What Swarm lists on a host that is down does not end before it is back.
+        // Swarm lists the tasks of a down node as running until it returns, so do not wait for them.
         if !current.isReady { seen.running = [] }
         return seen
     }
@@ -111,7 +112,7 @@ package struct HostDrainer: Sendable {
     private func refused(_ availability: String, _ result: CommandResult) -> Failure {
         Failure(
             .refused,
-            "Swarm does not make it \(availability)",
+            "Swarm refused to set the node's availability to \(availability)",
             host: host,
             words: Failure.tail(result.errors),
             next: "read `journalctl -u docker` on \(manager.host), then run the same command again"
@@ -130,10 +131,10 @@ package struct HostDrainer: Sendable {
         let left = seen.running.map { "\($0) still runs there" } + seen.short.map { "\($0) runs elsewhere" }
         return Failure(
             .timeout,
-            "it is drained, and not all has moved yet: \(left.joined(separator: ", "))",
+            "the host is drained, but some tasks have not moved yet: \(left.joined(separator: ", "))",
             host: host,
             words: words.joined(separator: "\n"),
-            next: "`trivet host drain \(host)` waits on; `trivet host resume \(host)` takes it back"
+            next: "run `trivet host drain \(host)` to keep waiting, or `trivet host resume \(host)` to cancel"
         )
     }
 }

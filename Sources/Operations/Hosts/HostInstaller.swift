@@ -8,7 +8,7 @@ import Workspace
 package struct HostInstaller: Workflow {
     package let context: OperationContext
     let name: String
-    /// The disk for Debian. Without one, it is the first disk that is not meant for Ceph.
+    /// The disk to install Debian on. It defaults to the first disk that is not assigned to Ceph.
     let disk: String?
     let debian: Int
     let vlan: Int?
@@ -35,10 +35,10 @@ package struct HostInstaller: Workflow {
 
     private struct Disk {
         var device: String
-        /// Its size and its contents.
+        /// A description of the disk's size and contents.
         var details: String
 
-        /// The script prints a word for the disk's purpose, its device and its details.
+        /// Parses a line from the install script, which has the disk's purpose, device and details.
         init?(line: String) {
             let fields = line.split(separator: " ", maxSplits: 2)
             guard fields.count == 3 else { return nil }
@@ -58,7 +58,7 @@ package struct HostInstaller: Workflow {
         else {
             throw Failure(
                 .invalid,
-                "it needs the rescue system's login as its `ssh`, and for a VLAN an `address` within `network.private`",
+                "the host's `ssh` must be the rescue system's login, and a VLAN needs an `address` within `network.private`",
                 host: name,
                 next: "see docs/guides/provision-servers.md"
             )
@@ -66,7 +66,7 @@ package struct HostInstaller: Workflow {
         try await NewMachine(context: context, name: name, fingerprint: fingerprint).trust(host)
         let probe = ServersSystem.installing("look", [disk ?? ""] + host.disks)
         let seen = try await programs.run(workspace.connector.command(for: host, script: probe))
-        guard seen.lines != ["installed"] else { return say("\(name) runs its Debian already; next: trivet apply") }
+        guard seen.lines != ["installed"] else { return say("\(name) already runs Debian; next: trivet apply") }
         var cephDisks = seen.lines.compactMap(Disk.init)
         guard seen.succeeded, let system = cephDisks.popLast() else {
             throw Failure(
@@ -84,11 +84,11 @@ package struct HostInstaller: Workflow {
         let wipes = cephDisks.filter { !$0.isEmpty }.map {
             "`trivet host wipe \(name) \($0.device)` if its data is not needed, "
         }
-        say("\(name) runs Debian \(debian), and lets root in. Next: \(wipes.joined())`trivet apply`")
+        say("\(name) runs Debian \(debian) and accepts SSH logins as root. Next: \(wipes.joined())`trivet apply`")
     }
 
     private func confirm(erasing system: Disk, keeping others: [Disk], of host: Host) throws {
-        say("  - \(system.device) (\(system.details)): all on it is lost\n  + Debian \(debian) on it")
+        say("  - \(system.device) (\(system.details)): all its data will be lost\n  + Debian \(debian) on it")
         for kept in others { say("    \(kept.device) (\(kept.details)) stays as it is, for Ceph") }
         if let vlan { say("  + VLAN \(vlan) with \(host.address), MTU \(mtu)") }
         if dialogue.assumeYes { return }
@@ -110,7 +110,7 @@ package struct HostInstaller: Workflow {
         try await runLongScript(
             connector.command(for: host, script: script),
             "installing Debian",
-            next: "fix that, then run the same command again"
+            next: "fix the error, then run the same command again"
         )
         say("rebooting")
         _ = try await programs.run(connector.command(for: host, script: "PATH=$PATH:/usr/sbin:/sbin reboot"))
@@ -120,14 +120,15 @@ package struct HostInstaller: Workflow {
         try await time.poll(within: .seconds(900), every: .seconds(2)) { () -> PollResult<Void> in
             let seen = try? await programs.run(looking)
             return seen?.lines == ["installed"]
-                ? .done(()) : .waiting(seen?.succeeded == true ? "the rescue system runs again" : seen?.errors)
+                ? .done(())
+                : .waiting(seen?.succeeded == true ? "the server booted the rescue system again" : seen?.errors)
         } late: {
             throw Failure(
                 .timeout,
-                "the new system does not answer after 15 min",
+                "the new system did not respond within 15 min",
                 host: name,
                 words: $0,
-                next: "have it boot from its disk, in the provider's console"
+                next: "set the server to boot from its disk in the provider's console"
             )
         }
     }

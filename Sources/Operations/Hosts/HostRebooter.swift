@@ -5,25 +5,26 @@ package import Planning
 package import Platform
 import Systems
 
-/// Performs what ``HostReboot`` says, and looks again after each step. The host is connected to again for each look.
+/// Reboots or upgrades one host, with the steps that ``HostReboot`` decides. After each step, it reconnects and reads
+/// the state again.
 package struct HostRebooter: Sendable {
-    /// What came of one look.
+    /// The state that one iteration of the reboot loop passes to the next.
     package struct Turn: Sendable {
-        var step = HostReboot.Step.wait("it to answer")
-        /// What APT said, while it still holds.
+        var step = HostReboot.Step.wait("the host to respond")
+        /// The cached list of pending updates from APT, or nil if it must be read again.
         var updates: PackageUpdates?
-        /// The last step was asked for, and its answer was lost.
+        /// Whether the final step was requested but its response was lost.
         var isEnding = false
         var hasDownloaded = false
-        /// Since when the database has been busy without a break.
+        /// The start of the database's current busy period, or nil if it is idle.
         var databaseBusySince: Duration?
         var isCephProgressing = false
     }
-    /// Runs one look with all hosts that answer now, the host itself by a new connection.
+    /// Runs one iteration with all reachable hosts, using a new connection to the rebooting host.
     package typealias Connect = @Sendable (@Sendable (any HostAccess) async throws -> Turn) async throws -> Turn
 
     private static let noManager = "a Swarm manager with a quorum"
-    /// A server that fails to start again and again is busy for moments only, and must not extend the timeout.
+    /// How long the database must stay busy to extend the timeout. A server in a crash loop is busy only briefly.
     private static let steadyWork = Duration.seconds(30)
 
     private let host: String
@@ -32,7 +33,7 @@ package struct HostRebooter: Sendable {
     private let time: Stopwatch
     private let connect: Connect
 
-    /// - Parameter upgrades: whether the host gets Debian's newest packages, and reboots only if they ask for it.
+    /// - Parameter upgrades: whether to upgrade the host's packages, and reboot only if they require it.
     package init(
         _ host: String,
         hasCeph: Bool,
@@ -47,9 +48,9 @@ package struct HostRebooter: Sendable {
         self.connect = connect
     }
 
-    /// Goes on until the host serves again.
+    /// Runs the reboot or upgrade until the host is back in service.
     ///
-    /// - Parameter permit: asked before the estate's first change, with those who can tell.
+    /// - Parameter permit: a safety check that runs before the host is drained, and throws to abort.
     package func run(
         timeout: Duration,
         followsServices: Bool,
@@ -69,24 +70,24 @@ package struct HostRebooter: Sendable {
             return switch last.step {
             case .finish: .done(())
             case .wait(let what): .waiting(what, isMoving: isDatabaseWorking || last.isCephProgressing)
-            // Each step has its own time.
+            // The timeout restarts for each step.
             default: .again
             }
         } late: { told in
             throw Failure(
                 .timeout,
-                "its \(upgrades ? "upgrade" : "reboot") is not done: waiting for \(told)",
+                "the \(upgrades ? "upgrade" : "reboot") timed out waiting for \(told)",
                 host: host,
-                next: "`trivet status` and `trivet storage` tell more; the same command goes on"
+                next: "check `trivet status` and `trivet storage`, then run the same command again to continue"
             )
         }
     }
 
-    /// After a host's return the estate may take a moment until it can do without the next.
+    /// Waits after a host's reboot until the estate is as healthy as before, and can survive the next host's reboot.
     ///
     /// - Parameters:
-    ///   - force: whether the next goes even when the estate cannot do without a host.
-    ///   - look: the estate as its agents see it.
+    ///   - force: whether to continue even if the estate is not fault-tolerant.
+    ///   - look: fetches the estate's status.
     package static func settle(
         after host: String,
         before: EstateStatus?,
@@ -94,7 +95,7 @@ package struct HostRebooter: Sendable {
         time: Stopwatch = Stopwatch(),
         look: () async throws -> EstateStatus
     ) async throws {
-        var left = "no agent answers"
+        var left = "no agent responds"
         try await time.poll(within: .seconds(300), every: .seconds(1)) {
             guard let verdict = try? await look().verdict else { return .waiting(nil) }
             left = verdict.line
@@ -103,14 +104,14 @@ package struct HostRebooter: Sendable {
         } late: { _ in
             throw Failure(
                 .timeout,
-                "\(host) takes services again, and the estate is not as well as before: the other hosts were left alone",
+                "\(host) accepts services again, but the estate has not fully recovered, so the remaining hosts were skipped",
                 words: left,
-                next: "`trivet status` tells more; then run the same command again"
+                next: "check `trivet status`, then run the same command again"
             )
         }
     }
 
-    /// One look, and what follows from it.
+    /// Reads the current state and performs the next step.
     private func advance(
         _ hosts: any HostAccess,
         _ last: Turn,
@@ -140,7 +141,7 @@ package struct HostRebooter: Sendable {
             if observed.seen.note == nil { try await permit(hosts) }
             try await drain(hosts, observed, note: note, report: report)
         case .hold:
-            await report("telling Ceph that its disks come back")
+            await report("telling Ceph not to rebalance while the host is down")
             try await CephMonitors.order([HostCephState.holding(host, true)], through: hosts)
         case .upgrade:
             try await upgrade(hosts, observed.seen, report: report)
@@ -175,19 +176,20 @@ package struct HostRebooter: Sendable {
     {
         await report("draining it")
         let command = HostReboot.begin(note, node: observed.node)
-        try await change(command, on: observed.manager, of: hosts, "Swarm does not drain it")
+        try await change(command, on: observed.manager, of: hosts, "Swarm refused to drain the host")
     }
 
-    /// Removes the reboot's note from the node. Returns false if this must be tried again.
+    /// Removes the reboot label from the node. Returns false if this must be retried.
     private func finish(_ hosts: any HostAccess, _ observed: Observed, resuming: Bool) async throws -> Bool {
-        // Without a note, the reboot has ended already.
+        // If the node has no reboot label, the reboot has already finished.
         guard let note = observed.seen.note else { return true }
         if note.upgrades { _ = try await hosts.run(DatabaseCommands.upgradeTables, on: host) }
         let command = HostReboot.finish(node: observed.node, resuming: resuming)
-        return try await change(command, on: observed.manager, of: hosts, "Swarm does not make it active")
+        return try await change(command, on: observed.manager, of: hosts, "Swarm refused to reactivate the host")
     }
 
-    /// Where no agent of this version answers the routers see the end of its member, as ever.
+    /// Moves the database writer away from the host. If its agent is down or too old, the routers fail over as usual
+    /// when MariaDB stops.
     private func leaveDatabase(_ hosts: any HostAccess) async {
         _ = try? await hosts.ask(DatabaseAPI.leave, of: [host], within: 20)
     }
@@ -195,7 +197,7 @@ package struct HostRebooter: Sendable {
     private func reboot(_ hosts: any HostAccess, report: Reporter) async throws {
         await leaveDatabase(hosts)
         await report("rebooting")
-        // It may be gone before it has answered.
+        // The host may shut down before it responds.
         _ = try? await hosts.run(HostReboot.reboot, on: host)
         try await time.sleep(.seconds(1))
     }
@@ -215,10 +217,11 @@ package struct HostRebooter: Sendable {
         guard !result.succeeded || !left.isInstalled else { return }
         throw Failure(
             .refused,
-            "its packages were not all upgraded\(isDrained ? ", and it stays drained" : "")",
+            "some packages were not upgraded\(isDrained ? ", and the host stays drained" : "")",
             host: host,
             words: Failure.tail(result.errors.isEmpty ? result.output : result.errors),
-            next: "the same command goes on\(isDrained ? "; `trivet host resume \(host)` gives it up" : "")"
+            next:
+                "run the same command again to continue\(isDrained ? ", or `trivet host resume \(host)` to cancel" : "")"
         )
     }
 
@@ -229,7 +232,7 @@ package struct HostRebooter: Sendable {
         var databaseWork: String?
     }
 
-    /// Nil while nobody can speak for the Swarm.
+    /// Reads the state of the host and the cluster. Returns nil while no Swarm manager is available.
     private func look(
         _ hosts: any HostAccess,
         after last: Turn
@@ -238,7 +241,7 @@ package struct HostRebooter: Sendable {
         guard let manager = SwarmState.manager(among: hosts, seen: swarm),
             let nodes = swarm.values.lazy.compactMap({ $0.member?.nodes }).first
         else { return nil }
-        // An earlier life of the host may stand beside it.
+        // Prefer the ID that the host reports, because a stale node may have the same name.
         let id = swarm[host]?.member?.node ?? nodes.first { $0.name == host }?.id
         guard let listing = try? await SwarmListing(of: hosts.docker(on: manager)),
             let node = listing.nodes.first(where: { $0.id == id })
@@ -260,16 +263,16 @@ package struct HostRebooter: Sendable {
         return Observed(seen: seen, node: node.id, manager: manager, databaseWork: work)
     }
 
-    /// What its agent says of it, or the others of a silent one.
+    /// Returns the host's components that are not ready yet, such as "its agent".
     private func lacks(in status: EstateStatus?) -> [String] {
         guard let own = status?.hosts.first(where: { $0.name == host }), own.answered
         else { return ["its agent"] }
         return (own.docker == nil ? ["its Docker"] : [])
-            + (own.files.map { $0.state == .working } ?? true ? [] : ["its files"])
+            + (own.files.map { $0.state == .working } ?? true ? [] : ["its shared storage"])
             + (own.database?.isSynced ?? true ? [] : ["its MariaDB"])
     }
 
-    /// - Returns: whether it was answered; else the next look tells what became of it.
+    /// - Returns: false if the response was lost. The next iteration then shows whether the change took effect.
     @discardableResult
     private func change(_ command: Command, on manager: String, of hosts: any HostAccess, _ what: String) async throws
         -> Bool

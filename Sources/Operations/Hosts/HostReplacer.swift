@@ -3,16 +3,16 @@ package import Planning
 package import Platform
 package import Systems
 
-/// Sees what ``HostReplacement`` decides by.
+/// Reads the Swarm and Ceph state that ``HostReplacement`` needs for its decisions.
 package enum HostReplacer {
-    /// Nil where the files are not on Ceph.
+    /// Returns the desired Ceph state, or nil if the estate does not use Ceph.
     package static func goal(of intent: Design) -> CephGoal? {
         intent.estate.storage.engine == .ceph ? StorageSystem.ceph(of: intent) : nil
     }
 
     /// - Parameters:
-    ///   - goal: of the estate's Ceph; nil without one.
-    ///   - hosts: the others, and the machine once it is trusted.
+    ///   - goal: the desired Ceph state, or nil without Ceph.
+    ///   - hosts: the surviving hosts, plus the new machine once its SSH key is trusted.
     package static func see(_ host: String, goal: CephGoal?, hosts: any HostAccess) async -> HostReplacement.Seen {
         let swarm = await SwarmState.read(hosts)
         let ceph = await seeCeph(goal, hosts)

@@ -3,15 +3,15 @@ import Planning
 package import Platform
 import Workspace
 
-/// Chooses the hosts of a round, and asks.
+/// Selects the hosts to reboot or upgrade, and asks for confirmation.
 extension HostRound {
-    /// - Parameter names: all hosts when it is empty.
+    /// - Parameter names: the hosts to reboot. An empty list means all hosts.
     package func reboot(_ names: [String]) async throws {
         let estate = try workspace.estate()
         let chosen = names.isEmpty ? estate.hosts.map(\.name) : try names.map { try estate.chosen($0).name }
         warn(of: estate.hosts)
         let isAlone = estate.hosts.count == 1
-        // Scripts reboot it without being asked.
+        // Prompt only in a single-host estate, and never in scripts.
         try dialogue.agree(
             "Reboot it?",
             otherwise: "nothing was done",
@@ -23,8 +23,8 @@ extension HostRound {
     }
 
     /// - Parameters:
-    ///   - names: all hosts when it is empty.
-    ///   - describe: formats the packages that wait on the hosts.
+    ///   - names: the hosts to upgrade. An empty list means all hosts.
+    ///   - describe: formats the hosts' pending updates.
     package func upgrade(_ names: [String], describe: ([String], [String: PackageUpdates]) -> String) async throws {
         let hosts = try workspace.estate().hosts
         let chosen = try names.isEmpty ? hosts : names.map { try workspace.estate().chosen($0) }
@@ -32,15 +32,15 @@ extension HostRound {
         let begun = Quorum(hosts: status?.hosts ?? []).rebooting
         let waiting = try await look(chosen, begun: begun)
         let behind = chosen.map(\.name).filter { begun.contains($0) || waiting[$0]?.isComplete == false }
-        guard !behind.isEmpty else { return say("Nothing waits: the newest packages are installed and run.") }
+        guard !behind.isEmpty else { return say("All packages are up to date, and no reboot is needed.") }
         say(describe(behind, waiting))
         warn(of: hosts)
-        try dialogue.agree("Upgrade, one host after the other?", otherwise: "nothing was done")
+        try dialogue.agree("Upgrade the hosts one at a time?", otherwise: "nothing was done")
 
         try await run(status.map { HostReboot.order(behind, in: $0) } ?? behind, status: status)
     }
 
-    /// What waits on each host. One that is just being rebooted need not answer.
+    /// Returns each host's pending updates. Hosts in `begun` are being rebooted, so their errors are ignored.
     private func look(_ hosts: [Host], begun: [String]) async throws -> [String:
         PackageUpdates]
     {

@@ -3,14 +3,14 @@ import Planning
 import Platform
 import Workspace
 
-/// Reboots hosts, or upgrades them, one after the other: the next goes only when the estate is as well as it was before.
+/// Reboots or upgrades hosts one at a time. Between hosts, it waits until the estate is as healthy as before.
 package struct HostRound: Workflow {
     package let context: OperationContext
-    /// Whether they get Debian's newest packages, and reboot only if these ask for it.
+    /// Whether to upgrade the hosts' packages, and reboot only if they require it.
     var upgrades = false
-    /// Even when the estate cannot do without a host.
+    /// Whether to continue even if the estate is not fault-tolerant.
     var force: Bool
-    /// For each step.
+    /// The timeout for each step.
     var timeout: Duration
 
     package init(_ context: OperationContext, upgrades: Bool = false, force: Bool, timeout: Duration) {
@@ -20,7 +20,7 @@ package struct HostRound: Workflow {
         self.timeout = timeout
     }
 
-    /// - Parameter status: how the estate is before.
+    /// - Parameter status: the estate's status before the first host is drained.
     func run(_ names: [String], status: EstateStatus?) async throws {
         let estate = try workspace.estate()
         let hosts = try names.map { try estate.chosen($0) }
@@ -34,10 +34,10 @@ package struct HostRound: Workflow {
         }
     }
 
-    /// Nothing of a single host can run elsewhere meanwhile. That is said, and needs no `--force`.
+    /// Warns that a single-host estate will have downtime. This case does not need `--force`.
     func warn(of hosts: [Host]) {
         guard hosts.count == 1 else { return }
-        say("The estate has no other host: its services stop for a reboot, and for a new Docker or MariaDB.")
+        say("The estate has no other host: its services stop during a reboot, and while Docker or MariaDB is upgraded.")
     }
 
     private func take(_ host: Host, of estate: Estate, before: EstateStatus?) async throws {
@@ -58,18 +58,18 @@ package struct HostRound: Workflow {
                 try await HostAvailability(context, name: name).permit(
                     drainer,
                     force: force,
-                    what: upgrades ? "Upgraded" : "Rebooted"
+                    what: upgrades ? "Upgrading" : "Rebooting"
                 )
             } report: { line in
                 say("\(name)  \(line)")
             }
             try await awaitServices(after: host, before: before)
-            let done = "\(name) \(upgrades ? "is upgraded" : "was rebooted") and takes services again."
-            return isAlone ? done : "\(done) What runs on other hosts stays there until its next update."
+            let done = "\(name) \(upgrades ? "is upgraded" : "was rebooted") and accepts services again."
+            return isAlone ? done : "\(done) Services that moved to other hosts stay there until their next update."
         }
     }
 
-    /// The sessions from before the reboot may have ended, so it opens new ones.
+    /// Waits until the services run again. It opens a new SSH session, because the reboot may have closed the old one.
     private func awaitServices(after host: Host, before: EstateStatus?) async throws {
         let name = host.name
         try await connections.withAll([host]) { sessions in
@@ -79,14 +79,14 @@ package struct HostRound: Workflow {
         }
     }
 
-    /// The command would end with it.
+    /// Throws if the host is the local machine, because its reboot would kill this command.
     private func refuseThisMachine(_ host: Host) throws {
         guard case .local = host.ssh else { return }
         throw Failure(
             .invalid,
-            "it is this very machine, which cannot see itself come back",
+            "cannot reboot or upgrade the machine that runs this command",
             host: host.name,
-            next: "run it from another machine, or do it by hand"
+            next: "run the command from another machine, or reboot and upgrade this host manually"
         )
     }
 }

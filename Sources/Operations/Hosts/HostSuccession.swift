@@ -4,11 +4,11 @@ import Platform
 import Systems
 import Workspace
 
-/// Puts a new machine in the place of a dead host.
+/// Replaces a dead host with a new machine.
 package struct HostSuccession: Workflow {
     package let context: OperationContext
     let name: String
-    /// Whether the new machine is ordered at the estate's cloud.
+    /// Whether to provision the new machine at the estate's cloud provider.
     let isOrdered: Bool
     let fingerprint: String?
     let timeout: Int
@@ -23,17 +23,19 @@ package struct HostSuccession: Workflow {
 
     package func run() async throws {
         let account = isOrdered ? try await ServerAccount.of(context) : nil
-        // A machine that an earlier run has ordered is pinned by this.
+        // Listing the servers also pins the SSH key of a machine that an earlier run provisioned.
         let isUnfinished =
             try await account?.servers().contains { $0.isOwn && $0.host == name && $0.entered == nil } ?? false
         let host = try workspace.estate().chosen(name)
         guard case .remote = host.ssh else {
-            throw Failure(.invalid, "it is this very machine, which cannot be another", host: name)
+            throw Failure(.invalid, "cannot replace the machine that runs this command", host: name)
         }
         guard isOrdered == (host.server != nil) else {
             throw Failure(
                 .invalid,
-                isOrdered ? "it has no `server:` to order" : "its next server must be ordered",
+                isOrdered
+                    ? "the host has no `server:` to provision"
+                    : "the host is a cloud server, so its replacement must be provisioned",
                 host: name,
                 next: isOrdered ? "leave out --new" : "add --new"
             )
@@ -56,7 +58,7 @@ package struct HostSuccession: Workflow {
         }
     }
 
-    /// - Returns: what is left of the dead machine.
+    /// Checks that the host can be replaced, and returns the dead machine's leftovers in the cluster.
     private func look(_ intent: Design, _ sessions: any OpenHosts) async throws -> [String] {
         let goal = HostReplacer.goal(of: intent)
         let replacement = HostReplacement(host: name, hasCeph: goal != nil)
@@ -68,7 +70,7 @@ package struct HostSuccession: Workflow {
     private func replace(_ intent: Design, _ sessions: any OpenHosts) async throws {
         let remains = try await look(intent, sessions)
         let replacement = HostReplacement(host: name, hasCeph: intent.estate.storage.engine == .ceph)
-        // The dead machine may have been just as small, and an outage is no time to refuse its successor.
+        // Skip the memory check. The dead machine may have been just as small, and a refusal would prolong the outage.
         var intent = intent
         intent.selection.allowsLowMemory = true
         var run = ApplyRun(context: context, intent: intent, sessions: sessions, timeout: timeout)
@@ -80,15 +82,16 @@ package struct HostSuccession: Workflow {
         announce(remains, hasCeph: replacement.hasCeph)
         try await run.perform(what: "trivet host replace")
         say(
-            "\(name) is replaced." + (replacement.hasCeph ? " `trivet storage` shows how its copies are made." : "")
+            "\(name) is replaced."
+                + (replacement.hasCeph ? " `trivet storage` shows the progress of Ceph's recovery." : "")
         )
     }
 
     private func announce(_ remains: [String], hasCeph: Bool) {
-        guard !remains.isEmpty else { return say("Nothing of an earlier \(name) is left to remove.\n") }
-        say("Of the dead \(name) will be removed:")
+        guard !remains.isEmpty else { return say("The old \(name) has left nothing to remove.\n") }
+        say("These leftovers of the old \(name) will be removed:")
         for thing in remains { say("    \(thing)") }
-        let lost = hasCeph ? "What its own disk held beside Ceph's" : "What its own disk held, its volumes among it,"
-        say("\(lost) is gone with it.\n")
+        let lost = hasCeph ? "Its local data outside Ceph" : "Its local data, including its volumes,"
+        say("\(lost) is lost.\n")
     }
 }

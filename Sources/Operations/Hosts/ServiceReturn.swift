@@ -10,7 +10,8 @@ package struct ServiceReturn: Sendable {
     private let excused: Set<String>
     private let before: EstateStatus?
 
-    /// - Parameter before: the estate before the host was drained. A status from the middle of an interrupted reboot excuses nothing.
+    /// - Parameter before: the status before the host was drained. Its problems are not waited for, unless it was taken
+    ///   during an interrupted reboot.
     package init(to host: String, before: EstateStatus?) {
         self.host = host
         self.before = before
@@ -21,7 +22,7 @@ package struct ServiceReturn: Sendable {
         excused = Set(Self.missing(in: before, routes: before.routes))
     }
 
-    /// - Parameter hosts: must include a host that answers.
+    /// - Parameter hosts: must include a reachable host.
     /// - Throws: ``Failure`` that names what is still missing after the timeout.
     package func wait(
         asking hosts: any HostAccess,
@@ -32,7 +33,7 @@ package struct ServiceReturn: Sendable {
         try await time.poll(within: timeout, every: .seconds(1), telling: { await report("waiting for \($0)") }) {
             guard let status = try? await hosts.ask(StatusAPI.estate),
                 let routes = try? await hosts.ask(EdgeAPI.routes.query("check", true))
-            else { return .waiting("an agent to answer") }
+            else { return .waiting("an agent to respond") }
             let missing = missing(in: status, routes: routes)
             return missing.isEmpty ? .done(()) : .waiting(missing.joined(separator: ", "))
         } late: { missing in
@@ -40,7 +41,7 @@ package struct ServiceReturn: Sendable {
                 .timeout,
                 "the host is back, but its services are not: still waiting for \(missing)",
                 host: host,
-                next: "`trivet ps` and `trivet logs` show why; they keep trying to start"
+                next: "check `trivet ps` and `trivet logs`; Swarm keeps trying to start the services"
             )
         }
     }
@@ -49,11 +50,11 @@ package struct ServiceReturn: Sendable {
         let quorum = Quorum(hosts: status.hosts)
         // The agents read the Swarm with some delay.
         if quorum.rebooting.contains(host) { return ["the agents to see the end of the reboot"] }
-        // An agent whose Docker does not answer yet lists nothing.
+        // An agent returns empty lists while its Docker is not responding yet.
         let lacksServices = status.services.isEmpty && before?.services.isEmpty == false
         let lacksRoutes = routes.isEmpty && before?.routes.isEmpty == false
         if quorum.isLost || lacksServices || lacksRoutes { return ["the Swarm to list its services"] }
-        // The operator had drained it before, so nothing comes back to it.
+        // The operator had drained the host before the reboot, so no services return to it.
         if quorum.drained.contains(host) { return [] }
         return Self.missing(in: status, routes: routes).filter { !excused.contains($0) }
     }

@@ -5,12 +5,13 @@ import Planning
 import Systems
 import Workspace
 
-/// Rolls an update back together with its stack's data. All names derive from the restore point, so a second run finds what the first has done.
+/// Rolls back an image update together with the stack's data. All names derive from the restore point, so an
+/// interrupted run can be resumed.
 struct DataRollback: Workflow {
     private struct Step: Sendable {
         var store: any DataStore
         var work: ItemRollback
-        /// Nil unless the data comes from a backup.
+        /// The backup to restore, or nil if the data does not come from a backup.
         var restore: BackupRestore?
 
         var name: String { work.replacement.name }
@@ -33,7 +34,7 @@ struct DataRollback: Workflow {
         say("  ~ \(unit.name): the image that it had before \(LocalTime.text(point.time))")
         for step in steps where step.work.isInPlace { say("  ~ \(try await describe(step, access))") }
         say("  - stopped meanwhile: \(users.joined(separator: ", "))")
-        try dialogue.agree("Go back, without what was written since?", otherwise: "nothing was changed")
+        try dialogue.agree("Roll back, without the data written since then?", otherwise: "nothing was changed")
         try await copy(steps, on: hosts)
         try await change(unit.name, by: "trivet update back --with-data") { locked in
             let access = try storeAccess(through: locked.reconnecting)
@@ -51,7 +52,7 @@ struct DataRollback: Workflow {
         return .rollback(of: unit.name, volumes: point.volumes, databases: point.databases, stacks: stacks)
     }
 
-    /// Another unfinished swap may have set a volume aside, together with its snapshots.
+    /// Throws if another unfinished swap affects the same data. It may have renamed a volume and its snapshots.
     private func refuseOtherSwaps(_ design: Design, _ access: StoreAccess) async throws {
         let own = pending(design)
         let swaps = PendingSwap.all(among: try await access.services())
@@ -108,7 +109,8 @@ struct DataRollback: Workflow {
         )
     }
 
-    /// Jobs are left out, because a migration would run again on the data that was put back.
+    /// Returns the services to stop during the rollback. Jobs are excluded, because a migration would run again on the
+    /// restored data.
     private func users(in design: Design, _ access: StoreAccess) async throws -> [String] {
         let users = try await access.services().filter { service in
             service.spec.labels?[Labels.stack] == unit.stack
@@ -119,7 +121,7 @@ struct DataRollback: Workflow {
 
     private func describe(_ step: Step, _ access: StoreAccess) async throws -> String {
         let backupTime = step.store.replaysChanges ? nil : step.restore?.snapshot.time
-        let origin = backupTime.map { "its backup of \(LocalTime.text($0))" } ?? "as it was then"
+        let origin = backupTime.map { "its backup of \(LocalTime.text($0))" } ?? "its state before the update"
         do {
             let writes = try await step.store.writes(
                 to: step.name,
@@ -133,7 +135,7 @@ struct DataRollback: Workflow {
         }
     }
 
-    /// Makes the copies beside the present data, while the services still run.
+    /// Restores the old data under temporary names, while the services still run.
     private func copy(_ steps: [Step], on hosts: any HostAccess) async throws {
         for step in steps {
             guard case .snapshot(let command) = step.work.source, let host = hosts.reachable.first else { continue }
@@ -142,14 +144,14 @@ struct DataRollback: Workflow {
                 command,
                 on: host,
                 "the snapshot of \(step.name) cannot be copied",
-                next: "`trivet storage` shows the free space"
+                next: "check the free space with `trivet storage`"
             )
         }
         let restores = steps.compactMap(\.restore)
         if !restores.isEmpty { try await backups.restore(restores, skipsPresent: true) }
     }
 
-    /// The question and the copies take time without the lock. Meanwhile another update, rollback or deployment may have run.
+    /// Throws if another update, rollback or deployment ran during the prompt or the copy, which do not hold the lock.
     private func checkUnchanged(_ steps: [Step], users agreed: [String], _ design: Design, _ access: StoreAccess)
         async throws
     {
@@ -159,15 +161,16 @@ struct DataRollback: Workflow {
         else {
             throw Failure(
                 .refused,
-                "\(unit.name) or its data has changed since you were asked, so nothing was rolled back",
-                next: "run the same command again: it shows what is left to do"
+                "\(unit.name) or its data has changed since the confirmation prompt, so nothing was rolled back",
+                next: "run the same command again to see the new plan"
             )
         }
     }
 
-    /// After a failure the services stay paused, because their data may be of two moments.
+    /// Stops the services and swaps in the old image and data. After a partial failure they stay paused, because their
+    /// data may be inconsistent.
     private func swap(_ steps: [Step], holding hold: ServiceHold, _ access: StoreAccess) async throws {
-        say("the services stop; should this be cut off, the same command finishes it")
+        say("stopping the services; if this is interrupted, run the same command again to finish")
         try await hold.stop()
         try await UpdateClient(context: context, hosts: access.hosts).goBack(unit.name, from: last)
         for step in steps {
@@ -183,7 +186,8 @@ struct DataRollback: Workflow {
         guard failures.isEmpty else { throw Failures(all: failures) }
     }
 
-    /// An engine can report an error for an exchange that has taken place, so the store is asked.
+    /// Whether a failed step has left all data unchanged. It queries the store, because an engine can report an error
+    /// for a swap that succeeded.
     private func isAllUntouched(before step: Step, _ access: StoreAccess) async -> Bool {
         guard step.store.exchangesAtomically, step.name == allNames.first else { return false }
         return (try? await step.store.remainingRollback(step.work.replacement, to: point, via: access)) != nil
@@ -192,9 +196,9 @@ struct DataRollback: Workflow {
     private func lost(_ name: String, _ why: String) -> Failure {
         Failure(
             .refused,
-            "\(name) cannot be put back to \(LocalTime.text(point.time)): \(why)",
+            "\(name) cannot be restored to \(LocalTime.text(point.time)): \(why)",
             next:
-                "`trivet update back \(unit.name)`, then `trivet restore \(name) --replace --at TIME` with a time of `trivet backup list`"
+                "run `trivet update rollback \(unit.name)`, then `trivet restore \(name) --replace --at TIME` with a time from `trivet backup list`"
         )
     }
 }

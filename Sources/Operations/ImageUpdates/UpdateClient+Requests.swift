@@ -2,7 +2,7 @@ import Planning
 package import Systems
 
 extension UpdateClient {
-    /// Updates a unit now, and waits for the result.
+    /// Updates the unit's services to the new image now, and waits for the result.
     package func take(_ unit: UpdateStatus) async throws -> UpdateStatus {
         if unit.state == .unknown {
             throw Failure(
@@ -17,7 +17,7 @@ extension UpdateClient {
             if let caution = unit.state == .refused ? unit.reason : new.caution {
                 say("  ! \(caution)")
                 try dialogue.agree(
-                    "Update it all the same?",
+                    "Update it anyway?",
                     otherwise: "\(unit.name) was not updated"
                 )
             }
@@ -32,18 +32,18 @@ extension UpdateClient {
             "\(unit.name) was not updated",
             words: isTried ? after.last?.outcome : after.reason,
             next: isStranded
-                ? "trivet update back \(unit.name) --with-data"
+                ? "trivet update rollback \(unit.name) --with-data"
                 : "trivet \(isTried ? "logs" : "update") \(unit.name)"
         )
     }
 
     package func skip(_ name: String) async throws {
-        let unit = try await unit(name, otherwise: "no image that waits") {
+        let unit = try await unit(name, otherwise: "no pending update") {
             $0.new != nil && $0.state != .updating
         }
         try await order(.skip, unit.name, image: unit.new?.image ?? "")
         say(
-            "\(unit.name) skips \(unit.new?.change ?? ""); `trivet update \(unit.name) --now` takes it after all"
+            "\(unit.name) skips \(unit.new?.change ?? ""); run `trivet update \(unit.name) --now` to install it anyway"
         )
     }
 

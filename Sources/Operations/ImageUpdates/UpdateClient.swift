@@ -5,7 +5,7 @@ import Platform
 package import Systems
 import Workspace
 
-/// Updates and balance, as the agent of the Swarm's leader has them.
+/// Sends image update and rebalancing requests to the agent on the Swarm leader.
 package struct UpdateClient: Workflow {
     package let context: OperationContext
     let hosts: any HostAccess
@@ -37,14 +37,14 @@ package struct UpdateClient: Workflow {
         }
         guard let leader = responses.byHost.first(where: { $0.value.swarm?.leader == true })?.key else {
             throw (responses.failures + hosts.failures).first
-                ?? Failure(.unreachable, "no host leads the Swarm now", next: "trivet status")
+                ?? Failure(.unreachable, "the Swarm has no leader", next: "trivet status")
         }
         return try await hosts.ask(route, body, of: [leader], within: seconds)
     }
 
     /// - Parameters:
-    ///   - name: of a stack or a service; nil for all.
-    ///   - checks: whether the registries are asked first.
+    ///   - name: a stack or service name, or nil for all.
+    ///   - checks: whether to check the registries for new images first.
     package func units(_ name: String?, checks: Bool = false) async throws -> [UpdateStatus] {
         let all: [UpdateStatus] =
             try await checks ? ask(ImageUpdatesAPI.check, within: 300) : ask(ImageUpdatesAPI.list)
@@ -52,14 +52,14 @@ package struct UpdateClient: Workflow {
         let found = all.filter { $0.stack == name || $0.services.contains(name) }
         guard found.isEmpty else { return found }
         throw Failure.unknown(
-            "no updates are looked for of",
+            "update checks are not enabled for",
             [name],
             among: all.flatMap { [$0.stack] + $0.services },
-            listing: "write `update: auto` or `update: notify` for its stack, then `trivet apply`"
+            listing: "set `update: auto` or `update: notify` for its stack, then run `trivet apply`"
         )
     }
 
-    /// The one among those with the name of which something is so.
+    /// Returns the one update entry of a stack or service that matches the predicate. Throws if none or several match.
     func unit(_ name: String, otherwise lack: String, where isMeant: (UpdateStatus) -> Bool) async throws
         -> UpdateStatus
     {
@@ -71,7 +71,7 @@ package struct UpdateClient: Workflow {
             throw Failure(
                 .invalid,
                 "\(name) has several images",
-                next: "name one of \(found.map(\.name).joined(separator: ", "))"
+                next: "choose one of \(found.map(\.name).joined(separator: ", "))"
             )
         }
         return unit
@@ -84,7 +84,7 @@ package struct UpdateClient: Workflow {
         )
     }
 
-    /// Until nothing is under way any more, through a change of the leader too.
+    /// Waits until the update has finished, even if the Swarm leader changes meanwhile.
     func follow(_ name: String) async throws -> UpdateStatus {
         try await time.poll(within: .seconds(3600), every: .seconds(1), telling: { say("  \($0)") }) {
             do {
@@ -93,7 +93,7 @@ package struct UpdateClient: Workflow {
                     ? .waiting(unit.reason, isMoving: unit.state == .updating) : .done(unit)
             } catch let failure as Failure where failure.kind != .invalid { return .waiting(failure.what) }
         } late: {
-            throw Failure(.timeout, "the update of \(name) goes on: \($0)", next: "trivet update \(name)")
+            throw Failure(.timeout, "the update of \(name) is still in progress: \($0)", next: "trivet update \(name)")
         }
     }
 
@@ -103,7 +103,7 @@ package struct UpdateClient: Workflow {
         let next =
             last.mark == nil
             ? "trivet logs \(unit)"
-            : "read `trivet logs \(unit)`; `trivet update back \(unit) --with-data` puts its data back too"
+            : "read `trivet logs \(unit)`, or run `trivet update rollback \(unit) --with-data` to restore its data too"
         throw Failure(.failed, "\(unit): \(now.outcome ?? "")", next: next)
     }
 }

@@ -1,7 +1,7 @@
 import Glibc
 import Planning
 
-/// A tar archive that is made while it is sent.
+/// A tar archive that is generated as a stream.
 actor Archive {
     private struct OpenFile {
         var path: String
@@ -12,7 +12,7 @@ actor Archive {
 
     private static let pieceSize = 256 << 10
 
-    /// In bytes, with all that stands between the files.
+    /// The total size in bytes, including headers and padding.
     nonisolated let size: Int
     private var rest: ArraySlice<ArchiveEntry>
     private var file: OpenFile?
@@ -23,9 +23,9 @@ actor Archive {
         size = entries.reduce(ArchiveEntry.end.count) { $0 + $1.head.count + $1.size + $1.padding.count }
     }
 
-    /// Nil behind the last piece.
+    /// Returns the next chunk, or nil at the end of the archive.
     ///
-    /// - Throws: ``Failure`` when a file is gone, or shorter than it was.
+    /// - Throws: ``Failure`` if a file has been deleted or truncated since it was listed.
     func next() throws -> [UInt8]? {
         var piece: [UInt8] = []
         while piece.count < Self.pieceSize, !isClosed {
@@ -63,8 +63,8 @@ actor Archive {
     private static func changed(_ path: String) -> Failure {
         Failure(
             .refused,
-            "\(path) changed while it was sent",
-            next: "run the same command again; what the image does not need may stand in `.dockerignore`"
+            "\(path) changed while it was being uploaded",
+            next: "run the same command again, or add the file to `.dockerignore` if the image does not need it"
         )
     }
 }

@@ -8,13 +8,13 @@ struct ArchiveEntry: Sendable, Equatable {
     }
 
     static let block = 512
-    /// Behind the last entry.
+    /// The two zero blocks that end a tar archive.
     static let end = [UInt8](repeating: 0, count: 2 * block)
 
     var name: String
     var content: Content
     var mode = 0o644
-    /// Seconds since 1970.
+    /// The modification time, as Unix time.
     var modified = 0
 
     var size: Int {
@@ -25,10 +25,10 @@ struct ArchiveEntry: Sendable, Equatable {
         }
     }
 
-    /// Fills the last block of its content.
+    /// The zero bytes that pad the content to a whole block.
     var padding: [UInt8] { Self.padding(behind: size) }
 
-    /// All that stands before its content.
+    /// The header blocks that precede the content, including those for long names.
     var head: [UInt8] {
         let name = Array(name.utf8)
         let (kind, link): (Character, [UInt8]) =
@@ -44,7 +44,7 @@ struct ArchiveEntry: Sendable, Equatable {
         [UInt8](repeating: 0, count: (block - size % block) % block)
     }
 
-    /// A name that has no room in the header stands before it, as a file of its own.
+    /// Returns the extra GNU tar entry for a name that exceeds the header's 100 bytes.
     private static func long(_ name: [UInt8], _ kind: Character) -> [UInt8] {
         guard name.count > 100 else { return [] }
         let entry = ArchiveEntry(name: "././@LongLink", content: .bytes(name + [0]))
@@ -70,7 +70,7 @@ struct ArchiveEntry: Sendable, Equatable {
         return header
     }
 
-    /// Eleven digits end at 8 GiB; then it is binary.
+    /// Encodes a file size. Eleven octal digits reach 8 GiB, so larger sizes use the binary format.
     private static func length(_ size: Int) -> [UInt8] {
         guard size >> 33 != 0 else { return octal(size, 11) }
         return [0x80, 0, 0, 0] + (0..<8).map { UInt8(size >> (56 - 8 * $0) & 255) }

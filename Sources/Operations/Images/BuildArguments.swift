@@ -3,9 +3,11 @@ import Estate
 import Planning
 import Systems
 
-/// The values of `--build-arg`. One that comes from the environment may be a secret, so it travels in the archive and is never an argument.
+/// The values of `--build-arg`. A value from the environment may be a secret, so it is sent in the archive and never on
+/// a command line.
 struct BuildArguments {
-    /// These hold no secrets, and in Docker's environment they would change which builder runs.
+    /// The variables that are passed on the command line anyway. They hold no secrets, and exporting them would change
+    /// which builder runs.
     private static let steering: Set = ["PATH", "DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CONFIG", "DOCKER_BUILDKIT"]
 
     /// The options for `docker build`.
@@ -29,7 +31,7 @@ struct BuildArguments {
 
     private mutating func add(_ name: String, value: String) throws {
         guard Names.isVariable(name) else {
-            throw Failure(.invalid, "`\(name)` is not a valid variable name", next: "write --build-arg \(name)=VALUE")
+            throw Failure(.invalid, "`\(name)` is not a valid variable name", next: "use --build-arg \(name)=VALUE")
         }
         if Self.steering.contains(name) {
             options += ["--build-arg", "\(name)=\(value)"]

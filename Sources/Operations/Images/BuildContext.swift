@@ -4,13 +4,13 @@ import Glibc
 import Planning
 import Systems
 
-/// What Docker's builder gets of a directory.
+/// The files of a directory that are sent to `docker build`.
 struct BuildContext: Sendable {
-    /// Below ``ImageScript/Place/context``.
+    /// The archive entries, with paths under ``ImageScript/Place/context``.
     private(set) var entries: [ArchiveEntry] = []
-    /// By the names in the directory itself, in bytes.
+    /// The size in bytes of each top-level file or directory.
     private(set) var sizes: [String: Int] = [:]
-    /// Files of the estate itself that were found.
+    /// The estate's own files, such as its secrets, that were found in the directory and excluded.
     private(set) var own: [String] = []
     private var unreadable: [String] = []
     private let directory: String
@@ -18,9 +18,9 @@ struct BuildContext: Sendable {
     private let kept: Set<String>
 
     /// - Parameters:
-    ///   - directory: an absolute path without links.
-    ///   - kept: files that are never sent, by such paths.
-    /// - Throws: ``Failure`` with all that cannot be read.
+    ///   - directory: an absolute path with symlinks resolved.
+    ///   - kept: the resolved absolute paths of files that must never be sent.
+    /// - Throws: ``Failure`` that lists the unreadable files.
     init(_ directory: String, leavingOut rules: IgnoreRules, neverSending kept: Set<String>) throws {
         self.directory = directory
         self.rules = rules
@@ -29,17 +29,17 @@ struct BuildContext: Sendable {
         guard unreadable.isEmpty else {
             throw Failure(
                 .invalid,
-                "files of the directory cannot be read",
+                "some files in the build context cannot be read",
                 words: (unreadable.prefix(8) + (unreadable.count > 8 ? ["and \(unreadable.count - 8) more"] : []))
                     .joined(separator: "\n"),
-                next: "make them yours to read, or name them in `.dockerignore`"
+                next: "fix their permissions, or add them to `.dockerignore`"
             )
         }
     }
 
     var size: Int { sizes.values.reduce(0, +) }
 
-    /// The three largest, for people who wonder.
+    /// Lists up to three of the largest top-level entries, to explain a large build context.
     var largest: String {
         sizes.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(3).filter { $0.value > size / 10 }
             .map { "\($0.key) \(ByteCount.text($0.value))" }.joined(separator: ", ")
@@ -73,7 +73,7 @@ struct BuildContext: Sendable {
             if !isOut || rules.hasExceptions { read(path) }
             return
         }
-        // Sockets, pipes and devices are no part of an image.
+        // Sockets, pipes and devices do not belong in an image.
         guard !isOut, kind == S_IFREG || kind == S_IFLNK else { return }
         if kind == S_IFLNK {
             guard let target = try? FileManager.default.destinationOfSymbolicLink(atPath: place) else { return }

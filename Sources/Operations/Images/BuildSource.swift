@@ -7,18 +7,23 @@ import Systems
 struct BuildSource: Sendable {
     private static let usual = ["Dockerfile", "Containerfile"]
 
-    /// Absolute, without links.
+    /// The absolute path of the build directory, with symlinks resolved.
     let directory: String
-    /// The Dockerfile's own name, by which the builder's words call it.
+    /// The Dockerfile's file name, which appears in the builder's messages.
     let name: String
     private let recipe: [UInt8]
     private let ignored: String
 
-    /// - Parameter file: the Dockerfile, from here or from the directory; nil for the usual one.
+    /// - Parameter file: the Dockerfile's path, relative to the working directory or the build directory. It defaults
+    ///   to `Dockerfile` or `Containerfile`.
     init(_ given: String, file: String?, files: GuardedFiles = GuardedFiles()) throws {
         let root = HostFile.followed(given)
         guard FileStatus(root)?.isDirectory == true else {
-            throw Failure(.invalid, "there is no directory \(given)", next: "name the one that has the Dockerfile")
+            throw Failure(
+                .invalid,
+                "there is no directory \(given)",
+                next: "specify the directory that contains the Dockerfile"
+            )
         }
         directory = root
         let places = file.map { [$0, "\(root)/\($0)"] } ?? Self.usual.map { "\(root)/\($0)" }
@@ -28,8 +33,10 @@ struct BuildSource: Sendable {
         else {
             throw Failure(
                 .invalid,
-                "there is no \(file ?? "Dockerfile") in \(given) that can be read",
-                next: file == nil ? "write one, or name it: --file FILE" : "its path counts from here, or from \(given)"
+                "there is no readable \(file ?? "Dockerfile") in \(given)",
+                next: file == nil
+                    ? "create one, or specify it with --file FILE"
+                    : "give its path relative to the current directory or to \(given)"
             )
         }
         self.recipe = recipe
@@ -38,7 +45,7 @@ struct BuildSource: Sendable {
         ignored = String(decoding: rules ?? [], as: UTF8.self)
     }
 
-    /// A name for the image; nil for a directory without one, such as `/`.
+    /// The default image name, derived from the directory's name. It is nil for a directory such as `/`.
     var imageName: String? {
         let last = directory.splitBytes(at: "/").last?.lowercased() ?? ""
         let plain = last.map { $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) ? $0 : "-" }
@@ -51,9 +58,10 @@ struct BuildSource: Sendable {
         try BuildContext(directory, leavingOut: IgnoreRules(ignored), neverSending: Set(own.map(HostFile.followed)))
     }
 
-    /// What the builder gets besides the directory. It follows `.dockerignore` itself as well.
+    /// Returns the archive entries for the Dockerfile, the registry logins and `.dockerignore`, which the builder
+    /// applies too.
     ///
-    /// - Parameter login: Docker's `config.json` for base images that want one.
+    /// - Parameter login: Docker's `config.json`, for private base images.
     func entries(login: String?) -> [ArchiveEntry] {
         let recipe = "\(ImageScript.Place.recipe)/\(name)"
         let login = login.map { text in

@@ -3,7 +3,7 @@ import Planning
 package import Systems
 import Workspace
 
-/// The estate's own registry of images.
+/// Pushes and lists images in the estate's own registry.
 package struct EstateRegistry: Workflow {
     package let context: OperationContext
 
@@ -20,7 +20,7 @@ package struct EstateRegistry: Workflow {
             throw Failure(
                 .invalid,
                 "\(image) is for \(local.architecture), and \(host.host.name) is \(host.architecture)",
-                next: "build it there: trivet image build DIRECTORY"
+                next: "build it on a host: trivet image build DIRECTORY"
             )
         }
         let delivery = ImageDelivery(context, host: host, image: own)

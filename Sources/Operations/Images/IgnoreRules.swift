@@ -5,7 +5,7 @@ import Glibc
 struct IgnoreRules: Sendable, Equatable {
     private struct Rule: Sendable, Equatable {
         var parts: [String]
-        /// `!NAME`: stays although an earlier rule leaves it out.
+        /// Whether the rule starts with `!`, which includes files that an earlier rule excludes.
         var isException = false
     }
 
@@ -21,26 +21,28 @@ struct IgnoreRules: Sendable, Equatable {
         }
     }
 
-    /// Whether something may stay of a directory that is left out.
+    /// Whether any `!` rule exists. An excluded directory may then still contain included files.
     var hasExceptions: Bool { rules.contains(where: \.isException) }
 
-    /// - Parameter path: from the directory of the file, name by name. The last rule that fits counts.
+    /// Whether a path is excluded. The last matching rule wins.
+    ///
+    /// - Parameter path: the path's components, relative to the build directory.
     func leaveOut(_ path: [String]) -> Bool {
         rules.last { Self.fits($0.parts, path) }.map { !$0.isException } ?? false
     }
 
-    /// `**.log` is `**/*.log`.
+    /// Splits a pattern component that starts with `**`, so that `**.log` means `**/*.log`.
     private static func parts(of name: String) -> [String] {
         guard name.hasPrefix("**"), name != "**" else { return [name] }
         return ["**", String(name.dropFirst())]
     }
 
-    /// A rule that matches a directory matches everything in it.
+    /// Whether the rule matches the path or one of its parent directories.
     private static func fits(_ rule: [String], _ path: [String]) -> Bool {
-        // The numbers of names that the rule so far can have matched, in ascending order.
+        // The possible counts of path components that the rule has consumed so far, in ascending order.
         var matched = [0]
         for part in rule {
-            // `**` needs a name too: at the end, it stands for the contents of a directory.
+            // Even `**` needs a remaining component, because a trailing `**` matches only a directory's contents.
             guard let least = matched.first, least < path.count else { return false }
             if part == "**" {
                 matched = Array(least..<path.count)

@@ -59,12 +59,12 @@ package struct ImageBuild: Workflow {
         return delivery.pushed
     }
 
-    /// - Throws: all that is wrong with what was typed.
+    /// Validates the directory and the image name, and throws the errors of both together.
     private func request(in estate: Estate, files: GuardedFiles) throws -> Request {
         let source = Result { try BuildSource(directory, file: file, files: files) }
         let image = Result {
             guard let name = try tag ?? source.map(\.imageName).get() else {
-                throw Failure(.invalid, "the directory has no name for the image", next: "say it: --tag NAME")
+                throw Failure(.invalid, "cannot derive an image name from the directory", next: "add --tag NAME")
             }
             return try OwnImage(named: name, in: estate)
         }
@@ -76,10 +76,10 @@ package struct ImageBuild: Workflow {
 
     private func tell(_ files: BuildContext, to host: Host) {
         if !files.own.isEmpty {
-            say("left out, as the estate's own: \(files.own.joined(separator: ", "))")
+            say("excluded the estate's own files from the build: \(files.own.joined(separator: ", "))")
         }
         let isLarge = files.size > 100 << 20
-        let hint = isLarge ? ", with \(files.largest); what the image does not need may stand in .dockerignore" : ""
+        let hint = isLarge ? ", including \(files.largest); add unneeded files to .dockerignore" : ""
         say("sending \(directory) to \(host.name): \(ByteCount.text(files.size))\(hint)")
     }
 }

@@ -5,7 +5,7 @@ import Synchronization
 import Systems
 import Workspace
 
-/// The way of one image to the estate's registry.
+/// Builds or loads an image on a host, and pushes it from there to the estate's registry.
 struct ImageDelivery: Workflow {
     let context: OperationContext
     let host: ImageHost
@@ -21,7 +21,7 @@ struct ImageDelivery: Workflow {
         interrupts = context.dialogue.catchInterrupts()
     }
 
-    /// Sends what the builder needs, has it built and pushed.
+    /// Uploads the build context to the host, which builds and pushes the image.
     func build(_ build: ImageScript.Build, from entries: [ArchiveEntry]) async throws {
         let archive = Archive(entries)
         let report = LoadReport(total: archive.size, line: dialogue.makeProgressLine())
@@ -44,7 +44,7 @@ struct ImageDelivery: Workflow {
                 report.line.finish()
                 return Array(ImageScript.mark.utf8)
             }
-            // The end of the input says that nobody wants the image any more.
+            // Keep standard input open, because closing it cancels the build.
             while !interrupts.stopping, (try? await Task.sleep(for: .milliseconds(200))) != nil {}
             return nil
         } onLine: {
@@ -55,7 +55,7 @@ struct ImageDelivery: Workflow {
         try check(status)
     }
 
-    /// Sends an image of this machine's Docker or Podman, and has it pushed.
+    /// Uploads a local Docker or Podman image to the host, which pushes it.
     func push(_ local: LocalImage) async throws {
         let report = LoadReport(total: nil, line: dialogue.makeProgressLine())
         let receiver = workspace.connector.command(for: host.host, script: ImageScript.load(as: image.name))
@@ -73,31 +73,31 @@ struct ImageDelivery: Workflow {
 
     private func check(_ status: Int32) throws {
         log.finish()
-        let again = "run the same command again: what is built already is kept"
+        let again = "run the same command again; finished layers are cached"
         func failure(_ kind: Failure.Kind, _ what: String, next: String) -> Failure {
             Failure(kind, what, host: host.host.name, words: log.words, next: next)
         }
         guard !interrupts.stopping else {
-            throw Failure(.interrupted, "stopped as you asked; nothing was pushed", next: again)
+            throw Failure(.interrupted, "interrupted; nothing was pushed", next: again)
         }
         switch status {
         case 0: return
-        case ImageScript.Status.cutOff, 255: throw failure(.unreachable, "the connection broke", next: again)
+        case ImageScript.Status.cutOff, 255: throw failure(.unreachable, "the connection was lost", next: again)
         case ImageScript.Status.noRoom:
             throw failure(
                 .refused,
-                "what was sent could not be stored",
-                next: "see its words; `df -h` there shows the room"
+                "the upload could not be stored on the host",
+                next: "check the host's free space with `df -h`"
             )
         case ImageScript.Status.notBuilt:
-            throw failure(.refused, "the image could not be built", next: "fix that, then \(again)")
+            throw failure(.refused, "the image could not be built", next: "fix the error, then \(again)")
         case ImageScript.Status.notPushed:
             throw failure(
                 .refused,
                 "the image could not be pushed",
-                next: "`trivet status` says whether the registry is well; then \(again)"
+                next: "check the registry with `trivet status`, then \(again)"
             )
-        default: throw failure(.failed, "bringing the image to the registry ended with status \(status)", next: again)
+        default: throw failure(.failed, "the image upload failed with exit code \(status)", next: again)
         }
     }
 
@@ -109,11 +109,11 @@ package struct PushedImage: Codable, Sendable {
     var digest: String?
     package var host: String
 
-    /// - Parameter stacks: those of the estate.
+    /// Returns the next step to suggest after a push, which is to deploy the stacks that use the image.
     package static func next(_ image: String, stacks: [Stack]) -> String {
         let tag = ImageReference(image).tag
         let users = stacks.filter { $0.services.contains { ImageReference($0.image).tag == tag } }
         guard users.isEmpty else { return users.map { "trivet deploy \($0.name)" }.joined(separator: ", ") }
-        return "write that into the service there, then trivet deploy STACK"
+        return "set this image in the service's Compose file, then run `trivet deploy STACK`"
     }
 }

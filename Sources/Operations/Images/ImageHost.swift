@@ -6,12 +6,12 @@ import Workspace
 /// The host on which an image is built or loaded, and from which it is pushed.
 struct ImageHost: Sendable {
     let host: Host
-    /// As Debian and Docker name it.
+    /// The CPU architecture as Debian and Docker name it, such as `amd64`.
     let architecture: String
 
     /// - Parameters:
-    ///   - name: nil for the first that answers of those that run the registry: what earlier builds left is there.
-    ///   - isBuilder: whether it needs Docker's builder.
+    ///   - name: the host to use. It defaults to the first reachable registry host, which has the build cache.
+    ///   - isBuilder: whether the host must be able to build images.
     static func find(_ name: String?, in context: OperationContext, isBuilder: Bool) async throws -> ImageHost {
         let workspace = context.workspace
         let estate = try workspace.estate()
@@ -22,7 +22,7 @@ struct ImageHost: Sendable {
             do {
                 return try await prepare(host, context, isBuilder)
             } catch let failure as Failure where failure.kind == .unreachable {
-                context.dialogue.say("\(host.name) cannot be reached; asking the next host")
+                context.dialogue.say("\(host.name) cannot be reached; trying the next host")
             }
         }
         guard let last = hosts.last else { throw Failure.noRegistry }
@@ -38,10 +38,10 @@ struct ImageHost: Sendable {
             guard version.succeeded else {
                 throw Failure(
                     .refused,
-                    "Docker does not run there yet",
+                    "Docker is not running on the host yet",
                     host: host.name,
                     words: Failure.tail(version.errors),
-                    next: "`trivet apply --skip stacks` sets the host up, then run the same command again"
+                    next: "set up the host with `trivet apply --skip stacks`, then run the same command again"
                 )
             }
             if isBuilder { try await bringBuilder(session, context) }
@@ -49,7 +49,8 @@ struct ImageHost: Sendable {
         }
     }
 
-    /// A package of its own since Debian 13, of 60 MB on the disk: hosts on which nothing is built do without.
+    /// Installs `docker-buildx` on first use. Since Debian 13 it is a separate 60 MB package, which only build hosts
+    /// need.
     private static func bringBuilder(_ session: OpenHost, _ context: OperationContext) async throws {
         let look = "case $(docker version --format '{{.Client.Version}}') in 20.*) ;; *) docker buildx version ;; esac"
         guard try await !session.run(Command("sh", ["-c", look])).succeeded else { return }
@@ -59,7 +60,7 @@ struct ImageHost: Sendable {
             change,
             system: RegistrySystem.name,
             on: session.name
-        ) { context.dialogue.say("\(session.name): \($0), once") }
+        ) { context.dialogue.say("\(session.name): \($0) (first build only)") }
     }
 }
 
@@ -70,7 +71,7 @@ extension Failure {
 }
 
 extension OwnImage {
-    /// - Throws: ``Failure`` with what is wrong with the name.
+    /// - Throws: ``Failure`` if the image name is not valid.
     init(named name: String, in estate: Estate) throws {
         do {
             try self.init(name, in: estate)

@@ -1,7 +1,8 @@
 import Synchronization
 import Systems
 
-/// What Docker says on a host while it builds and pushes: the builder's words as they come, of the push how far it is.
+/// Displays Docker's output from a remote build and push. Build lines are printed, and the push becomes a progress
+/// line.
 final class ImageLog: Sendable {
     private struct State {
         var words: [String] = []
@@ -19,10 +20,10 @@ final class ImageLog: Sendable {
         self.say = say
     }
 
-    /// By which the registry knows what was pushed.
+    /// The registry digest of the pushed image.
     var digest: String? { state.withLock { $0.digest } }
 
-    /// Why it failed, where Docker says so in a line of its own; else its last lines.
+    /// Docker's `ERROR:` lines, or its last lines of output if there are none.
     var words: String {
         state.withLock { state in
             let errors = state.words.filter { $0.hasPrefix("ERROR: ") }

@@ -2,14 +2,14 @@ import Escaping
 import Hosts
 import Planning
 
-/// An image that an engine has on this machine.
+/// A Docker or Podman image on the operator's machine.
 struct LocalImage: Sendable {
     /// `docker` or `podman`.
     let engine: String
     let id: String
     let architecture: String
 
-    /// Without a name, so that it takes none from an image of the host.
+    /// The command that exports the image. It uses the ID, so that loading the image overwrites no tag on the host.
     var saving: Command { Command(engine, ["save", id]) }
 
     static func find(_ name: String, by programs: any Programs) async throws -> LocalImage {
@@ -34,7 +34,8 @@ struct LocalImage: Sendable {
         )
     }
 
-    /// Without another registry in front: `docker.io/library/site:1` and `localhost/site:1`, which is Podman's, are `site:1`.
+    /// Strips another registry's prefix from an image name. Both `docker.io/library/site:1` and Podman's
+    /// `localhost/site:1` become `site:1`.
     ///
     /// - Parameter own: the estate's registry.
     static func plainName(of image: String, own: String?) -> String {

@@ -8,25 +8,25 @@ import Planning
 import Synchronization
 import Workspace
 
-/// Where an application's files come from: this machine or a web server. Paths count from the root of either, and it remembers
-/// those that were asked for, so that no more is copied than the Compose file needs.
+/// Reads an application's files for `trivet add`, from this machine or a web server. Paths are relative to the root of
+/// either. It records the requested paths, so that only the files that the Compose file needs are copied.
 final class AddSource: Sendable {
     private struct State {
-        /// Nil for what is not there.
+        /// The file contents by path. A nil value means that the file does not exist.
         var files: [String: String?] = [:]
         var directories: Set<String> = []
         var toDownload: Set<String> = []
         var bytes = 0
     }
 
-    /// Scheme and host; nil for this machine.
+    /// The scheme and host of the web server, or nil for a local source.
     let server: String?
-    /// Nil for a web server.
+    /// The local paths that may be read, or nil for a web server.
     let boundary: SourceBoundary?
     private let path: String
     private let state = Mutex(State())
 
-    /// - Parameter allowed: paths outside the source that it may read too.
+    /// - Parameter allowed: additional paths outside the source directory that may be read.
     init(_ given: String, allowing allowed: [String] = [], for workspace: Workspace) throws {
         let parts = Self.raw(given).splitBytes(at: "/", keepingEmpty: true)
         if parts.count > 2, ["http:", "https:"].contains(parts[0]) {
@@ -42,7 +42,7 @@ final class AddSource: Sendable {
         }
     }
 
-    /// The address of the file itself, for that of its page at GitHub or GitLab.
+    /// Converts the URL of a GitHub or GitLab page to the URL of the raw file.
     static func raw(_ address: String) -> String {
         guard address.hasPrefix("http"), address.contains("://") else { return address }
         let plain = String(address.prefix { $0 != "?" && $0 != "#" })
@@ -97,7 +97,7 @@ final class AddSource: Sendable {
         state.withLock { $0.files.compactMapValues(\.self) }.keys.filter { Paths.isAbsolute($0) && $0 != "/dev/null" }
     }
 
-    /// The files that were read, without those of absolute paths.
+    /// The contents of the files that were read, except those with absolute paths.
     var found: [String: String] {
         state.withLock { $0.files.compactMapValues(\.self).filter { !Self.isOutside($0.key) } }
     }
@@ -116,11 +116,11 @@ final class AddSource: Sendable {
         throw Failure(
             .invalid,
             "there is no Compose file at \(server ?? "")/\(path)",
-            next: "name the file, or a directory with a compose.yaml or docker-compose.yml"
+            next: "specify the file, or a directory with a compose.yaml or docker-compose.yml"
         )
     }
 
-    /// Downloads what `reading` asks for, until it asks for nothing new.
+    /// Calls `reading` and downloads the files that it requested, until it requests no new ones.
     func download(for reading: () -> Void) async throws {
         while let server {
             reading()
@@ -130,7 +130,11 @@ final class AddSource: Sendable {
             }
             guard !paths.isEmpty else { return }
             guard known + paths.count <= 200 else {
-                throw Failure(.invalid, "it names more than 200 files", next: "download its directory, and add that")
+                throw Failure(
+                    .invalid,
+                    "the Compose file refers to more than 200 files",
+                    next: "download its directory, and add the local copy"
+                )
             }
             for path in paths {
                 let content = try await content(of: "\(server)/\(path.replacingBytes(" ", with: "%20"))")
@@ -142,7 +146,7 @@ final class AddSource: Sendable {
     private func content(of address: String) async throws -> String? {
         do {
             guard let bytes = try await Web.download(address, limit: Limit.fileBytes.maximum) else { return nil }
-            // Servers answer with a page for a directory, and some for what they do not have.
+            // Treat an HTML page as a missing file. Servers return one for directories, and some for unknown paths.
             let start = String(decoding: bytes.prefix(20), as: UTF8.self).lowercased()
             return ["<!doctype html", "<html"].contains(where: start.hasPrefix) && !address.hasSuffix(".html")
                 ? nil : FileText.text(of: bytes)
@@ -150,7 +154,7 @@ final class AddSource: Sendable {
             throw Failure(
                 .invalid,
                 "\(address) is larger than \(Limit.fileBytes.amount)",
-                next: "download its directory, and add that"
+                next: "download its directory, and add the local copy"
             )
         } catch let failure as Web.Failure {
             throw Failure(

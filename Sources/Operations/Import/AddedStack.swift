@@ -5,14 +5,14 @@ import Planning
 import Trust
 import Workspace
 
-/// An addition in the paths of the estate's directory, checked together with the estate and ready to be written.
+/// A new stack from `trivet add`, validated against the estate and ready to be written to its directory.
 package struct AddedStack {
     package struct Grant: Codable {
         var service: String
         var privilege: Privilege
     }
 
-    /// The privileges of its services, which the operator must agree to.
+    /// The privileges that the stack's services need. The operator must approve them.
     package private(set) var grants: [Grant] = []
     package private(set) var spec: StackSpec
     package private(set) var layout: StackLayout
@@ -22,7 +22,7 @@ package struct AddedStack {
     private var estateText = ""
     private let workspace: Workspace
 
-    /// - Throws: all faults; nothing is written yet.
+    /// Validates the stack without writing anything, and throws all validation errors.
     init(_ addition: StackAddition, from source: AddSource, into workspace: Workspace, secrets known: [String: Secret])
         throws
     {
@@ -31,8 +31,8 @@ package struct AddedStack {
         if source.server != nil, let path = source.asked.filter(AddSource.isOutside).min() {
             throw Failure(
                 .invalid,
-                "the downloaded file wants \(path) from this machine",
-                next: "read it; if that is meant, add a copy of it"
+                "the downloaded file refers to \(path) on this machine",
+                next: "review the Compose file; if this is intended, download it and add the local copy"
             )
         }
         guard addition.faults.isEmpty else {
@@ -49,14 +49,14 @@ package struct AddedStack {
         spec.reads = layout.reads
         remarks = addition.remarks.map(knownSecrets.redacted)
         extractSecrets(parsed: Set(addition.parsedFiles.map(layout.placed)))
-        // A secret of an earlier try may be in the application's data already.
-        remarks += secrets.keys.filter { known[$0] != nil }.sorted().map { "the secret \($0) keeps the value it has" }
+        // Keep existing secrets, because the application's data may already use one from an earlier attempt.
+        remarks += secrets.keys.filter { known[$0] != nil }.sorted().map { "the secret \($0) keeps its current value" }
         secrets = secrets.filter { known[$0.key] == nil }
         guard let text = EstateText.adding(spec, to: try workspace.text()) else {
             throw Failure(
                 .invalid,
-                "\(workspace.file) has no place for another stack",
-                next: "write `stacks:` on a line of its own there"
+                "cannot find where to insert the stack in \(workspace.file)",
+                next: "put `stacks:` on a line of its own in that file"
             )
         }
         estateText = text
@@ -83,7 +83,7 @@ package struct AddedStack {
         secrets = extraction.secrets
     }
 
-    /// Searches everything that is about to be written.
+    /// Throws if any file that is about to be written still contains the value of a secret.
     private func refuseRemainingSecrets() async throws {
         var texts = layout.files
         texts[workspace.file] = EstateText.lines(of: spec).joined(separator: "\n")
@@ -112,7 +112,7 @@ package struct AddedStack {
         where try workspace.files.read(path) ?? content != content {
             throw Failure(
                 .invalid,
-                "\(path) is there already, with other contents",
+                "\(path) already exists with different contents",
                 next: "move it away, or choose another `--name`"
             )
         }
@@ -139,7 +139,7 @@ package struct AddedStack {
         }
     }
 
-    /// The estate file comes last: until then the same command can be run again.
+    /// Writes the stack's files and secrets. The estate file comes last, so that an interrupted command can be rerun.
     func write() async throws {
         try await refuseRemainingSecrets()
         try await layout.write()

@@ -7,10 +7,10 @@ import Systems
 import Trust
 import Workspace
 
-/// Moves an adopted application from its old server into the estate, or back.
+/// Migrates an adopted application from its old server into the estate, or back.
 package struct ApplicationMove: Workflow {
     package let context: OperationContext
-    /// The old server's login, if it is not the stack's `from`.
+    /// The old server's SSH login. It defaults to the stack's `from`.
     let from: String?
     let back: Bool
     /// The seconds that the application's pages get to respond.
@@ -35,7 +35,7 @@ package struct ApplicationMove: Workflow {
         if !link.plan.databases.isEmpty { say(MoveWarnings.whileFollowing(link.plan.databases)) }
         if back {
             try dialogue.agree(
-                "Replace \(data) \(target) by what is here?",
+                "Replace \(data) \(target) with the estate's data?",
                 otherwise: "nothing was changed"
             )
         }
@@ -43,11 +43,13 @@ package struct ApplicationMove: Workflow {
         say("copying while \(app) runs: \(data)")
         try await link.perform("warm")
         for decision in link.plan.decisions + link.unforwardedNames where !back { say("  ! \(decision)") }
-        guard !onlyCopy else { return say("\(app) runs on where it is; without --warm it moves.") }
+        guard !onlyCopy else {
+            return say("\(app) is copied but not moved. Run the command without --warm to move it.")
+        }
         if !back { say(MoveWarnings.beforeCutOver) }
         try dialogue.agree(
             "Moving is experimental. Stop \(app), and start it \(target)?",
-            otherwise: "\(app) runs on where it is; the copy stays for the next time"
+            otherwise: "\(app) was not moved; the copy is kept for the next attempt"
         )
         try await link.perform("cut_over")
         if link.estate.backup != nil, !back {
@@ -59,19 +61,19 @@ package struct ApplicationMove: Workflow {
         say(
             "\(app) runs \(target). "
                 + (back
-                    ? "Its names must lead there in the DNS."
-                    : "Try it, then change its names in the DNS; `trivet move \(app) --back` is the way back.")
+                    ? "Point its DNS records to the old server."
+                    : "Test it, then update its DNS records. To undo the move, run `trivet move \(app) --back`.")
         )
         if !back { say(MoveWarnings.afterCutOver) }
     }
 
     package func endLink() async throws {
         try dialogue.agree(
-            "Visitors who still come to the old server get errors from then on. End the link?",
-            otherwise: "it stays"
+            "Visitors who still reach the old server will get errors. Remove the link?",
+            otherwise: "the link was not removed"
         )
         let link = try await OldLink(from ?? "", context)
-        // The link stays while a database follows, so it is restricted first. A failure of that must not prevent its removal.
+        // The link stays while a database replicates, so restrict it first. If that fails, still try to remove it.
         try? await link.restrictEarlierLinks()
         try await link.perform("unlink")
         say("The link is gone. Remove `from:` from the stacks that have moved.")
@@ -81,7 +83,7 @@ package struct ApplicationMove: Workflow {
         let known = try workspace.estate()
         guard let stack = known.stack(named: app), let login = from ?? stack.from else {
             throw Failure.unknown(
-                "no stack has an old server and the name",
+                "there is no adopted stack named",
                 [app],
                 among: known.stacks.filter { $0.from != nil }.map(\.name),
                 listing: "trivet adopt USER@OLD"
@@ -93,7 +95,7 @@ package struct ApplicationMove: Workflow {
             throw Failure(
                 .invalid,
                 "\(file) is missing or damaged",
-                next: "take it from version control, or remove the stack and `trivet adopt \(login)`"
+                next: "restore it from version control, or remove the stack and run `trivet adopt \(login)`"
             )
         }
         plan.revealCron(of: stack, secrets: try await workspace.store.load())
@@ -105,8 +107,9 @@ package struct ApplicationMove: Workflow {
         guard known.hosts.count == 1 || known.storage.engine == .ceph || plan.folders.isEmpty else {
             throw Failure(
                 .refused,
-                "each host has volumes of its own",
-                next: "hold the stack on one host by a constraint, and use `trivet volume copy --exact --host NAME`"
+                "cannot move directories into an estate that has several hosts but no shared storage",
+                next:
+                    "pin the stack to one host with a placement constraint, and use `trivet volume copy --exact --host NAME`"
             )
         }
         var link = try await OldLink(login, context)
@@ -117,7 +120,7 @@ package struct ApplicationMove: Workflow {
         return link
     }
 
-    /// To the registry, into the paused services, and to all hosts: none of it belongs into the outage.
+    /// Pushes the images, deploys the paused services and pulls on all hosts in advance, to keep the outage short.
     private func bringImages(_ link: OldLink) async throws {
         let app = link.app
         if let image = link.plan.build, let compose = link.estate.stack(named: app)?.compose {
@@ -135,7 +138,7 @@ package struct ApplicationMove: Workflow {
         try await Deployment(context.agreed).deploy(app)
         let images = try await workspace.intent().stacks.filter { $0.name == app }.flatMap(\.services).map(\.image)
             .unique
-        // An image that needs a login is left to Swarm.
+        // Ignore failed pulls. Swarm later pulls the images that need a registry login.
         try await connections.withAll(link.estate.hosts) { sessions in
             for image in images {
                 _ = await sessions.each {

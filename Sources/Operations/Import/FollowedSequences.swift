@@ -2,24 +2,24 @@ import Import
 import Planning
 import Systems
 
-/// Refuses to follow a database with sequences where that would stop all of the estate's databases.
+/// Refuses to replicate a database with sequences if that could stop all of the estate's databases.
 /// See docs/internals/database.md, "Following a database with sequences".
 struct FollowedSequences {
-    /// The versions of MariaDB that are known to apply a followed sequence correctly. 10.11.18 and 11.8.10 do not.
+    /// The MariaDB versions that are known to replicate sequences correctly. 10.11.18 and 11.8.10 do not.
     static let safeVersions = ["10.11.19", "11.8.9"]
 
     let database: String
     let sequences: [String]
 
     func check(against members: [DatabaseStatus.Member]) throws {
-        // The fault is in the members that receive the changes from the one that follows.
+        // The bug only affects the other Galera members, which get the changes from the replicating member.
         guard !sequences.isEmpty, members.count > 1 else { return }
         let unsafe = members.compactMap(Self.describeIfUnsafe)
         guard !unsafe.isEmpty else { return }
         throw Failure(
             .refused,
-            "the estate cannot follow \(database), because it has sequences: \(sequences.joined(separator: ", "))",
-            words: (["A write to a followed sequence could stop all of the estate's databases."] + unsafe
+            "the estate cannot replicate \(database), because it has sequences: \(sequences.joined(separator: ", "))",
+            words: (["A write to a replicated sequence could stop all of the estate's databases."] + unsafe
                 + ["Only \(Self.safeVersions.joined(separator: " and ")) are known to be safe."])
                 .joined(separator: "\n"),
             next: "stop the application, dump its database, and run `trivet db load \(database) FILE`. "
@@ -35,7 +35,7 @@ struct FollowedSequences {
 }
 
 extension OldLink {
-    /// Must run before the estate starts to follow the old server.
+    /// Throws if a database has sequences that are unsafe to replicate. Call this before replication starts.
     func checkSequences() async throws {
         guard !isBack, !plan.databases.isEmpty else { return }
         let databases = try await read("only_databases").databases

@@ -1,4 +1,4 @@
-/// The known risks of moving in. They are printed before the question, so that `--yes` shows them too.
+/// The known risks of a migration. They are printed before the prompt, so that they also appear with `--yes`.
 enum MoveWarnings {
     static let beforeCutOver = """
         Moving in is experimental. It can make a protected directory public, and it can report success for a broken site.
@@ -14,7 +14,7 @@ enum MoveWarnings {
 
     static func whileFollowing(_ databases: [String]) -> String {
         """
-        Make no schema changes in \(databases.joined(separator: ", ")) while following: no migrations, upgrades or new plugins.
+        Make no schema changes in \(databases.joined(separator: ", ")) during replication: no migrations, upgrades or new plugins.
         A new sequence can stop all databases of a cluster, and the rows of a new MyISAM table reach only one member.
         """
     }

@@ -1,7 +1,7 @@
 package import Import
 import Planning
 
-/// The databases of an old server, or one of them.
+/// Checks, fixes and replicates the databases of a server that is being migrated.
 package struct OldDatabase: Workflow {
     package let context: OperationContext
     private let source: String
@@ -21,15 +21,15 @@ package struct OldDatabase: Workflow {
         }
     }
 
-    /// What would behave differently in Galera.
+    /// Returns the database objects that would behave differently in Galera.
     package func findings() async throws -> [OldDatabases.Finding] {
         let link = try await OldLink(login, context)
         let databases = try await link.read("only_databases").databases
         guard databases.version != nil else {
             throw Failure(
                 .refused,
-                "no MariaDB or MySQL answers root at \(login)",
-                next: "write its password into /root/.my.cnf there"
+                "cannot connect to MariaDB or MySQL as root at \(login)",
+                next: "add the database root password to /root/.my.cnf on that server"
             )
         }
         if let name, databases.sizes[name] == nil {
@@ -38,10 +38,10 @@ package struct OldDatabase: Workflow {
         return databases.findings(of: name.map { [$0] } ?? Array(databases.sizes.keys))
     }
 
-    /// Asks, and runs the statements that fix the findings.
+    /// Runs the SQL statements that fix the findings on the old server, after a confirmation.
     package func run(_ statements: [String]) async throws {
         try dialogue.agree(
-            "Writes to each table wait while it is rebuilt. Run them at \(login)?",
+            "Writes to each table wait while it is rebuilt. Run these statements at \(login)?",
             otherwise: "nothing was changed"
         )
         try await OldLink(login, context).run(
@@ -53,7 +53,7 @@ package struct OldDatabase: Workflow {
     /// Starts or ends the replication between the old server and the estate.
     package func follow(back: Bool, stop: Bool) async throws {
         guard let name else {
-            throw Failure(.invalid, "`\(source)` names no database", next: "write \(source):DATABASE")
+            throw Failure(.invalid, "`\(source)` names no database", next: "use \(source):DATABASE")
         }
         let client = try DatabaseClient(context)
         try client.database(name)
@@ -70,9 +70,11 @@ package struct OldDatabase: Workflow {
             otherwise: "nothing was changed",
             unless: stop
         )
-        // Following must end when the old server is gone, too.
+        // Stopping the replication must work even if the old server is gone.
         do { try await link.open(warns: !stop) } catch  where stop { say("\(error)") }
         try await link.perform(stop ? "stop_following" : "follow_alone")
-        if !stop { say("\(name) follows until `trivet db follow \(source)\(back ? " --back" : "") --stop`.") }
+        if !stop {
+            say("\(name) replicates until you run `trivet db follow \(source)\(back ? " --back" : "") --stop`.")
+        }
     }
 }

@@ -7,17 +7,17 @@ import Synchronization
 import Systems
 import Workspace
 
-/// An old server, as the operator reaches it and as the estate's first host does.
+/// SSH access to a server that is being migrated, both from the operator's machine and from the estate's first host.
 package struct OldLink: Workflow {
     package let context: OperationContext
     let estate: Estate
     let login: String
-    /// The stack, or another name for a database alone.
+    /// The name of the stack being moved, or `db_NAME` when only a database is replicated.
     var app = "all"
     var plan = MovePlan()
     var isBack = false
     var timeout = 120
-    /// What the operator's SSH makes of the login.
+    /// The effective SSH configuration for the login, from `ssh -G`.
     private var settings: [String: String] = [:]
 
     init(_ login: String, _ context: OperationContext) async throws {
@@ -34,7 +34,7 @@ package struct OldLink: Workflow {
             throw Failure(
                 .invalid,
                 "`\(login)` is not a valid SSH login",
-                next: "write root@old.example, or with a port root@old.example:2222"
+                next: "use the form root@old.example or root@old.example:2222"
             )
         }
         for line in found.lines {
@@ -42,7 +42,7 @@ package struct OldLink: Workflow {
         }
     }
 
-    /// As root there.
+    /// Runs a script as root on the old server, and returns its output.
     @discardableResult
     func run(_ script: String, input: String? = nil) async throws -> String {
         var command = workspace.connector.command(
@@ -55,14 +55,14 @@ package struct OldLink: Workflow {
         guard !result.succeeded else { return result.output }
         throw Failure(
             result.status == 255 ? .unreachable : .refused,
-            "\(login) \(result.status == 255 ? "cannot be reached" : "refuses it")",
+            "\(login) \(result.status == 255 ? "cannot be reached" : "failed to run a command")",
             words: Failure.tail(result.errors),
             next:
-                "`\(pasteableLogin)` must work without a question, as root or with sudo; then run the same command again"
+                "make sure that `\(pasteableLogin)` works without a prompt, as root or with sudo, then run the same command again"
         )
     }
 
-    /// `ssh` takes a port only in a URL.
+    /// The `ssh` command to show in error messages. A login with a port must be written as a URL.
     private var pasteableLogin: String {
         let destination = login.contains(":") ? "ssh://\(login)" : login
         return Command("ssh", workspace.connector.configurationArguments + [destination]).description
@@ -70,25 +70,28 @@ package struct OldLink: Workflow {
 
     func read(_ function: String) async throws -> OldServer {
         guard let old = OldServer(try await run(MovePlan.reading(function))) else {
-            throw Failure(.failed, "\(login) was not read to the end", next: "run the same command again")
+            throw Failure(.failed, "the output from \(login) is incomplete", next: "run the same command again")
         }
         return old
     }
 
-    /// Checks its databases, asks for what the old server has to suffer first, and lets the estate's first host in.
+    /// Checks the old server's databases, confirms the changes that it needs, and gives the estate's first host SSH
+    /// access to it.
     ///
-    /// - Parameter warns: whether a database is about to follow, so that the question must say what that allows.
+    /// - Parameter warns: whether replication is about to start, so that the prompt must explain its risks.
     func open(warns: Bool = true) async throws {
         let host = estate.hosts[0].name
         try await restrictEarlierLinks()
         var changes =
             try await run("grep -s ' trivet-moving$' .ssh/authorized_keys || true").isEmpty
-            ? ["+ \(login): a key by which \(host) is root there, until `trivet move --finish`"] : []
+            ? ["+ \(login): an SSH key that gives \(host) root access, until `trivet move --finish`"] : []
         if !plan.databases.isEmpty, !isBack {
             let databases = try await read("only_databases").databases
             try check(databases)
             if !databases.logsChanges {
-                changes.append("↻ \(login): MariaDB restarts once, for its binary log; all that use it wait meanwhile")
+                changes.append(
+                    "↻ \(login): MariaDB restarts once to enable its binary log, which interrupts its clients"
+                )
             }
         }
         let warnings = warns ? plan.databases.map(trustWarning) : []
@@ -108,7 +111,7 @@ package struct OldLink: Workflow {
         try await perform("link", settings["user"] ?? "", settings["hostname"] ?? "", settings["port"] ?? "22", keys)
     }
 
-    /// Warns of the routes that the edge does not serve to an old server.
+    /// A warning for each internal or protected route, because the old server cannot forward requests to it.
     var unforwardedNames: [String] {
         let closed = estate.edge.internalNames + (estate.edge.cloudflare?.protected.map(\.hostName) ?? [])
         return (estate.stack(named: app)?.routes.map(\.hostName) ?? []).filter(closed.contains).map {
@@ -116,14 +119,17 @@ package struct OldLink: Workflow {
         }
     }
 
-    /// MariaDB cannot limit either end of a replication to one database.
+    /// Describes the access that replication gives the old server. MariaDB cannot limit either end to one database.
     private func trustWarning(for database: String) -> String {
-        guard !isBack else { return "! While it follows, root at \(login) can read the changes of all databases here." }
-        return "! Following \(database) trusts root at \(login): MariaDB applies its changes here with all rights. "
+        guard !isBack else {
+            return "! During replication, root at \(login) can read the changes of all databases here."
+        }
+        return "! Replicating \(database) trusts root at \(login): MariaDB applies its changes here with all rights. "
             + "If that server may be compromised, use `trivet db load \(database)` instead."
     }
 
-    /// Comes before any contact with the old server, which could keep an unsafe link by refusing.
+    /// Restricts existing unsafe links to old servers. It runs before any contact with the old server, which could
+    /// otherwise keep its access by making the command fail.
     func restrictEarlierLinks() async throws {
         let restriction = OldServerLinks.restriction(in: estate)
         var command = workspace.connector.command(for: estate.hosts[0], script: "exec \(restriction)")
@@ -138,7 +144,7 @@ package struct OldLink: Workflow {
             "the links to old servers could not be checked and restricted",
             host: estate.hosts[0].name,
             words: Failure.tail(result.errors),
-            next: "`trivet apply`, then run the same command again"
+            next: "run `trivet apply`, then run the same command again"
         )
     }
 
@@ -149,7 +155,7 @@ package struct OldLink: Workflow {
                     .refused,
                     "\(login) has no MariaDB with the database \(name)",
                     next:
-                        "from MySQL: stop the application, `trivet db load \(name) --from …`, and take the database out of its \(MovePlan.file)"
+                        "for MySQL, stop the application, run `trivet db load \(name) --from …`, and remove the database from its \(MovePlan.file)"
                 )
             }
             let faults = databases.findings(of: [name]).filter { $0.statement != nil }.map {
@@ -158,7 +164,7 @@ package struct OldLink: Workflow {
             guard faults.isEmpty else {
                 throw Failure(
                     .refused,
-                    "the database \(name) cannot move as it is",
+                    "the database \(name) needs changes before it can move",
                     words: faults.joined(separator: "\n"),
                     next: "trivet db check \(login):\(name) --fix"
                 )
@@ -166,7 +172,7 @@ package struct OldLink: Workflow {
         }
     }
 
-    /// A step on the estate's first host, whose lines are shown as they come.
+    /// Runs a step of the migration script on the estate's first host, and prints its output as it arrives.
     @discardableResult
     func perform(_ words: String..., isQuiet: Bool = false) async throws -> [String] {
         let old = MovePlan.OldHost(
@@ -180,7 +186,7 @@ package struct OldLink: Workflow {
             )
         )
         let lines = Mutex<[String]>([])
-        // The braces keep half a script from running, and `setsid` a Ctrl-C on the host itself from ending it.
+        // The braces keep a truncated script from running. `setsid` protects it from a Ctrl-C on the host itself.
         let command = workspace.connector.command(for: estate.hosts[0], script: "exec setsid --wait bash -s >&2")
         let status = try await programs.feed(command, pieces: { script.withLock { $0.take() } }) { line in
             lines.withLock { $0 = $0.suffix(20) + [line] }
@@ -194,7 +200,7 @@ package struct OldLink: Workflow {
             host: estate.hosts[0].name,
             words: isQuiet ? said.joined(separator: "\n") : nil,
             next: said.last { $0.hasPrefix("next: ") }.map { String($0.dropFirst(6)) }
-                ?? "run the same command again: it goes on from what it finds"
+                ?? "run the same command again to continue"
         )
     }
 }

@@ -26,7 +26,7 @@ package struct ServerAdopter: Workflow {
         return adoption
     }
 
-    /// The estate file comes last: until then the same command can be run again.
+    /// Writes the adopted stacks. The estate file comes last, so that an interrupted command can be rerun.
     private func write(_ adoption: Adoption) async throws {
         let stacks = ConfinedDirectory(workspace.absolute("stacks"))
         for (path, text) in adoption.files { try stacks.write(text, to: Paths.rest(of: path, behind: "stacks")) }

@@ -4,13 +4,14 @@ import FoundationEssentials
 import Hosts
 import Workspace
 
-/// The part of this machine that `trivet add` may read for a Compose file. All its paths are absolute and without links.
+/// Limits which local files `trivet add` may read for a Compose file. All paths are absolute, with symlinks resolved.
 struct SourceBoundary: Sendable {
     /// The directory of the Compose file.
     let root: String
     let files: GuardedFiles
     private let allowed: [String]
-    /// A Compose file may lie in the home directory or in the estate's. These places are not part of its source even then.
+    /// The operator's dotfiles and the estate's files. They are off limits even if they are inside the source
+    /// directory.
     private let closed: [String]
 
     /// - Parameter allowed: further paths that the operator has named.
@@ -29,7 +30,7 @@ struct SourceBoundary: Sendable {
             .map(HostFile.followed).filter { !Paths.isWithin(root, $0) }
     }
 
-    /// Whether a path is, contains or lies in something that belongs to the operator or to another stack.
+    /// Whether a path overlaps with files that belong to the operator or to another stack.
     func isClosed(_ path: String) -> Bool { closed.contains { Paths.isWithin(path, $0) || Paths.isWithin($0, path) } }
 
     func check(_ path: String) throws(FileRefusal) {
@@ -38,9 +39,9 @@ struct SourceBoundary: Sendable {
         if allowed.contains(where: { Paths.isWithin(real, $0) }) { return }
         let isInside = Paths.isWithin(real, root)
         guard !isInside || isClosed(real) else { return }
-        let subject = real == path ? "`\(path)`" : "`\(path)` leads to `\(real)`, which"
+        let subject = real == path ? "`\(path)`" : "`\(path)` resolves to `\(real)`, which"
         throw FileRefusal(
-            "\(subject) \(isInside ? "holds files of yours or of the estate" : "is outside the source, `\(root)`")",
+            "\(subject) \(isInside ? "contains your private files or the estate's files" : "is outside the source, `\(root)`")",
             "if you want the stack to have it, add `--allow-path \(Quote.shell(real))`"
         )
     }

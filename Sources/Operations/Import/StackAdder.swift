@@ -5,7 +5,7 @@ import Planning
 import Trust
 import Workspace
 
-/// Makes a stack of somebody else's Compose file, and writes it into the estate.
+/// Converts a third-party Compose file into a stack, and adds it to the estate.
 package struct StackAdder: Workflow {
     package let context: OperationContext
     let name: String?
@@ -46,7 +46,7 @@ package struct StackAdder: Workflow {
         return added
     }
 
-    /// `gitea` of `gitea.yaml` and of `gitea/docker-compose.yml`.
+    /// Derives a stack name from a path. Both `gitea.yaml` and `gitea/docker-compose.yml` give `gitea`.
     static func name(of compose: String) -> String {
         let usual = [
             "compose", "docker-compose", "stack", "docker-stack", "docker", "deploy", "main", "master", "head", "",
@@ -61,12 +61,16 @@ package struct StackAdder: Workflow {
         guard Names.isStack(name) else {
             throw Failure(
                 .invalid,
-                "`\(name)` cannot name a stack",
-                next: "give `--name` lower-case letters, digits and dashes, at most 40"
+                "`\(name)` is not a valid stack name",
+                next: "pass `--name` with at most 40 lower-case letters, digits and dashes"
             )
         }
         guard estate.stack(named: name) == nil else {
-            throw Failure(.invalid, "the estate has a stack \(name) already", next: "`--name OTHER` adds a second one")
+            throw Failure(
+                .invalid,
+                "the estate already has a stack \(name)",
+                next: "use `--name OTHER` to add a second one"
+            )
         }
         return name
     }

@@ -6,18 +6,18 @@ import Import
 import Planning
 import Workspace
 
-/// Where the files of an added stack go in the estate's directory. They keep their places among each other, below `stacks/NAME`. A source
-/// that lies in the estate's directory stays where it is.
+/// Maps the files of an added stack to `stacks/NAME`, preserving their relative paths. A source that is already inside
+/// the estate's directory stays in place.
 package struct StackLayout {
-    /// Contents by their paths.
+    /// The contents of the files to write, by destination path.
     package var files: [String: String] = [:]
-    /// The source of each directory that is copied whole, by its path.
+    /// The directories to copy recursively, as a map from destination to source.
     package private(set) var directories: [String: String] = [:]
-    /// The stack's `reads` in the estate file.
+    /// The paths that the stack may read, for its `reads` key in the estate file.
     private(set) var reads: [String] = []
     /// Files that only their owner could read in the source.
     private var privateFiles: Set<String> = []
-    /// The directory of the source that `destination` stands for.
+    /// The source directory that maps to `destination`.
     private let origin: String
     private let destination: String
     private let workspace: Workspace
@@ -42,7 +42,7 @@ package struct StackLayout {
         if let path = files.keys.filter(Names.isObeyedFile).min() {
             throw Failure(
                 .invalid,
-                "the source wants to write \(path), which Git or Trivet would obey",
+                "the source wants to write \(path), which Git or Trivet would read as configuration",
                 next: "rename that file in the source"
             )
         }
@@ -66,11 +66,11 @@ package struct StackLayout {
         if let path = addition.written.keys.filter({ boundary.isClosed("/" + $0) }).min() {
             throw Failure(
                 .invalid,
-                "the source wants to write /\(path), which is not its own",
+                "the source wants to write /\(path), which does not belong to this stack",
                 next: "move the source out of the estate's directory"
             )
         }
-        // A directory that the stack shares with others is not granted whole.
+        // If other stacks share the directory, grant access only to the files in use.
         let isShared = boundary.isClosed(boundary.root) || placed(boundary.root) == "stacks"
         let used = (source.found.keys + source.directories + addition.written.keys).filter { path in
             isShared || !Paths.isWithin(HostFile.followed("/" + path), boundary.root)
@@ -101,7 +101,7 @@ package struct StackLayout {
         defer { try? FileManager.default.removeItem(atPath: staging.root) }
         for (path, origin) in directories.sorted(by: { $0.key < $1.key }) {
             let place = try staging.absolute("\(path)/.")
-            // It has come with a directory above it.
+            // Skip a directory that was already copied with its parent.
             guard !HostFile.exists(place) else { continue }
             try HostFile.makeDirectory(Paths.directory(of: place))
             try await Shell.check(
@@ -113,7 +113,7 @@ package struct StackLayout {
         try stacks.move(staging.absolute(destination), to: Paths.name(of: destination))
     }
 
-    /// Whether the file has come with a directory, perhaps behind a link that stays inside the stack.
+    /// Whether the file was already copied with a directory, possibly through a symlink within the stack.
     private func has(_ content: String, at path: String, in directory: ConfinedDirectory) -> Bool {
         guard !path.hasSuffix(".env"), let real = GuardedFiles.realPath("\(directory.root)/\(path)"),
             Paths.isWithin(real, HostFile.followed("\(directory.root)/\(destination)"))
@@ -125,7 +125,7 @@ package struct StackLayout {
         let missing = files.filter { path, content in !has(content, at: path, in: directory) }
         for path in missing.keys { _ = try directory.absolute(path) }
         for (path, content) in missing {
-            // Files of variables may hold passwords that Trivet does not know.
+            // `.env` files may contain passwords that Trivet does not know about.
             let isPrivate = path.hasSuffix(".env") || privateFiles.contains(path)
             try directory.write(content, to: path, mode: isPrivate ? "0600" : "0644")
         }

@@ -4,7 +4,7 @@ import Planning
 package import Systems
 import Workspace
 
-/// Runs a job now, and waits for its end.
+/// Starts a job immediately, and waits until it finishes.
 package struct JobStarter: Workflow {
     package let context: OperationContext
 
@@ -13,13 +13,13 @@ package struct JobStarter: Workflow {
     package func run(_ name: String) async throws -> JobRun {
         try await connections.withAll(try workspace.draft().hosts) { sessions in
             guard let manager = SwarmState.manager(among: sessions, seen: await SwarmState.read(sessions)) else {
-                throw Failure(.unreachable, "no Swarm manager with a quorum can be seen", next: "trivet status")
+                throw Failure(.unreachable, "no Swarm manager with a quorum can be reached", next: "trivet status")
             }
             var run = try await sessions.ask(
                 JobsAPI.run.filling(name),
                 of: [manager]
             )
-            if run.state == .running { say("\(name) runs, and goes on if you stop waiting") }
+            if run.state == .running { say("\(name) is running, and continues even if you stop waiting") }
             while run.state == .running {
                 try await time.sleep(.seconds(1))
                 let jobs = try await sessions.ask(JobsAPI.estate)

@@ -3,7 +3,7 @@ import Planning
 import Platform
 package import Systems
 
-/// The logs that one call of `trivet logs` reads.
+/// Reads and follows logs for `trivet logs`.
 package struct LogReading: Workflow {
     package let context: OperationContext
     let names: [String]
@@ -28,12 +28,12 @@ package struct LogReading: Workflow {
             await show(lines)
             return (!lines.isEmpty, inventory.troubles(of: names))
         }
-        // Who waits for lines is told why none come, and goes on waiting.
+        // When following, explain why a service has no output, but keep waiting instead of failing.
         try troubles.explain(isEmpty: !hasLines && !isFollowed, to: dialogue)
-        if !hasLines, !isFollowed, troubles.isEmpty { say("\(names.joined(separator: ", ")) said nothing") }
+        if !hasLines, !isFollowed, troubles.isEmpty { say("no log output from \(names.joined(separator: ", "))") }
     }
 
-    /// Until Ctrl-C: agents restart and hosts fail meanwhile. A container's log ends with it.
+    /// Follows the logs until Ctrl-C, and reconnects if an agent or host fails. A container's log ends when it exits.
     package func follow() async throws {
         try await Self.follow(telling: { say($0) }) {
             try await ask { _, targets, session in
@@ -43,7 +43,7 @@ package struct LogReading: Workflow {
         }
     }
 
-    /// - Parameter read: reads until a break; true where nothing can come after it.
+    /// - Parameter read: reads until the stream ends, and returns true if no more lines can follow.
     static func follow(
         time: Stopwatch = Stopwatch(),
         telling report: (String) -> Void,

@@ -17,30 +17,31 @@ package struct AlertsClient: Workflow {
             throw Failure(
                 .invalid,
                 "the estate has no host, alert or watch called `\(what)`",
-                next: "docs/guides/alerts.md lists the alerts; `trivet alerts list --format json` names those that fire"
+                next:
+                    "see docs/troubleshooting/alerts.md for all alerts, or `trivet alerts list --format json` for those that are firing"
             )
         }
         let order = SilenceOrder(label: label, what: what, seconds: seconds, why: why, who: dialogue.operatorName)
         try await agents.send(MonitoringAPI.silence, order)
-        say("nobody is told of \(what) for \(Age.text(seconds))")
+        say("\(what) is silenced for \(Age.text(seconds))")
     }
 
     package func unsilence(_ what: String) async throws {
         let known = try await agents.get(MonitoringAPI.alerts).silences
         let meant = known.filter { $0.what == what || $0.id == what }
         guard !meant.isEmpty else {
-            throw Failure(.invalid, "\(what) is not silenced", next: "`trivet alerts` lists the silences")
+            throw Failure(.invalid, "\(what) is not silenced", next: "list the silences with `trivet alerts`")
         }
         for silence in meant { try await agents.send(MonitoringAPI.endSilence.filling(silence.id), NoContent()) }
-        say("\(what) is told of again")
+        say("\(what) is no longer silenced")
     }
 
     package func sendTest() async throws {
         guard let notify = try workspace.estate().monitoring?.notify else {
             throw Failure(
                 .invalid,
-                "nobody is told of alerts",
-                next: "write `notify:` into \(workspace.file) as docs/guides/alerts.md shows, then `trivet apply`"
+                "alert notifications are not configured",
+                next: "add `notify:` to \(workspace.file) as docs/guides/alerts.md shows, then run `trivet apply`"
             )
         }
         try await agents.send(MonitoringAPI.test, NoContent())
@@ -50,31 +51,32 @@ package struct AlertsClient: Workflow {
                 if let failure = Self.failure(refusal, chat: telegram.chat) { throw failure }
             }
         }
-        say("a message is on its way; `trivet alerts` says so when it does not get through")
+        say("a test message is on its way; `trivet alerts` shows any delivery errors")
     }
 
-    /// Nil when Telegram cannot be reached from here: the hosts send the messages.
+    /// Converts a Telegram error for the operator. A connection error gives nil, because only the hosts need to reach
+    /// Telegram.
     static func failure(_ refusal: Telegram.Failure, chat: Int) -> Failure? {
         switch refusal {
         case .unreachable: nil
         case .moved(let number, let words):
             Failure(
                 .invalid,
-                "the Telegram group \(chat) has another number now, and gets no alerts",
+                "the Telegram group \(chat) has a new chat ID, and gets no alerts",
                 words: words,
-                next: "write `chat: \(number)` below `notify: telegram:` in the estate file, then `trivet apply`"
+                next: "set `chat: \(number)` under `notify: telegram:` in the estate file, then run `trivet apply`"
             )
         case .refused(let words):
             Failure(
                 .refused,
-                "Telegram takes no messages for the chat \(chat)",
+                "Telegram rejects messages for the chat \(chat)",
                 words: words,
-                next: "`trivet alerts chat` shows the chats that the bot knows, `trivet secret set` changes its token"
+                next: "list the bot's chats with `trivet alerts chat`, or change its token with `trivet secret set`"
             )
         }
     }
 
-    /// Waits until somebody has written to the bot.
+    /// Returns the Telegram bot's chats. If it has none, this waits for its first message.
     ///
     /// - Parameter secret: the name of the secret with the bot's token.
     package func chats(ofBot secret: String, at api: String) async throws -> [Telegram.Chat] {
@@ -84,10 +86,14 @@ package struct AlertsClient: Workflow {
         let bot = Telegram.Client(token: token.reveal(), address: api)
         do {
             var chats = try await bot.chats(patience: 0)
-            if chats.isEmpty { say("nobody has written to the bot yet: write it any message now …") }
+            if chats.isEmpty { say("the bot has no messages yet: send it any message now …") }
             for _ in 0..<4 where chats.isEmpty { chats = try await bot.chats(patience: 30) }
             guard !chats.isEmpty else {
-                throw Failure(.failed, "nobody wrote to the bot", next: "write it a message, then `trivet alerts chat`")
+                throw Failure(
+                    .failed,
+                    "the bot received no message",
+                    next: "send it a message, then run `trivet alerts chat`"
+                )
             }
             return chats
         } catch Telegram.Failure.unreachable(let words) {
@@ -95,14 +101,14 @@ package struct AlertsClient: Workflow {
                 .unreachable,
                 "Telegram cannot be reached at \(api)",
                 words: words,
-                next: "see that the address is right and that this machine reaches it"
+                next: "check the address and this machine's network connection"
             )
         } catch let refusal as Telegram.Failure {
             throw Failure(
                 .failed,
-                "Telegram does not say who wrote to the bot",
+                "Telegram refused to list the bot's chats",
                 words: refusal.description,
-                next: "see that the token is the one of @BotFather: `trivet secret set \(secret)`"
+                next: "set the token from @BotFather with `trivet secret set \(secret)`"
             )
         }
     }

@@ -7,10 +7,10 @@ import Systems
 extension ServerAccount {
     /// Deletes a server that the estate no longer needs, or a public address without a server.
     ///
-    /// - Parameter confirm: the name once more, instead of the question.
+    /// - Parameter confirm: the value of `--confirm`, which repeats the name to skip the prompt.
     package func delete(named name: String, confirm: String?) async throws {
         if let address = try await spareAddresses().first(where: { $0.address == name }) {
-            say("  - the public address \(name): somebody else may get it")
+            say("  - the public address \(name): another customer may get it")
             try requireName(name, given: confirm)
             try await cloud.delete(address)
             return say("\(name) is deleted.")
@@ -28,11 +28,12 @@ extension ServerAccount {
             throw Failure(
                 .refused,
                 "the estate still needs \(server.name): \(need)",
-                next: "take its host out of the estate file, `trivet apply`, and wait until `trivet status` is well"
+                next:
+                    "remove its host from the estate file, run `trivet apply`, and wait until `trivet status` reports no problems"
             )
         }
         say(
-            "  - \(server.name), with its disk, \(server.volumes.count) volume(s) and its public address: all on them is lost for good"
+            "  - \(server.name), with its disk, \(server.volumes.count) volume(s) and its public address: all their data will be lost permanently"
         )
         try requireName(name, given: confirm)
         try await delete(server)
@@ -59,7 +60,9 @@ extension ServerAccount {
         guard server.entered != nil, !server.name.hasPrefix("image.of.") else { return nil }
         let status = try await agents.status()
         let members = status.hosts.map(\.address) + status.hosts.compactMap(\.swarm).flatMap(\.nodes).map(\.address)
-        if members.contains(where: { $0 == server.privateAddress }) { return "the hosts still count on it" }
+        if members.contains(where: { $0 == server.privateAddress }) {
+            return "the other hosts still list it as a member"
+        }
         if let refusal = status.storage?.refusal { return refusal }
         guard status.storage?.isCeph == true else { return nil }
         let report = try await agents.get(

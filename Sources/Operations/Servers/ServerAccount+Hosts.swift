@@ -5,14 +5,15 @@ package import Platform
 package import Systems
 import Workspace
 
-/// What `plan`, `apply`, `status` and `host replace` have to do with servers.
+/// The cloud server operations behind `plan`, `apply`, `status` and `host replace`.
 extension ServerAccount {
     struct Missing {
         var account: ServerAccount
         var servers: ServerPlan
     }
 
-    /// Nil where no server is missing. Hosts that exist can be planned while the provider is down.
+    /// Returns the plan for the missing servers, or nil if there are none. If all hosts exist, a provider outage only
+    /// prints a note.
     static func missing(in context: OperationContext, _ hosts: [Host], _ selection: Selection) async throws -> Missing?
     {
         guard selection.has(ServersSystem.name), hosts.contains(where: { $0.server != nil }),
@@ -24,12 +25,12 @@ extension ServerAccount {
             return servers.orders.isEmpty && servers.plan.obstacles.isEmpty
                 ? nil : Missing(account: account, servers: servers)
         } catch let failure as Failure where hosts.allSatisfy({ $0.ssh != ServerSpec.nowhere($0.name) }) {
-            account.say("left out: \(failure)\n")
+            account.say("skipped: \(failure)\n")
             return nil
         }
     }
 
-    /// Orders the successor of a dead host's server, unless an earlier run has.
+    /// Provisions a replacement for a dead host's server, unless an earlier run already did.
     func replace(_ host: Host) async throws {
         let all = try await servers()
         let dead = all.first { $0.isOwn && $0.host == host.name && $0.entered != nil }
@@ -45,15 +46,15 @@ extension ServerAccount {
         say(dialogue.text(of: servers.plan, full: false))
         if let dead {
             say(
-                "The server \(dead.name) is switched off and gives up its addresses. It keeps its disks until `trivet server delete`."
+                "The server \(dead.name) will be powered off and lose its addresses. It keeps its disks until `trivet server delete`."
             )
         }
-        try dialogue.agree("Order it?", otherwise: "nothing was ordered")
+        try dialogue.agree("Provision the new server?", otherwise: "nothing was provisioned")
         if let dead { try await cloud.retire(dead) }
         try await provide(servers.orders)
     }
 
-    /// For hosts that do not answer. The provider has five seconds.
+    /// Returns advice on replacing each unresponsive cloud host. It waits at most five seconds for the provider.
     package static func advice(on status: EstateStatus, in context: OperationContext) async -> [String] {
         let silent = ((try? context.workspace.estate())?.hosts ?? []).filter { host in
             host.server != nil && status.hosts.contains { $0.name == host.name && !$0.answered }
@@ -62,14 +63,15 @@ extension ServerAccount {
         let catalogue = try? await withDeadline(seconds: 5) {
             try await account.cloud.catalogue()
         } onExpiry: {
-            Failure(.timeout, "no answer")
+            Failure(.timeout, "no response")
         }
         return silent.map { host in
             let lack = catalogue?.lack(
                 of: host.server?.type ?? account.spec.type,
                 at: host.server?.location ?? account.spec.location
             )
-            return "if the server of \(host.name) is dead, `trivet host replace \(host.name) --new` orders another"
+            return
+                "if the server of \(host.name) is dead, `trivet host replace \(host.name) --new` provisions a new one"
                 + (lack.map { "; \($0.what): \($0.next)" } ?? "")
         }
     }
@@ -78,6 +80,6 @@ extension ServerAccount {
 extension Dialogue {
     package func text(ofOrder servers: ServerPlan) -> String {
         text(of: servers.plan, full: false)
-            + " Together \(servers.price) a month. The hosts are planned once they answer."
+            + " Total: \(servers.price) a month. Trivet plans the hosts' setup once they are reachable."
     }
 }

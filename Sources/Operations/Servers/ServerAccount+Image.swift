@@ -4,7 +4,7 @@ import Platform
 import Systems
 
 extension ServerAccount {
-    /// Orders a temporary server, installs the engines' packages on it, and keeps a snapshot of it.
+    /// Creates a server image: it provisions a temporary server, installs the packages and takes a snapshot.
     package func makeImage() async throws {
         let order = try ServerPlan.imageOrder(
             estate,
@@ -15,8 +15,8 @@ extension ServerAccount {
             try await servers().first { $0.isOwn && $0.name == order.server.name }
         }
         say("  + \(order.summary)\n  - the server \(order.server.name), afterwards")
-        try dialogue.agree("Make the image?", otherwise: "nothing was ordered")
-        // An earlier run may have removed its keys already.
+        try dialogue.agree("Create the image?", otherwise: "nothing was provisioned")
+        // Do not reuse a server from an earlier run, because its SSH keys may already have been removed.
         if let old = try await find() { try await delete(old) }
         try await provide([order.server])
         guard let server = try await find() else {
@@ -28,9 +28,9 @@ extension ServerAccount {
             "installing the packages",
             next: "run the same command again, or `trivet server delete \(order.server.name)`"
         )
-        say("making the snapshot")
+        say("creating the snapshot")
         try await cloud.snapshot(server)
         try await delete(server)
-        say("New servers begin from this image.")
+        say("New servers will start from this image.")
     }
 }

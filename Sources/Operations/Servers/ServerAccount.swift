@@ -8,7 +8,7 @@ package import Systems
 import Trust
 import Workspace
 
-/// The estate's account at its cloud, and the first session with each of its servers.
+/// Manages the estate's servers at its cloud provider, including the first SSH login to each.
 package struct ServerAccount: Workflow {
     package let context: OperationContext
     let estate: Estate
@@ -18,7 +18,7 @@ package struct ServerAccount: Workflow {
 
     var known: KnownHosts { KnownHosts(directory: workspace.directory) }
 
-    /// Nil for an estate without `cloud:`.
+    /// Returns the estate's cloud account, or nil if the estate file has no `cloud:`.
     static func of(_ context: OperationContext) async throws -> ServerAccount? {
         guard (try? context.workspace.estate())?.cloud != nil else { return nil }
         return try await ServerAccount(context)
@@ -28,7 +28,7 @@ package struct ServerAccount: Workflow {
         try self.init(context, secrets: await context.workspace.store.load())
     }
 
-    /// - Parameter endpoint: another server, as Hetzner's own tools take it.
+    /// - Parameter endpoint: overrides the API URL, as `HCLOUD_ENDPOINT` does for Hetzner's own tools.
     init(
         _ context: OperationContext,
         secrets: [String: Secret],
@@ -38,7 +38,11 @@ package struct ServerAccount: Workflow {
         let workspace = context.workspace
         estate = try workspace.estate()
         guard let spec = estate.cloud else {
-            throw Failure(.invalid, "the estate has no account at a cloud", next: "write `cloud:`, see docs/guides/provision-servers.md")
+            throw Failure(
+                .invalid,
+                "the estate has no cloud account",
+                next: "add `cloud:` as described in docs/guides/provision-servers.md"
+            )
         }
         guard let token = secrets[spec.token.name] else {
             throw Failure(
@@ -55,7 +59,7 @@ package struct ServerAccount: Workflow {
             guard address.hasBytePrefix("https://") || URL(string: address)?.host() == "127.0.0.1" else {
                 throw Failure(
                     .invalid,
-                    "HCLOUD_ENDPOINT would get the token without HTTPS",
+                    "HCLOUD_ENDPOINT must use HTTPS, because it receives the API token",
                     next: "unset HCLOUD_ENDPOINT"
                 )
             }
@@ -69,7 +73,8 @@ package struct ServerAccount: Workflow {
         }
     }
 
-    /// Their keys are pinned on the way: another operator may have ordered them.
+    /// Lists the estate's servers. It also pins their SSH host keys, because another operator may have provisioned
+    /// them.
     package func servers() async throws -> [CloudServer] {
         let all = try await cloud.servers(named: estate.hosts.map { ServerPlan.name(of: $0.name, in: estate) })
         for server in all where server.isOwn && server.entered != nil && server.host != nil {
@@ -78,7 +83,8 @@ package struct ServerAccount: Workflow {
         return all
     }
 
-    /// The public addresses that no server has and no host waits for. A host's address is free while its server is being replaced.
+    /// Returns the unused public addresses. It excludes those of the estate's hosts, which are unassigned while a
+    /// server is being replaced.
     package func spareAddresses() async throws -> [CloudAddress] {
         let awaited = estate.hosts.compactMap { host in
             host.server.map {
@@ -105,14 +111,14 @@ package struct ServerAccount: Workflow {
         )
     }
 
-    /// Side by side; one that fails does not stop the others.
+    /// Provisions the servers in parallel. One failure does not stop the others.
     func provide(_ orders: [ServerOrder]) async throws {
         let keys = try await operatorKeys()
         let failures = await withTaskGroup(of: Failure?.self) { group in
             for order in orders {
                 group.addTask {
                     do { try await provide(order, keys: keys) } catch {
-                        return Failure.of(error, while: "ordering").on(order.host ?? order.name)
+                        return Failure.of(error, while: "provisioning").on(order.host ?? order.name)
                     }
                     return nil
                 }
@@ -146,7 +152,7 @@ package struct ServerAccount: Workflow {
         order.nonce = String(UInt64.random(in: 0 ... .max), radix: 36)
         let first = try authority.hostKeys(nonce: order.nonce).first
         order.userData = ServersSystem.userData(hostname: name, key: first.privateText, publicKey: first.publicLine)
-        say("\(name): ordering")
+        say("\(name): provisioning")
         let server = try await cloud.provide(order)
         say("\(name): waiting for SSH at \(server.address ?? "its address")")
         try pin(server, isFirstTime: server.entered == nil)
@@ -166,7 +172,8 @@ package struct ServerAccount: Workflow {
         )
     }
 
-    /// A private interface that does not appear comes with a reboot, which is tried once on a new server.
+    /// Waits for SSH and runs the initial setup. A new server is rebooted once if its private interface does not
+    /// appear.
     private func enter(_ server: CloudServer, address: String?) async throws {
         var entering = command(on: server, ServersSystem.entering(server, waitingFor: address, seconds: 45))
         entering.input = try authority.hostKeys(nonce: server.nonce).lasting.privateText.reveal()
@@ -178,7 +185,7 @@ package struct ServerAccount: Workflow {
             case 255: return .waiting(Failure.tail(result.errors, lines: 2))
             case ServersSystem.noInterface where mayReboot:
                 mayReboot = false
-                say("\(server.name) lacks its private interface, and is rebooted")
+                say("\(server.name) has no private network interface; rebooting it")
                 _ = try await programs.run(command(on: server, "systemctl reboot"))
                 return .waiting(nil)
             case ServersSystem.noInterface:
@@ -198,14 +205,14 @@ package struct ServerAccount: Workflow {
         } late: {
             throw Failure(
                 .timeout,
-                "\(server.name) does not let you in by SSH",
+                "cannot log in to \(server.name) over SSH",
                 words: $0,
-                next: "look at its screen in the provider's console, then run the same command again"
+                next: "check its screen in the provider's console, then run the same command again"
             )
         }
     }
 
-    /// Those that SSH would offer.
+    /// Returns the operator's public SSH keys, from the identity files and the SSH agent.
     private func operatorKeys() async throws -> [String] {
         let script =
             #"ssh -G "$@" server.invalid | sed -n "s|^identityfile ~|$HOME|p; s|^identityfile ||p" | while read -r key; do cat "$key.pub"; done; ssh-add -L"#
@@ -218,7 +225,7 @@ package struct ServerAccount: Workflow {
         guard !keys.isEmpty else {
             throw Failure(
                 .invalid,
-                "you have no SSH key by which the servers could let you in",
+                "you have no SSH key for logging in to the servers",
                 next: "ssh-keygen -t ed25519"
             )
         }

@@ -1,13 +1,13 @@
 package import Planning
 
-/// A program that runs in a container, as Docker's command line on the container's host takes it.
+/// Builds the `docker exec` command that runs a program in a container.
 package struct ContainerProgram {
     var container: String
-    /// bash, or sh, when there are none.
+    /// The program and its arguments. An empty list starts bash, or sh if the container has no bash.
     var words: [String]
     var user: String?
     var directory: String?
-    /// `NAME=value`
+    /// The environment variables, as `NAME=value`.
     var variables: [String] = []
 
     package init(
@@ -24,7 +24,7 @@ package struct ContainerProgram {
         self.variables = variables
     }
 
-    /// Docker's own would hand on those of the host.
+    /// Completes each `--env NAME` with its value on the operator's machine. Docker would use the remote host's value.
     package static func variables(_ asked: [String], _ environment: [String: String]) throws -> [String] {
         let missing = asked.filter { !$0.contains("=") && environment[$0] == nil }
         guard missing.isEmpty, !asked.contains(where: { $0.hasPrefix("=") || $0.isEmpty }) else {
@@ -48,7 +48,8 @@ package struct ContainerProgram {
         return isInteractive ? Command("docker", arguments) : Self.sorting("docker", arguments)
     }
 
-    /// Docker writes that it cannot start a program to where the program's output goes, and ends with 126 whatever the reason.
+    /// Wraps `docker exec`, which prints start errors to standard output and always exits with 126. The wrapper moves
+    /// them to standard error, and exits with 127 if the program is missing.
     static func sorting(_ program: String, _ arguments: [String]) -> Command {
         let script = #"""
             open(my $from, "-|", @ARGV) or exit 126;

@@ -3,7 +3,7 @@ import Systems
 extension ContainerStatus {
     package var shortName: String { Self.short(name) }
 
-    /// Swarm adds the task's long identifier to a container's name; nobody reads it.
+    /// Removes the long task ID that Swarm appends to a container's name.
     package static func short(_ name: String) -> String {
         let parts = name.split(separator: ".")
         return parts.count == 3 && parts[2].count == 25 ? "\(parts[0]).\(parts[1])" : name

@@ -2,14 +2,14 @@ package import Estate
 package import Planning
 import Systems
 
-/// Follows the stacks that a plan changes to the end of their roll-outs, and until visitors reach them.
+/// Waits until the stacks that a plan changes have rolled out and their routes respond.
 package struct DeploymentFollower: Sendable {
     private let hosts: any HostAccess
     private let time: Stopwatch
-    /// By the names of their stacks.
+    /// The rollout followers, by stack name.
     private let rollOuts: [String: RollOutFollower]
 
-    /// Begun before anything changes.
+    /// Records the stacks' current tasks. Call this before the plan is executed.
     package static func begin(
         _ plan: Plan,
         of hosts: any HostAccess,
@@ -26,9 +26,9 @@ package struct DeploymentFollower: Sendable {
     }
 
     /// - Parameters:
-    ///   - stacks: those that are to run.
-    ///   - timeout: for each.
-    /// - Returns: what failed.
+    ///   - stacks: the stacks that the estate defines.
+    ///   - timeout: the timeout for each stack.
+    /// - Returns: an error for each failed rollout.
     package func follow(
         _ stacks: [StackSpec],
         timeout: Duration,
@@ -42,11 +42,11 @@ package struct DeploymentFollower: Sendable {
                 await report("\(name): \(line)")
             }
             if let failure { failures.append(failure) }
-            // One word of it is enough, however many stacks there are.
+            // Report an interruption once, not for every stack.
             if stopping() { break }
         }
         guard failures.isEmpty, let host = hosts.reachable.first else { return failures }
-        // What is still to move in is paused.
+        // Skip stacks that are still being migrated, because they are paused.
         let names = Set(changed.filter { $0.from == nil }.flatMap(\.routes).map(\.hostName))
         let follower = RouteFollower(asking: host, of: hosts, time: time)
         for problem in await follower.problems(at: names, stopping: stopping, report: report) {

@@ -7,16 +7,16 @@ import Platform
 package import Systems
 import Workspace
 
-/// All that people can name when they ask about services and containers, as one host tells of it.
+/// The hosts, services and containers that command arguments can refer to, as reported by one host.
 package struct Inventory: Sendable {
     var hosts: [String]
-    /// Empty where no manager of the Swarm answers.
+    /// The Swarm's services. The list is empty if no manager responds.
     var services: [ServiceStatus]
     package var containers: [ContainerStatus]
-    /// Host name → why it did not answer.
+    /// The error of each unresponsive host, by host name.
     package var missing: [String: String] = [:]
 
-    /// Asks for all at once.
+    /// Fetches the services and containers in parallel.
     static func read(_ hosts: [Host], _ session: OpenHost) async throws -> Inventory {
         async let services = session.get(SwarmAPI.services)
         async let found = session.get(SwarmAPI.estateContainers)
@@ -28,33 +28,33 @@ package struct Inventory: Sendable {
             containers: containers.containers,
             missing: containers.missing
         )
-        if known == nil { inventory.missing["the Swarm"] = "its managers do not say which services there are" }
+        if known == nil { inventory.missing["the Swarm"] = "its managers did not return the list of services" }
         return inventory
     }
 
-    /// Whether its host sees too few others to know better than they.
+    /// Whether the reporting host cannot reach a majority of the hosts, so that another host may know more.
     var isCutOff: Bool { hosts.count { missing[$0] != nil } * 2 > hosts.count }
 
-    /// - Throws: the one ``Failure`` with all names that nothing has.
+    /// - Throws: one ``Failure`` that lists all unknown names.
     package func check(_ names: [String]) throws {
         let unknown = names.filter { name in
             !hosts.contains(name) && services(named: name).isEmpty && !containers.contains { $0.matches(name) }
         }
-        // A silent host may run what is asked for.
+        // An unknown name may belong to a container on an unresponsive host.
         guard !unknown.isEmpty, missing.isEmpty else { return }
         let all = Set(services.flatMap { [$0.stack, $0.name] } + hosts + containers.map(\.shortName)).filter {
             !$0.isEmpty
         }
         let meant = unknown.compactMap { Spelling.nearest(to: $0, among: all.sorted()) }
-        let guess = meant.isEmpty ? "" : "did you mean \(meant.map { "`\($0)`" }.joined(separator: ", "))? Else "
+        let guess = meant.isEmpty ? "" : "did you mean \(meant.map { "`\($0)`" }.joined(separator: ", "))? Otherwise "
         throw Failure(
             .invalid,
             "there is no stack, service, host or container \(unknown.joined(separator: ", "))",
-            next: "\(guess)`trivet ps --all`; services: \(services.map(\.name).joined(separator: ", "))"
+            next: "\(guess)run `trivet ps --all`; services: \(services.map(\.name).joined(separator: ", "))"
         )
     }
 
-    /// A service by its full name, all of a stack, each that has the name in its stack, or that of a replica such as `site_web.1`.
+    /// Finds services by full name, stack name, short name or replica name (`site_web.1`), in that order.
     func services(named name: String) -> [ServiceStatus] {
         guard !name.isEmpty else { return [] }
         let ways: [(ServiceStatus) -> Bool] = [
@@ -67,7 +67,8 @@ package struct Inventory: Sendable {
         return []
     }
 
-    /// One that never started has no container.
+    /// Whether `name` is a replica of the service. It also checks the slot number, because a replica that never started
+    /// has no container.
     private func has(_ service: ServiceStatus, replica name: String) -> Bool {
         guard name.hasPrefix("\(service.name)."), let slot = Int(name.dropFirst(service.name.count + 1)) else {
             return false
@@ -75,7 +76,7 @@ package struct Inventory: Sendable {
         return (1...max(1, service.desired)).contains(slot) || containers.contains { $0.shortName == name }
     }
 
-    /// The logs that somebody means by these names, each once.
+    /// Resolves names to the logs to read, without duplicates.
     func logs(of names: [String]) -> [LogTarget] {
         let all = names.flatMap { logs(of: $0) }
         let whole = Set(all.filter(\.isWhole).map(\.query))
@@ -90,13 +91,13 @@ package struct Inventory: Sendable {
             return named.map { .service($0.name, source: name.hasPrefix("\($0.name).") ? name : nil) }
         }
         return containers.filter { $0.matches(name) }.map { container in
-            // Tasks that ended on a host count too, and those to come.
+            // For a host name, read the service's log, which includes past and future tasks on that host.
             let isOfService = container.host == name && services.contains { $0.name == container.owner }
             return isOfService ? .service(container.owner, host: name) : .container(container.id)
         }
     }
 
-    /// Of the services that somebody names, or of all, those that are not as they should be.
+    /// Returns the named services that have a problem. An empty list of names checks all services.
     package func troubles(of names: [String]) -> [ServiceStatus] {
         let named = names.isEmpty ? services : names.flatMap(services(named:))
         return services.filter { $0.trouble != nil && named.contains($0) }
@@ -104,7 +105,8 @@ package struct Inventory: Sendable {
 }
 
 extension EstateClient {
-    /// Asks one host what there is, and then on over the same session: half a log from one host is not continued by another.
+    /// Reads the inventory from one host, and runs `body` on the same session. `body` is not retried, because another
+    /// host cannot continue a partly printed log.
     package func ask<Value: Sendable>(
         _ body: @escaping @Sendable (Inventory, OpenHost) async throws -> Value
     ) async throws -> Value {
@@ -113,7 +115,7 @@ extension EstateClient {
             try await withAny(fallback: true) { session in
                 let inventory = try await Inventory.read(hosts, session)
                 guard takesAny || !inventory.isCutOff else {
-                    throw Failure(.unreachable, "the host sees too few others", host: session.name)
+                    throw Failure(.unreachable, "the host cannot reach a majority of the hosts", host: session.name)
                 }
                 return await Result.of { try await body(inventory, session) }
             }
@@ -129,9 +131,9 @@ extension EstateClient {
 }
 
 extension [ServiceStatus] {
-    /// Says what is wrong with each.
+    /// Prints the problem of each service.
     ///
-    /// - Parameter isEmpty: whether there was nothing else to show: then it is a failure that tasks do not start.
+    /// - Parameter isEmpty: whether the command had no other output. A service that cannot start is then an error.
     package func explain(isEmpty: Bool, to dialogue: any Dialogue) throws {
         let failures = isEmpty ? compactMap(\.failure) : []
         if let failure = failures.first, failures.count == 1 { throw failure }
@@ -141,32 +143,33 @@ extension [ServiceStatus] {
 }
 
 extension ServiceStatus {
-    /// Why nothing of it runs, or why it is not as it should be; nil when all is well.
+    /// A sentence that explains why the service is stopped or degraded, or nil if it is healthy.
     var trouble: String? {
         if let hold { return "\(name) is stopped for \(hold.reason); `\(hold.command)` finishes it" }
         if paused != nil { return "\(name) is paused; `trivet service resume \(name)` starts it" }
         if desired == 0 { return "\(name) is scaled to 0" }
         let reason = problem.map { ": \($0)" }
-        if running == 0 { return "no container of \(name) runs\(reason ?? ": its tasks are starting")" }
-        if running < desired { return "\(running) of \(desired) tasks of \(name) run\(reason ?? "")" }
-        if isUpdating { return reason.map { "the update of \(name) does not get on\($0)" } }
+        if running == 0 { return "no container of \(name) is running\(reason ?? ": its tasks are starting")" }
+        if running < desired { return "\(running) of \(desired) tasks of \(name) are running\(reason ?? "")" }
+        if isUpdating { return reason.map { "the update of \(name) is not progressing\($0)" } }
         return updateFailed ? reason.map { "the last update of \(name) failed\($0)" } : nil
     }
 
-    /// That none of its tasks can start.
+    /// The error to report if none of the service's tasks can start.
     var failure: Failure? {
         guard paused == nil, desired > 0, running == 0, let problem else { return nil }
         return Failure(
             .failed,
-            "no container of \(name) runs",
+            "no container of \(name) is running",
             words: problem,
-            next: stack.isEmpty ? "fix it: `docker service ps \(name)`" : "fix it, then `trivet deploy \(stack)`"
+            next: stack.isEmpty
+                ? "check `docker service ps \(name)`" : "fix the error, then run `trivet deploy \(stack)`"
         )
     }
 }
 
 extension Inventory {
-    /// The first running container of a name.
+    /// Returns the first running container that matches the name.
     package func container(toRunIn name: String) throws -> ContainerStatus {
         try check([name])
         if hosts.contains(name), services(named: name).isEmpty {

@@ -2,7 +2,7 @@ import EngineTypes
 package import Planning
 package import Systems
 
-/// Watches a stack or a service on one manager until it runs as it should or has failed.
+/// Watches the rollout of a stack or service on one Swarm manager, until it succeeds or fails.
 package struct RollOutFollower: Sendable {
     private let manager: SwarmManager
     private let hosts: any HostAccess
@@ -10,7 +10,7 @@ package struct RollOutFollower: Sendable {
     private let earlier: Set<String>
     private let time: Stopwatch
 
-    /// Begun before anything changes, so that old failures are not taken for new ones.
+    /// Records the existing tasks. Call this before the change, so that old failures are not mistaken for new ones.
     package static func begin(
         _ rollOut: RollOut,
         on manager: String,
@@ -22,27 +22,27 @@ package struct RollOutFollower: Sendable {
         return RollOutFollower(manager: manager, hosts: hosts, rollOut: rollOut, earlier: earlier, time: time)
     }
 
-    /// What was heard of a deployment on the way: Swarm forgets its failed tasks and their logs soon.
+    /// The errors and logs collected during a rollout. Swarm soon discards failed tasks and their logs.
     private struct Heard {
         var complaints: [String: RollOut.Complaint] = [:]
-        /// By service.
+        /// The latest log and health check output, by service name.
         var said: [String: RollOut.Said] = [:]
         var progress = RollOutProgress()
-        /// Whether the last look has shown progress.
+        /// Whether the last poll showed progress.
         var isMoving = false
         var downloadsChecked: Duration
     }
 
-    /// Follows to the end, or until it is to stop.
+    /// Waits until the rollout ends or `stopping` returns true.
     ///
     /// - Parameter timeout: the longest time without progress.
-    /// - Returns: nil when every service runs as it should; else what failed, with the task's last log lines.
+    /// - Returns: nil on success, or the failure with the task's last log lines.
     package func follow(
         timeout: Duration,
         stopping: @Sendable () -> Bool,
         report: @escaping Reporter
     ) async -> Failure? {
-        // One good look may catch Swarm between two steps; two in a row do not.
+        // Require two successful polls in a row, because a single one may catch Swarm between two steps.
         var good = 0
         var heard = Heard(downloadsChecked: time.now())
         do {
@@ -58,7 +58,7 @@ package struct RollOutFollower: Sendable {
                 case .failed(let defeat):
                     let failure = await failure(defeat, heard)
                     guard defeat.isRolledBack else { return .done(failure) }
-                    await report("\(defeat.service) does not come up: Swarm rolls it back")
+                    await report("\(defeat.service) failed to start: Swarm is rolling it back")
                     let lack = try await awaitReturn(of: defeat.service, within: timeout, stopping, report)
                     return .done(rollOut.rolledBack(failure, lack: lack))
                 }
@@ -70,7 +70,7 @@ package struct RollOutFollower: Sendable {
         }
     }
 
-    /// Goes on while no manager answers: the Swarm may just elect its leader.
+    /// Polls until `look` is done. It tolerates unavailable managers, because the Swarm may be electing a leader.
     private func poll<Value>(
         within timeout: Duration,
         telling report: (String) async -> Void,
@@ -88,16 +88,16 @@ package struct RollOutFollower: Sendable {
         }
     }
 
-    /// Until the version before serves again.
+    /// Waits until a rolled-back service runs its previous version again.
     ///
-    /// - Returns: what it still lacks when nobody waits any more.
+    /// - Returns: nil on success. After a timeout or an interruption, it describes what is still missing.
     private func awaitReturn(
         of service: String,
         within timeout: Duration,
         _ stopping: @Sendable () -> Bool,
         _ report: Reporter
     ) async throws -> String? {
-        try await poll(within: timeout, telling: { await report("waiting for the version before: \($0)") }) {
+        try await poll(within: timeout, telling: { await report("waiting for the previous version: \($0)") }) {
             let swarm = try await manager.listing(where: rollOut.follows)
             let lack = rollOut.lack(of: service, in: swarm)
             return lack == nil || stopping() ? .done(lack) : .waiting(lack)
@@ -136,7 +136,7 @@ package struct RollOutFollower: Sendable {
 
     private func host(of node: String) -> String? { hosts.reachable.first { hosts.facts(of: $0)?.hostname == node } }
 
-    /// What a task's container and its health check say, on their own host.
+    /// Reads a task's last log lines and health check output on its host.
     private func listen(to task: String, on node: String) async -> RollOut.Said? {
         guard let host = host(of: node),
             let container = try? await hosts.run(RollOut.container(of: task), on: host).lines.first
@@ -149,7 +149,7 @@ package struct RollOutFollower: Sendable {
         return RollOut.Said(lines: lines.isEmpty ? nil : lines, check: check.isEmpty ? nil : check)
     }
 
-    /// The last lines of a task; nil when it said nothing or is forgotten.
+    /// Returns a task's last log lines, or nil if it has none or Swarm has discarded it.
     private func log(of task: String) async -> String? {
         let command = Command("docker", ["service", "logs", "--raw", "--tail", "10", task], timeout: 5)
         guard let log = try? await manager.ask(command), log.succeeded else { return nil }

@@ -2,24 +2,24 @@ import AgentAPI
 package import Planning
 import Systems
 
-/// Waits until what was deployed answers at its routes: a program that listens on its container's own address alone runs well, and no
-/// visitor reaches it.
+/// Waits until deployed services accept connections on their routes. A program that listens on the wrong address
+/// appears healthy to Swarm, but is unreachable.
 package struct RouteFollower: Sendable {
-    /// A program may take so long until it listens.
+    /// How long a program may take to start listening.
     static let patience = Duration.seconds(15)
 
     private let host: String
     private let hosts: any HostAccess
     private let time: Stopwatch
 
-    /// - Parameter host: whose agent is asked.
+    /// - Parameter host: the host whose agent checks the routes.
     package init(asking host: String, of hosts: any HostAccess, time: Stopwatch = Stopwatch()) {
         self.host = host
         self.hosts = hosts
         self.time = time
     }
 
-    /// What keeps visitors away from these names; empty where nothing does, or where nobody can tell.
+    /// Returns the problems of the routes with these host names. The list is also empty if the agent does not respond.
     package func problems(
         at names: Set<String>,
         stopping: @Sendable () -> Bool = { false },
@@ -29,7 +29,7 @@ package struct RouteFollower: Sendable {
         try? await time.poll(within: Self.patience, every: .milliseconds(500), telling: report) {
             broken = await look().filter { names.contains($0.host) && $0.problem != nil }
             guard let first = broken.first, !stopping() else { return .done(()) }
-            return .waiting("waiting for \(first.host) to answer")
+            return .waiting("waiting for \(first.host) to respond")
         } late: { _ in
         }
         return broken.map { "\($0.host): \($0.problem ?? "")" }

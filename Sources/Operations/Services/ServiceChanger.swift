@@ -2,7 +2,7 @@ import Engines
 package import Planning
 package import Systems
 
-/// Changes services through a manager of the Swarm, and follows their tasks until they run as asked.
+/// Changes services through a Swarm manager, and waits until their tasks reach the desired state.
 package struct ServiceChanger: Sendable {
     private let hosts: any HostAccess
     private let manager: SwarmManager
@@ -17,7 +17,7 @@ package struct ServiceChanger: Sendable {
     ) async throws -> ServiceChanger {
         let seen = await SwarmState.read(hosts)
         guard let manager = SwarmState.manager(among: hosts, seen: seen) else {
-            throw Failure(.unreachable, "no Swarm manager with a quorum can be seen", next: "trivet status")
+            throw Failure(.unreachable, "no Swarm manager with a quorum can be reached", next: "trivet status")
         }
         return ServiceChanger(
             hosts: hosts,
@@ -36,13 +36,18 @@ package struct ServiceChanger: Sendable {
             )
         else {
             let known = all.map(\.spec.name).sorted()
-            throw Failure.unknown("there is no service", [name], among: known, listing: "`trivet status` lists them")
+            throw Failure.unknown(
+                "there is no service",
+                [name],
+                among: known,
+                listing: "list the services with `trivet status`"
+            )
         }
         return service
     }
 
-    /// Changes it, and follows its tasks until they run as asked: hosts wait for nothing, so that none is locked for it when nobody
-    /// follows any more.
+    /// Changes a service and waits for its tasks. The waiting happens here and not on a host, so that no host stays
+    /// locked if this command is interrupted.
     ///
     /// - Returns: the service as it was before.
     @discardableResult
@@ -75,7 +80,7 @@ package struct ServiceChanger: Sendable {
             )
         }
         let failure = await follower.follow(timeout: timeout, stopping: stopping, report: report)
-        // Without an answer the host does it by itself.
+        // If this cleanup request fails, the host cleans up by itself.
         if let end = change.end(for: service) { _ = try? await manager.change(end) }
         if let failure { throw failure }
         return service
@@ -110,10 +115,10 @@ package struct ServiceChanger: Sendable {
         }
     }
 
-    /// Once more where the answer was lost and the service is not as asked.
+    /// Sends the change. It retries once if the response was lost and the change has not taken effect.
     private func send(_ command: Command, _ change: ServiceChange, on name: String) async throws -> CommandResult {
         do { return try await manager.change(command) } catch let failure as Failure where failure.isLostAnswer {
-            // Its host takes it back when it hears no more.
+            // Do not retry a move, because the host reverts it when the connection is lost.
             if case .move = change { throw failure }
             await SwarmState.awaitManager(hosts, within: .seconds(60), time: time)
             guard let again = try change.command(for: try await service(name)) else { return CommandResult(status: 0) }

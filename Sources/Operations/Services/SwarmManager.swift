@@ -3,12 +3,12 @@ package import Planning
 import Synchronization
 import Systems
 
-/// The Swarm as one of its managers tells it, or another one once that is lost.
+/// A client for one Swarm manager. It switches to another manager if the connection is lost.
 package final class SwarmManager: Sendable {
     private let hosts: any HostAccess
     private let current: Mutex<String>
 
-    /// The host that is asked now.
+    /// The manager that currently receives the requests.
     package var host: String { current.withLock { $0 } }
 
     package init(_ host: String, of hosts: any HostAccess) {
@@ -30,7 +30,7 @@ package final class SwarmManager: Sendable {
         try await again { try await SwarmListing(of: hosts.docker(on: $0), where: isWanted) }
     }
 
-    /// Asks again where the answer was lost.
+    /// Runs a query. If the response is lost, it finds a working manager and retries once.
     private func again<Value>(_ ask: (_ host: String) async throws -> Value) async throws -> Value {
         do { return try await ask(host) } catch let failure as Failure where failure.isLostAnswer {
             try await replace(after: failure)
@@ -38,7 +38,7 @@ package final class SwarmManager: Sendable {
         }
     }
 
-    /// Has it done once, whatever becomes of the answer.
+    /// Runs a command that changes the Swarm. It does not retry if the response is lost.
     package func change(_ command: Command) async throws -> CommandResult {
         try await hosts.changeSwarm(command, on: host)
     }

@@ -11,8 +11,9 @@ package struct AuthorityRenewer: Workflow {
     package init(_ context: OperationContext) { self.context = context }
 
     package func run() async throws {
-        // What was changed beside the estate is on all hosts before the next step changes more.
-        try await applyStep("first, the hosts are brought to what the estate says now")
+        // Apply pending changes to the certificate files first, so that all hosts start the next step in the same
+        // state.
+        try await applyStep("first, applying any pending changes to the hosts")
         var step: AuthorityRenewal.Step
         repeat {
             let authority = try Authority(directory: workspace.directory, secrets: try await workspace.store.load())
@@ -21,19 +22,19 @@ package struct AuthorityRenewer: Workflow {
             try await authority.perform(step, estate: name, directory: workspace.directory, store: workspace.store)
             if let title = Self.title(step) { try await applyStep(title) }
         } while step != .finish
-        say("The authority is replaced. Keep authority.pem and secrets.yaml.age in your version control.")
+        say("The certificate authority is replaced. Keep authority.pem and secrets.yaml.age in your version control.")
     }
 
     private static func title(_ step: AuthorityRenewal.Step) -> String? {
         switch step {
-        case .trustNext: "1 of 3: hosts trust the next authority too"
-        case .signByNext: "2 of 3: services get certificates of the next authority"
-        case .distrustOld: "3 of 3: hosts trust the old authority no more"
+        case .trustNext: "1 of 3: hosts trust the new certificate authority too"
+        case .signByNext: "2 of 3: services get certificates from the new certificate authority"
+        case .distrustOld: "3 of 3: hosts stop trusting the old certificate authority"
         case .finish: nil
         }
     }
 
-    /// Leaves out the stacks and the tunnel, which have no certificates of the authority.
+    /// Applies the estate without the stacks and the tunnel, which use no certificates from the estate's CA.
     private func applyStep(_ title: String) async throws {
         say(title)
         try await apply(Selection(skip: [StacksSystem.name, TunnelSystem.name]), for: "trivet authority renew")

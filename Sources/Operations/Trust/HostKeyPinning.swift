@@ -9,14 +9,14 @@ package struct HostKeyPinning: Workflow {
 
     package init(_ context: OperationContext) { self.context = context }
 
-    /// What the server is called that keeps the backups.
+    /// The name that refers to the backup server in `trivet trust`.
     static let backup = "backup"
 
     package func pin(_ hosts: [String], replace: Bool) async throws {
         let known = KnownHosts(directory: workspace.directory)
         var failures: [Failure] = []
         let estate = try workspace.estate()
-        // Hosts log in where backups lie, and believe nobody else there.
+        // The hosts log in to the backup server over SSH, and accept only its pinned key.
         let server = estate.backup?.target.server.map { Host(name: Self.backup, ssh: $0, address: "") }
         let all = estate.hosts + [server].compactMap(\.self)
         let strange = hosts.filter { name in !all.contains { $0.name == name } }
@@ -25,7 +25,7 @@ package struct HostKeyPinning: Workflow {
         }
         for host in all where hosts.isEmpty || hosts.contains(host.name) {
             guard host.server == nil else {
-                say("\(host.name): `trivet apply` pins the key that it gives the server")
+                say("\(host.name): `trivet apply` creates and pins the host key of this cloud server")
                 continue
             }
             do {
@@ -40,17 +40,17 @@ package struct HostKeyPinning: Workflow {
 }
 
 extension KnownHosts {
-    /// Shows the fingerprints of keys that are not pinned yet, and asks.
+    /// Shows the fingerprints of new host keys, and pins them after a confirmation.
     func pin(_ offer: Offer, replace: Bool = false, asking dialogue: any Dialogue) throws {
         guard !offer.lines.isEmpty else { return }
         if has(offer) { return dialogue.say("\(offer.host): pinned already") }
         if contradicts(offer), !replace {
             throw Failure(
                 .refused,
-                "another key is pinned than the one it offers now",
+                "the SSH host key differs from the pinned key",
                 words: offer.fingerprints.joined(separator: "\n"),
                 next:
-                    "if the machine was reinstalled: trivet trust \(offer.host) --replace; if not, find out who answers there"
+                    "run `trivet trust \(offer.host) --replace` if the machine was reinstalled. Otherwise, find out which machine responds at that address"
             )
         }
         dialogue.say("\(offer.host) offers\n" + offer.fingerprints.map { "    \($0)" }.joined(separator: "\n"))

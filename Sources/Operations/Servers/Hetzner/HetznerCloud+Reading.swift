@@ -51,7 +51,8 @@ extension HetznerCloud {
         }
     }
 
-    /// A retired type may still be called available, so its date decides too.
+    /// Returns a server type's offer for each location. The API may list a retired type as available, so this also
+    /// checks the retirement date.
     private static func offers(of type: JSONValue) -> [CloudCatalogue.Offer] {
         let dateLength = "YYYY-MM-DD".count
         let today = Date().ISO8601Format().prefix(dateLength)

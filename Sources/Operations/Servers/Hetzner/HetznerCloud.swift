@@ -4,7 +4,7 @@ package import Estate
 import Planning
 package import Systems
 
-/// Hetzner Cloud. All that Trivet makes there has the label `trivet=ESTATE`.
+/// The Hetzner Cloud provider. Every resource that Trivet creates there has the label `trivet=ESTATE`.
 package struct HetznerCloud: Cloud {
     let client: Hetzner.Client
     let estate: String
@@ -17,7 +17,7 @@ package struct HetznerCloud: Cloud {
     }
 
     package func provide(_ order: ServerOrder) async throws -> CloudServer {
-        try await persisting("ordering \(order.name)") {
+        try await persisting("provisioning \(order.name)") {
             var found = try await ensureServer(order)
             let path = "/servers/\(found.id)"
             try await client.wait(
@@ -54,7 +54,7 @@ package struct HetznerCloud: Cloud {
         }
     }
 
-    /// Its name goes last: until then a second try finds it.
+    /// Powers a server off and releases its addresses. The server is renamed last, so that a retry still finds it.
     package func retire(_ server: CloudServer) async throws {
         try await persisting("switching \(server.name) off") {
             let found = try await switchOff(server)
@@ -95,7 +95,7 @@ package struct HetznerCloud: Cloud {
     }
 
     package func snapshot(_ server: CloudServer) async throws {
-        try await persisting("making the image") {
+        try await persisting("creating the image") {
             let path = "/servers/\(server.id)/actions"
             try await client.wait(
                 for: client.call(.get, path, query: [("status", "running")])["actions"].items,
@@ -115,7 +115,8 @@ package struct HetznerCloud: Cloud {
         }
     }
 
-    /// Hetzner sometimes refuses what its catalogue offers. The plan would then name no alternative, so this error does.
+    /// Finds or creates the server. Hetzner sometimes refuses a type that it lists as available, and the error then
+    /// suggests alternatives.
     private func ensureServer(_ order: ServerOrder) async throws -> JSONValue {
         do {
             return try await ensure("server", order.name) { try await description(of: order) }
@@ -132,7 +133,7 @@ package struct HetznerCloud: Cloud {
         }
     }
 
-    /// It starts only once it has its private address.
+    /// Builds the request that creates a server. The server stays off until it has its private address.
     private func description(of order: ServerOrder) async throws -> JSONValue {
         var body: JSONValue = [
             "server_type": .string(order.type), "location": .string(order.location), "image": .string(order.image),
@@ -145,7 +146,7 @@ package struct HetznerCloud: Cloud {
         body["labels"]["host"] = .string(host)
         let group = try await ensure("placement_group", estate) { ["type": "spread"] }
         if group["servers"].items.count < 10 { body["placement_group"] = group["id"] }
-        // It outlives its server, and cannot leave its location.
+        // A primary IP outlives its server, but is bound to one location.
         let address = try await ensure("primary_ip", CloudAddress.name(ofServer: order.name, at: order.location)) {
             ["type": "ipv4", "location": .string(order.location), "auto_delete": false]
         }
@@ -153,7 +154,8 @@ package struct HetznerCloud: Cloud {
         return body
     }
 
-    /// The account takes a key once, whatever it is called.
+    /// Returns the IDs of the SSH keys, and uploads missing ones. Hetzner rejects a duplicate key even under another
+    /// name.
     private func keys(_ wanted: [String]) async throws -> [JSONValue] {
         let all = try await client.list("ssh_keys")
         var ids: [JSONValue] = []
@@ -183,13 +185,13 @@ package struct HetznerCloud: Cloud {
                 .refused,
                 "the estate's private network is in another network zone than \(location)",
                 next:
-                    "write a `location` of its zone; or, if no server uses the network \(estate), delete it in Hetzner's console"
+                    "set a `location` in the network's zone. Or, if no server uses the network \(estate), delete it in Hetzner's console"
             )
         }
         return network
     }
 
-    /// Finds it by its name, which the project gives once, or makes it.
+    /// Finds a resource by its name, which is unique in the project, or creates it.
     private func ensure(_ kind: String, _ name: String, _ description: () async throws -> JSONValue) async throws
         -> JSONValue
     {
@@ -197,8 +199,8 @@ package struct HetznerCloud: Cloud {
             guard found["labels"]["trivet"].text != estate else { return found }
             throw Failure(
                 .refused,
-                "the account has a \(kind.replacingBytes("_", with: " ")) \(name) that Trivet did not make",
-                next: "rename that one in Hetzner's console"
+                "the account has a \(kind.replacingBytes("_", with: " ")) \(name) that Trivet did not create",
+                next: "rename it in Hetzner's console"
             )
         }
         var body = try await description()
@@ -229,7 +231,7 @@ package struct HetznerCloud: Cloud {
         try await client.change(.post, "\(path)/actions/\(action)", body)
     }
 
-    /// Begins again with a look when an answer was lost, or another order has made the same thing first.
+    /// Runs `body`, and retries it if a response was lost or a concurrent request created the same resource first.
     func persisting<Value>(_ what: String, attempts: Int = 6, _ body: () async throws -> Value) async throws -> Value {
         do { return try await body() } catch let failure as Hetzner.Failure {
             if attempts > 1, ["lost", "uniqueness_error"].contains(failure.code) {
@@ -239,12 +241,12 @@ package struct HetznerCloud: Cloud {
             let next =
                 switch failure.code {
                 case "unauthorized", "token_readonly", "forbidden":
-                    "make a token with Read & Write in the project (Security, API tokens), then `trivet secret set \(spec.token.name)`"
+                    "create a token with Read & Write in the project (Security, API tokens), then run `trivet secret set \(spec.token.name)`"
                 case "resource_limit_exceeded":
                     "ask for a higher limit in Hetzner's console (Limits), then run the same command again"
                 case "resource_unavailable", "placement_error":
-                    "it is sold out there: try again later"
-                default: "run the same command again: it orders nothing twice"
+                    "try again later: the resource is sold out at that location"
+                default: "run the same command again: nothing is provisioned twice"
                 }
             throw Failure(
                 failure.code == "lost" ? .unreachable : .refused,
