@@ -1,6 +1,6 @@
 import Subprocess
 
-/// Takes lines and exact counts of bytes out of a stream of buffers.
+/// Reads a subprocess's output by lines or by exact byte counts.
 struct ByteReader {
     private var source: SubprocessOutputSequence.AsyncIterator
     private var bytes: [UInt8] = []
@@ -8,7 +8,7 @@ struct ByteReader {
 
     init(_ source: SubprocessOutputSequence) { self.source = source.makeAsyncIterator() }
 
-    /// The next line without its end; nil at the end of the stream.
+    /// Returns the next line without its line feed, or nil at the end of the stream.
     mutating func line() async throws -> String? {
         while true {
             if let end = bytes[start...].firstIndex(of: 0x0a) {
@@ -19,7 +19,7 @@ struct ByteReader {
         }
     }
 
-    /// Exactly `count` bytes; nil when the stream ends before.
+    /// Returns exactly `count` bytes, or nil if the stream ends first.
     mutating func take(_ count: Int) async throws -> [UInt8]? {
         while bytes.count - start < count {
             guard try await more() else { return nil }

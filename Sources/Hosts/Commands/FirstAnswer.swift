@@ -3,9 +3,9 @@ package struct FirstAnswer<Value: Sendable>: Sendable {
     package var problems: [any Error]
 }
 
-/// Asks several at once for what they all know: the first answer counts, and nobody is waited for after it.
+/// Sends the same query to several sources in parallel, and cancels the rest once one has responded.
 ///
-/// - Returns: nil with what was wrong with each, where none answers.
+/// - Returns: the first successful response, or every source's error if none succeeds.
 package func firstAnswer<Source: Sendable, Value: Sendable>(
     of sources: [Source],
     _ question: @escaping @Sendable (Source) async throws -> Value

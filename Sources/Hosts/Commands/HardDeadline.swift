@@ -1,10 +1,13 @@
 import Planning
 import Synchronization
 
-/// Runs `body`, and throws what `onExpiry` says when it takes longer: even where it cannot be stopped, such as a child that
-/// waits in the kernel for a file system that is gone, out of the reach of signals. That is left to end by itself.
+/// Runs `body`, and throws the error from `onExpiry` after `seconds`, even if `body` cannot be cancelled.
 ///
-/// `grace` is the time that `body` gets to stop. `isExtended` is asked whenever `seconds` have passed, and may grant them again.
+/// For example, a child process that is blocked on a lost file system ignores signals. Such work is left to end by
+/// itself.
+///
+/// `grace` is the time that `body` gets to stop after cancellation. `isExtended` is called at each deadline, and
+/// returns true to allow another `seconds`.
 func withHardDeadline<Value: Sendable>(
     seconds: Double,
     grace: Duration = .seconds(3),
@@ -36,7 +39,7 @@ func withHardDeadline<Value: Sendable>(
     }
 }
 
-/// The first result counts.
+/// Resumes a continuation with the first result that arrives, and ignores later results.
 private final class Outcome<Value: Sendable>: Sendable {
     private struct State {
         var continuation: CheckedContinuation<Value, any Error>?
@@ -49,7 +52,7 @@ private final class Outcome<Value: Sendable>: Sendable {
         state.withLock { $0.continuation = continuation }
     }
 
-    /// Whatever comes from now on is too late.
+    /// Records a timeout, which replaces any result that arrives afterwards.
     func overrule(_ failure: Failure) { state.withLock { $0.failure = failure } }
 
     func give(_ result: Result<Value, any Error>) {

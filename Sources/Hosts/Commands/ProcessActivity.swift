@@ -11,13 +11,15 @@ struct ProcessActivity: Sendable, Equatable {
     /// The bytes read and written, through files and pipes alike.
     var bytes = 0.0
 
-    /// The counters fall when a process leaves the tree, which is also a sign of life.
+    /// Whether the counters changed by more than an idle program's would. A decrease counts too, because it means that
+    /// a process has left the tree.
     func showsProgress(since earlier: ProcessActivity, over seconds: Double) -> Bool {
         abs(cpuSeconds - earlier.cpuSeconds) > Self.minimumCPUShare * seconds
             || abs(bytes - earlier.bytes) > Self.minimumBytesPerSecond * seconds
     }
 
-    /// The kernel adds the counters of a finished child to those of its parent, so short-lived children count too.
+    /// Sums the counters of a process and its descendants. Short-lived children count too, because the kernel adds a
+    /// finished child's counters to its parent's.
     static func of(tree root: Int32) -> ProcessActivity {
         let ids = ((try? FileSystem.names(in: "/proc")) ?? []).compactMap { Int32($0) }
         let all = ids.compactMap { ProcessEntry(id: $0) }

@@ -1,5 +1,5 @@
 extension Result where Failure == any Error {
-    /// What comes of it, kept for later.
+    /// Runs an async closure and captures its value or its error.
     package static func of(_ body: () async throws -> Success) async -> Self {
         do {
             return .success(try await body())

@@ -3,10 +3,10 @@ import Subprocess
 import SystemPackage
 
 extension Shell {
-    /// Runs a command for as long as it takes, gives it its input piece by piece, and tells each line of its errors.
+    /// Runs a command without a timeout, streams its input, and passes each line of standard error to `onLine`.
     ///
-    /// - Parameter pieces: the next piece; nil ends the input.
-    /// - Returns: its status; 128 + n after signal n.
+    /// - Parameter pieces: returns the next chunk of input, or nil to close the input.
+    /// - Returns: the exit status, or 128 + n after signal n.
     package static func feed(
         _ command: Command,
         pieces: @escaping @Sendable () async -> [UInt8]?,
@@ -22,7 +22,7 @@ extension Shell {
         ) { process in
             try await withThrowingTaskGroup(of: Void.self) { group in
                 group.addTask {
-                    // One that has ended takes no more, and its status says why.
+                    // A write fails if the command has exited. Its exit status then gives the reason.
                     while !Task.isCancelled, let piece = await pieces() {
                         guard (try? await process.standardInputWriter.write(piece)) != nil else { break }
                     }

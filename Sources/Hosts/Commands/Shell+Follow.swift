@@ -3,10 +3,10 @@ import Subprocess
 import SystemPackage
 
 extension Shell {
-    /// Runs a command for as long as it takes, and tells each line of either output as it comes. A line ends with a line
-    /// feed or a carriage return.
+    /// Runs a command without a timeout, and passes each line of standard output and standard error to `onLine`. A line
+    /// ends with a line feed or a carriage return.
     ///
-    /// - Returns: its status; 128 + n after signal n.
+    /// - Returns: the exit status, or 128 + n after signal n.
     package static func follow(
         _ command: Command,
         onLine: @escaping @Sendable (String) async -> Void

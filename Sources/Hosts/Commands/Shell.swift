@@ -7,8 +7,8 @@ import Timeouts
 
 /// Runs commands on this machine.
 package enum Shell {
-    /// What a program is given. One that ends before it has read all says why by its status; the library takes a write that
-    /// fails for a fault of this process, and ends it.
+    /// Standard input for a command, written without checking for errors. A command may exit before it has read
+    /// everything, and the Subprocess library would treat the failed write as fatal to this process.
     private struct Text: InputProtocol {
         let text: String
         func write(with writer: StandardInputWriter) async {
@@ -17,7 +17,7 @@ package enum Shell {
         }
     }
 
-    /// Without a handler a write to a program that has ended would end this process as well.
+    /// Installs an empty SIGPIPE handler once, so that writing to an exited child does not kill this process.
     static let writesFailAlone: Void = {
         var present = sigaction()
         guard unsafe sigaction(SIGPIPE, nil, &present) == 0, unsafe present.__sigaction_handler.sa_handler == nil else {
@@ -28,20 +28,20 @@ package enum Shell {
 
     private static let limit = 64 << 20
 
-    /// Runs a command to its end.
+    /// Runs a command and waits for it to exit.
     ///
     /// - Throws: ``Failure`` when it cannot be started or does not end within its timeout.
     package static func run(_ command: Command) async throws -> CommandResult {
         let seconds = TimeoutFactor.stretch(command.timeout)
         let monitor = command.extendsOnProgress == true ? ActivityMonitor() : nil
-        let fault = monitor == nil ? "did not end within" : "made no progress for"
+        let fault = monitor == nil ? "did not finish within" : "made no progress for"
         return try await withHardDeadline(seconds: seconds) {
             try await start(command, monitor: monitor)
         } onExpiry: {
             Failure(
                 .timeout,
                 "`\(command)` \(fault) \(Int(seconds)) s and was stopped",
-                next: "look at what it waits for, then run trivet again"
+                next: "check what the command was waiting for, then run trivet again"
             )
         } isExtended: {
             await monitor?.hasProgressed(over: seconds) ?? false
@@ -87,7 +87,8 @@ package enum Shell {
         }
     }
 
-    /// Looked for beforehand: the library begins a child for each directory of `PATH` until one of them is the program.
+    /// Resolves the executable in `PATH`. Otherwise the Subprocess library would spawn one child per directory until it
+    /// finds the program.
     static func executable(of command: Command, in environment: Environment = .inherit) async -> Executable {
         guard !Paths.isAbsolute(command.executable) else { return .path(FilePath(command.executable)) }
         let named = Executable.name(command.executable)
@@ -110,7 +111,7 @@ package enum Shell {
     }
 }
 
-/// Runs `body`, and throws what `onExpiry` says when it takes longer than `seconds`, stretched by the timeout factor.
+/// Runs `body`, and throws the error from `onExpiry` if it takes longer than `seconds` times the timeout factor.
 package func withDeadline<Value: Sendable>(
     seconds: Double,
     _ body: @escaping @Sendable () async throws -> Value,

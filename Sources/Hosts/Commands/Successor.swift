@@ -1,12 +1,12 @@
 import Glibc
 package import Planning
 
-/// Gives this process to another program: its terminal, its input, its exit code.
+/// Replaces this process with another program, which inherits the terminal and input and sets the exit code.
 package enum Successor {
-    /// Returns only when that fails.
+    /// Executes the command in place of this process. Throws if `execvp` fails.
     package static func become(_ command: Command) throws -> Never {
         let command = writesFile ? complaining(command) : command
-        // What this program blocks or ignores for its own sake the next one would never hear.
+        // Reset signal handling, because the new program would inherit blocked and ignored signals.
         for name in [SIGINT, SIGTERM, SIGPIPE, SIGHUP, SIGQUIT] { signal(name, SIG_DFL) }
         var none = sigset_t()
         unsafe sigemptyset(&none)
@@ -17,16 +17,16 @@ package enum Successor {
         throw HostFile.systemFailure("running \(command.executable)")
     }
 
-    /// ssh ends well though a full disk took nothing of what it wrote; cat tells.
+    /// Pipes a command's output through `cat` to detect write errors. `ssh` exits with 0 even if the disk is full.
     package static func complaining(_ command: Command) -> Command {
         let script = """
             set -o pipefail
-            "$@" | { cat || { echo 'trivet: writing the output failed: what is there is not all of it' >&2; exit 1; }; }
+            "$@" | { cat || { echo 'trivet: writing the output failed, so it is incomplete' >&2; exit 1; }; }
             """
         return Command("bash", ["-c", script, "trivet", command.executable] + command.arguments)
     }
 
-    /// Whether standard output may be full some time. A pipe and a terminal never are.
+    /// Whether standard output can run out of space, which a pipe, a socket or a terminal cannot.
     private static var writesFile: Bool {
         var status = stat()
         guard unsafe fstat(STDOUT_FILENO, &status) == 0, isatty(STDOUT_FILENO) == 0 else { return false }

@@ -1,6 +1,6 @@
 import Glibc
 
-/// Tells one writing of a file from the next by a single look at it.
+/// A file's inode, size and modification time. Comparing two stamps detects a change without reading the file.
 package struct FileStamp: Sendable, Equatable {
     package let isSocket: Bool
     private let device: dev_t
@@ -9,10 +9,10 @@ package struct FileStamp: Sendable, Equatable {
     private let seconds: time_t
     private let nanoseconds: Int
 
-    /// Seconds since 1970.
+    /// The modification time, in seconds since 1970.
     package var modified: Double { Double(seconds) + Double(nanoseconds) / 1e9 }
 
-    /// Nil when nothing lies at the path.
+    /// Returns nil if the path does not exist.
     package init?(_ path: String) {
         var facts = stat()
         guard unsafe lstat(path, &facts) == 0 else { return nil }

@@ -3,13 +3,13 @@ package import FoundationEssentials
 import Glibc
 package import Planning
 
-/// Files of the machine Trivet runs on, written so that a reader sees the old or the new, never a half.
+/// Reads and writes local files. Writes are atomic, so a reader never sees a partial file.
 package enum HostFile {
-    /// To its end whatever size it claims to have: files of /proc claim none. Nil when it cannot be read.
+    /// Reads a whole file, or returns nil on error. It ignores the reported size, which is 0 for files in `/proc`.
     package static func read(_ path: String) -> [UInt8]? { read(path, flags: 0, limit: .max) }
 
-    /// Of a file that a service's user may have replaced: nil for one that is longer than a megabyte, and no pipe or device keeps
-    /// the reader waiting.
+    /// Reads a file that a service's user may have replaced. It returns nil for a file over 1 MiB, and never blocks on
+    /// a pipe or a device.
     package static func foreignText(_ path: String) -> String? {
         read(path, flags: O_NONBLOCK | O_NOCTTY, limit: 1 << 20).map { String(decoding: $0, as: UTF8.self) }
     }
@@ -36,10 +36,11 @@ package enum HostFile {
 
     package static func exists(_ path: String) -> Bool { FileManager.default.fileExists(atPath: path) }
 
-    /// Writes beside the file, gives it mode and owner, forces it to the disk and swaps it in.
+    /// Writes a temporary file, sets its mode and owner, syncs it to disk and renames it to `path`.
     ///
-    /// - Parameter owner: nil for the user that writes; the same holds for the group.
-    /// - Throws: ``Failure`` with the system's words, such as a full disk.
+    /// If `owner` or `group` is nil, the file gets the user or group of this process.
+    ///
+    /// - Throws: ``Failure`` with the operating system's message, for example if the disk is full.
     package static func write(
         _ path: String,
         _ content: [UInt8],
@@ -59,7 +60,8 @@ package enum HostFile {
         }
     }
 
-    /// Refuses a link: a user who may write in its directory would choose what is given away.
+    /// Sets a file's mode and owner. It refuses a symbolic link, with which any user who can write to the directory
+    /// could redirect the change to another file.
     package static func give(_ path: String, mode: String, owner: String, group: String) throws {
         let user = try id(ofUser: owner)
         let group = try id(ofGroup: group)
@@ -69,7 +71,7 @@ package enum HostFile {
             guard errno != EOPNOTSUPP else {
                 throw Failure(
                     .refused,
-                    "\(path) is a link, so its owner and mode stay",
+                    "\(path) is a symbolic link, so its owner and mode were not changed",
                     next: "put a file or a directory in its place, then run `trivet apply` again"
                 )
             }
@@ -77,7 +79,8 @@ package enum HostFile {
         }
     }
 
-    /// Where a link leads that lies in a directory of root's, such as one to a larger disk: root made it.
+    /// Resolves symbolic links, such as one to a larger disk. A link in a directory that belongs to root is safe to
+    /// follow, because root created it.
     package static func followed(_ path: String) -> String {
         guard let real = unsafe realpath(path, nil) else { return path }
         defer { unsafe free(real) }
@@ -86,7 +89,9 @@ package enum HostFile {
 
     private static func permissions(_ mode: String) -> mode_t { mode_t(mode, radix: 8) ?? 0o600 }
 
-    /// - Parameter mode: of each directory that is made; nil leaves it to the process.
+    /// Creates a directory and its missing parents.
+    ///
+    /// - Parameter mode: the mode of each new directory, or nil to use the process's umask.
     package static func makeDirectory(_ path: String, mode: Int? = nil) throws {
         guard !exists(path) else { return }
         do {
@@ -96,7 +101,7 @@ package enum HostFile {
                 attributes: mode.map { [.posixPermissions: $0] }
             )
         } catch {
-            throw Failure(.failed, "making the directory \(path) failed", words: "\(error)")
+            throw Failure(.failed, "creating the directory \(path) failed", words: "\(error)")
         }
     }
 
@@ -109,14 +114,15 @@ package enum HostFile {
         return (Paths.isAbsolute(path) ? "/" : "") + parts.joined(separator: "/")
     }
 
-    /// Owner and mode are set on the open file: its name may lead elsewhere a moment later.
+    /// Writes a new file. Owner and mode are set through the descriptor, because another user could replace the path
+    /// meanwhile.
     private static func save(
         _ content: [UInt8],
         to path: String,
         permissions: mode_t,
         _ ids: (user: uid_t, group: gid_t)
     ) throws {
-        // What an earlier try has left.
+        // Remove the temporary file of an earlier attempt.
         unsafe unlink(path)
         let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw systemFailure("opening \(path)") }
@@ -139,7 +145,7 @@ package enum HostFile {
     private static func id(ofUser name: String) throws -> uid_t {
         if name == "root" { return 0 }
         guard let entry = unsafe getpwnam(name) else {
-            throw Failure(.failed, "there is no user \(name) on this host", next: "install the package that makes it")
+            throw Failure(.failed, "there is no user \(name) on this host", next: "install the package that creates it")
         }
         return unsafe entry.pointee.pw_uid
     }
@@ -147,12 +153,16 @@ package enum HostFile {
     private static func id(ofGroup name: String) throws -> gid_t {
         if name == "root" { return 0 }
         guard let entry = unsafe getgrnam(name) else {
-            throw Failure(.failed, "there is no group \(name) on this host", next: "install the package that makes it")
+            throw Failure(
+                .failed,
+                "there is no group \(name) on this host",
+                next: "install the package that creates it"
+            )
         }
         return unsafe entry.pointee.gr_gid
     }
 
-    /// The system's words for what just went wrong.
+    /// Builds a failure from the current `errno`.
     package static func systemFailure(_ what: String) -> Failure {
         let code = errno
         let words = unsafe String(cString: strerror(code))
@@ -161,16 +171,16 @@ package enum HostFile {
     }
 }
 
-/// Owner, group and mode as people write them.
+/// A file's metadata, with the owner and group as names and the mode as an octal string.
 package struct FileStatus: Sendable, Equatable {
     package var isDirectory: Bool
     package var mode: String
     package var owner: String
     package var group: String
-    /// Seconds since 1970.
+    /// The modification time, in seconds since 1970.
     package var modified: Double
 
-    /// Nil when there is nothing at the path.
+    /// Returns nil if the path does not exist.
     package init?(_ path: String) {
         guard let all = try? FileManager.default.attributesOfItem(atPath: path) else { return nil }
         isDirectory = all[.type] as? FileAttributeType == .typeDirectory
@@ -184,7 +194,7 @@ package struct FileStatus: Sendable, Equatable {
 }
 
 extension [FileAttributeKey: Any] {
-    /// A number, whichever integer it is kept as; where Foundation is linked too it is an object.
+    /// Reads a numeric attribute. It may be stored as any integer type, or as an object if full Foundation is linked.
     package func number(_ key: FileAttributeKey) -> Int? {
         (self[key] as? any BinaryInteger).map { Int($0) } ?? self[key] as? Int
     }

@@ -1,20 +1,21 @@
 import FoundationEssentials
 import Planning
 
-/// The form of what Trivet stores on this host. A version that knows an older one brings it to its own; an older version than the last
-/// that changed the host keeps its hands off.
+/// The format version of Trivet's data on this host. Trivet migrates older formats, and refuses to change a host that
+/// has a newer one.
 enum HostFormat {
     private static let path = "/var/lib/trivet/format"
     private static let certificate = "/etc/trivet/tls/host.pem"
     private static let settings = "/etc/trivet/agent.json"
     private static let olderPeers = "/var/lib/trivet/older-peers"
 
-    /// Nil where nothing is stored yet, and where formats 1 and 2 were before they were noted.
+    /// The recorded format version. It is nil on a new host, and after early releases of formats 1 and 2, which did not
+    /// record it.
     static func noted(in root: String = "") -> Int? {
         HostFile.text(root + path).flatMap { Int($0.filter { !$0.isWhitespace }) }
     }
 
-    /// - Throws: ``Failure`` when a newer version stored what this one does not know.
+    /// - Throws: ``Failure`` if the host's data format is newer than `known`.
     static func refuse(above known: Int, in root: String = "") throws {
         guard let format = noted(in: root), format > known else { return }
         throw Failure(
@@ -31,12 +32,14 @@ enum HostFormat {
         try HostFile.write(root + path, Array("\(format)\n".utf8))
     }
 
-    /// In format 1 a certificate is called after its host and not after a service; its first line says what it is for.
+    /// Whether a certificate file has data format 1. Those certificates are named after the host instead of a service,
+    /// so their first line has no `subject=`.
     private static func isFirst(_ certificate: String) -> Bool {
         certificate.hasPrefix("# ") && !certificate.prefix { !$0.isNewline }.contains(" subject=")
     }
 
-    /// The other hosts, whose certificates are as old as this one's.
+    /// Reads the names of the other hosts from the agent's settings. Their certificates have the same format as this
+    /// host's.
     private static func peers(in root: String) throws -> [String] {
         struct Settings: Decodable {
             struct Peer: Decodable { var name: String }

@@ -2,21 +2,22 @@ import Crypto
 import FoundationEssentials
 import Planning
 
-/// The program that runs now: what is copied to hosts.
+/// The running Trivet executable, which is also the file that is copied to hosts.
 package enum OwnBinary {
     static let path = "/proc/self/exe"
-    /// As other programs find it; where it was replaced since it began, the new one.
+    /// The executable's path for use by other programs. If the file was replaced after launch, this is the new file.
     package static var real: String {
         place.hasSuffix(" (deleted)") ? String(place.dropLast(10)) : place
     }
 
-    /// Where it lies; with ` (deleted)` behind it once another was put there.
+    /// The target of `/proc/self/exe`. The kernel appends ` (deleted)` if the file has been replaced.
     static var place: String { (try? FileManager.default.destinationOfSymbolicLink(atPath: path)) ?? path }
 
-    /// Its SHA-256 in hex; kept with size and time, since reading the whole file takes longer than a plan should.
+    /// The executable's SHA-256 in hex. It is cached by size and modification time, because hashing would slow down
+    /// every plan.
     static func digest() throws -> String {
         let file = place
-        // One that was replaced since it began has no file: the new one's size and time must not stand for it.
+        // If the executable was replaced after launch, skip the cache, whose key would describe the new file.
         guard let all = try? FileManager.default.attributesOfItem(atPath: file) else {
             return Digest.hex(SHA256.hash(data: try content()))
         }
@@ -27,7 +28,7 @@ package enum OwnBinary {
         let kept = (HostFile.text(note) ?? "").split(separator: "\n").map(String.init)
         if kept.count == 2, kept[0] == key { return kept[1] }
         let digest = Digest.hex(SHA256.hash(data: try content()))
-        // A note that cannot be kept costs time, nothing else.
+        // Ignore write errors, because a missing cache only costs time.
         try? HostFile.makeDirectory(HostFile.parent(of: note))
         try? Data("\(key)\n\(digest)\n".utf8).write(to: URL(filePath: note))
         return digest
@@ -35,7 +36,7 @@ package enum OwnBinary {
 
     static func content() throws -> [UInt8] {
         guard let content = HostFile.read(path) else {
-            throw Failure(.failed, "reading the trivet program itself failed", next: "see that /proc is mounted")
+            throw Failure(.failed, "reading the trivet program itself failed", next: "check that /proc is mounted")
         }
         return content
     }

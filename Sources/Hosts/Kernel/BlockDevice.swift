@@ -1,15 +1,15 @@
 import Glibc
 
-/// A disk, as far as it answers.
+/// The number, size and first bytes of a block device, as far as they can be read.
 package struct BlockDevice: Sendable {
-    /// The same for each path that leads to it.
+    /// The device number in hex, which is the same for every path to the device.
     package var number: String
-    /// A disk that has failed may have no size any more.
+    /// The size in bytes. It may be 0 for a failed disk.
     package var bytes = 0
-    /// Its first 60 bytes; nil when they cannot be read.
+    /// The first 60 bytes of the device, or nil if they cannot be read.
     package var head: String?
 
-    /// Nil when the path leads to no disk.
+    /// Returns nil if the path is not a block device.
     package init?(_ path: String) {
         var facts = stat()
         guard unsafe stat(path, &facts) == 0, facts.st_mode & S_IFMT == S_IFBLK else { return nil }

@@ -2,7 +2,8 @@ import CLinux
 import Glibc
 import Planning
 
-/// System calls that read directories and file systems. On one that may hang they are made through ``FileSystemReader``.
+/// System calls that read directories and file systems. If the file system may hang, call them through
+/// ``FileSystemReader``.
 package enum FileSystem {
     private static let nameOffset = MemoryLayout<dirent>.offset(of: \.d_name) ?? 19
 
@@ -12,14 +13,15 @@ package enum FileSystem {
         package var size: Int
     }
 
-    /// The kernel's number for the kind of file system, and its bytes.
+    /// Returns the type and size of the file system that contains `path`.
     package static func facts(_ path: String) throws -> Facts {
         var facts = statfs()
         guard unsafe statfs(path, &facts) == 0 else { throw HostFile.systemFailure("reading \(path)") }
         return Facts(kind: Int(facts.f_type), size: Int(truncatingIfNeeded: facts.f_blocks) &* Int(facts.f_frsize))
     }
 
-    /// Sorted; none where the directory does not exist. Links are no directories.
+    /// Lists a directory in sorted order, or returns an empty list if it does not exist. Symbolic links do not count as
+    /// directories.
     package static func names(in path: String, directoriesOnly: Bool = false) throws -> [String] {
         guard let directory = unsafe opendir(path) else {
             guard errno == ENOENT else { throw HostFile.systemFailure("reading \(path)") }

@@ -5,10 +5,10 @@ import Planning
 import Synchronization
 import Timeouts
 
-/// Reads from a file system that may hang, each time on a thread that can be left behind.
+/// Reads from a file system that may hang. Each read gets its own thread, which is abandoned after a timeout.
 ///
-/// A thread that waits for CephFS may be out of the reach of signals, and would keep the sockets of a process that was killed. So it
-/// shares no descriptors with the others, and what it runs must not use any: no logging, no tasks.
+/// A thread that is blocked on CephFS may ignore signals, and would keep the sockets of a killed process open. The
+/// threads therefore share no file descriptors with the process, and their closures must not log or start tasks.
 package final class FileSystemReader: Sendable {
     private final class Job: Sendable {
         let run: @Sendable () -> Void
@@ -16,13 +16,13 @@ package final class FileSystemReader: Sendable {
     }
 
     private let mostStuck: Int
-    /// The deadlines of the threads that run.
+    /// The deadlines of the reader threads that are still running.
     private let deadlines = Mutex<[ContinuousClock.Instant]>([])
 
-    /// - Parameter mostStuck: with so many threads behind their deadlines, one more would only join them.
+    /// - Parameter mostStuck: the number of hung threads at which new reads are throttled, since they would hang too.
     package init(mostStuck: Int) { self.mostStuck = mostStuck }
 
-    /// - Returns: nil when the file system does not answer in time.
+    /// - Returns: the result of `body`, or nil if the file system does not respond in time.
     package func read<Value: Sendable>(within seconds: Double, _ body: @escaping @Sendable () throws -> Value)
         async throws -> Value?
     {
@@ -35,7 +35,7 @@ package final class FileSystemReader: Sendable {
             let job = Job {
                 let outcome = Result { try body() }
                 result.withLock { $0 = outcome }
-                // It answers: older threads wait for a mount that is gone.
+                // The file system responds, so forget overdue threads. They are stuck on an old mount.
                 self.deadlines.withLock { $0.removeAll { $0 == deadline || $0 < .now } }
                 done.signal()
             }
@@ -46,7 +46,8 @@ package final class FileSystemReader: Sendable {
         return try result?.get()
     }
 
-    /// The files may have been remounted while threads wait for the old mount: another one tries, ever more seldom.
+    /// Decides whether a new read may start. While too many threads hang, it allows retries at growing intervals,
+    /// because the file system may have been remounted.
     private func admit(_ deadline: ContinuousClock.Instant) -> Bool {
         deadlines.withLock { deadlines in
             let now = ContinuousClock.now

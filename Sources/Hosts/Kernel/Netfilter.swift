@@ -1,10 +1,10 @@
 import Glibc
 
-/// Asks the kernel about nftables by netlink.
+/// Queries the kernel's nftables state over netlink.
 package enum Netfilter {
     private static let families: [Substring: UInt8] = ["inet": 1, "ip": 2, "ip6": 10]
 
-    /// Whether the kernel says that it has no such table; false where it cannot be asked.
+    /// Whether the kernel reports that an nftables table does not exist. Returns false if the query fails.
     ///
     /// - Parameter table: family and name, such as `inet trivet`.
     package static func lacks(_ table: String) -> Bool {
@@ -21,7 +21,7 @@ package enum Netfilter {
         request += name + repeatElement(0, count: -name.count & 3)
         request[0] = UInt8(request.count)
         var answer = [Int32](repeating: 0, count: 5)
-        // The kernel has answered when `send` returns; the type 2 is NLMSG_ERROR.
+        // The response is ready as soon as `send` returns. Message type 2 is NLMSG_ERROR.
         guard unsafe send(channel, request, request.count, 0) == request.count,
             unsafe recv(channel, &answer, 20, Int32(MSG_DONTWAIT)) == 20
         else { return false }

@@ -7,7 +7,7 @@ package enum SystemBus {
         case active = "ActiveState"
         case file = "UnitFileState"
         case process = "MainPID"
-        /// Microseconds since the host started.
+        /// The start time of the unit's main process, in microseconds since boot.
         case start = "ExecMainStartTimestampMonotonic"
 
         fileprivate var interface: String {
@@ -17,7 +17,7 @@ package enum SystemBus {
 
     package typealias Values = [Property: String]
 
-    /// The values by the names of their units; nil unless systemd tells all of them in time.
+    /// Returns the property values by unit name, or nil unless systemd reports all of them in time.
     package static func read(_ properties: [Property], of units: [String], within deadline: Duration) async -> [String:
         Values]?
     {
@@ -28,7 +28,7 @@ package enum SystemBus {
             let calls = questions.enumerated().flatMap { call($0 + 1, for: $1.property, of: $1.unit) }
             guard logIn(socket), socket.write(calls) else { return nil }
             var all: [String: Values] = [:]
-            // systemd answers in the order of the calls.
+            // systemd responds in the order of the calls.
             for question in questions {
                 guard let value = answer({ socket.read($0) }) else { return nil }
                 all[question.unit, default: [:]][question.property] = value
@@ -37,15 +37,15 @@ package enum SystemBus {
         }
     }
 
-    /// The kernel tells systemd who connects.
+    /// Performs the D-Bus handshake. It sends no credentials, because systemd gets the peer's user from the kernel.
     private static func logIn(_ socket: borrowing LocalSocket) -> Bool {
         guard socket.write(Array("\0AUTH EXTERNAL\r\nDATA\r\nBEGIN\r\n".utf8)) else { return false }
-        // The server's identity and a line end follow.
+        // The remaining 34 bytes are the server's ID and a line ending.
         let welcome = Array("DATA\r\nOK ".utf8)
         return socket.read(welcome.count + 34)?.starts(with: welcome) ?? false
     }
 
-    /// A call of `org.freedesktop.DBus.Properties.Get`, with the little end of numbers first.
+    /// Encodes a little-endian D-Bus call of `org.freedesktop.DBus.Properties.Get`.
     static func call(_ serial: Int, for property: Property, of unit: String) -> [UInt8] {
         func number(_ value: Int) -> [UInt8] { (0..<4).map { UInt8(truncatingIfNeeded: value >> (8 * $0)) } }
         func text(_ value: String) -> [UInt8] { number(value.utf8.count) + Array(value.utf8) + [0] }
@@ -71,7 +71,7 @@ package enum SystemBus {
         }
     }
 
-    /// The text or the number in the next reply; nil for an error. Signals, which systemd sends unasked, are skipped.
+    /// Decodes the string or number in the next D-Bus reply, skipping any signals. Returns nil on error.
     static func answer(_ read: (Int) -> [UInt8]?) -> String? {
         func number(_ bytes: ArraySlice<UInt8>) -> Int { bytes.reversed().reduce(0) { $0 &<< 8 | Int($1) } }
         while let head = read(16), head[0] == UInt8(ascii: "l") {

@@ -14,7 +14,7 @@ extension Certificate: HostResource {
 
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
         let mode = group == "root" ? "0600" : "0640"
-        // The key first: a certificate without its key counts as missing and is made again.
+        // Write the key first. A certificate without its key counts as missing and is issued again.
         try HostFile.write(keyPath, Array(key.reveal().utf8), mode: mode, group: group)
         try HostFile.write(path, Array(text.utf8), group: group)
     }

@@ -4,7 +4,7 @@ import Estate
 package import Planning
 
 extension File: HostResource {
-    /// A longer file is compared by its digest alone.
+    /// The size limit in bytes for showing a diff. Larger files are compared only by digest.
     private static let longest = 64 << 10
 
     package func observe() async throws -> Observed {
@@ -29,7 +29,7 @@ extension File: HostResource {
             try HostFile.give(HostFile.followed(path), mode: mode, owner: owner, group: group)
         } else {
             try HostFile.write(path, Array(content.reveal().utf8), mode: mode, owner: owner, group: group)
-            // What counts for many units has none whose start makes systemd read it.
+            // Reload systemd for files that affect several units, because no single unit's start would do so.
             if path.hasBytePrefix("/etc/systemd/system/"),
                 !path.contains(".service") || path.contains("/docker.service.d/")
             {

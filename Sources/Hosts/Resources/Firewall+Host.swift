@@ -1,6 +1,7 @@
 package import Planning
 
-/// The kernel lists rules in its own words, so what it listed right after loading is kept to compare with.
+/// `nft` lists rules in a normalised form, so drift is detected by comparing with the listing saved right after
+/// loading.
 extension Firewall: HostResource {
     package static let unit = "trivet-firewall.service"
     private static let unitPath = "/etc/systemd/system/\(unit)"
@@ -12,14 +13,15 @@ extension Firewall: HostResource {
         return Observed(saved: HostFile.text(Self.path), live: listed != nil && listed == HostFile.text(Self.loaded))
     }
 
-    /// Loads the rules on trial. Nothing is saved before ``settle(keeping:)``, so a reboot restores the previous rules too.
+    /// Loads the rules provisionally. They are not saved until ``settle(keeping:)``, so a reboot restores the previous
+    /// rules.
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
         let check = Command(Self.nft, ["--check", "-f", "-"], input: trial.script(ruleset))
         try await Shell.check(check, what: "nftables refuses the ruleset")
         try await trial.begin(ruleset, replacing: try await list())
     }
 
-    /// Ends the trial, and saves the rules if they are kept.
+    /// Saves the provisionally loaded rules, or restores the previous ones if `isKept` is false.
     func settle(keeping isKept: Bool) async throws {
         guard isKept else { return try await trial.restore() }
         try await trial.keep()

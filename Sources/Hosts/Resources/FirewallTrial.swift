@@ -3,32 +3,32 @@ import Glibc
 import Planning
 import Timeouts
 
-/// New firewall rules on probation. The host restores its previous rules by itself unless it is told in time to keep the new ones.
+/// Loads firewall rules provisionally. The host restores its previous rules unless the new ones are confirmed in time.
 ///
-/// The restoring runs from a timer of systemd, so it needs neither the session nor Trivet. Whoever removes the file with the previous
-/// rules first, the timer or ``keep()``, decides.
+/// A systemd timer performs the rollback, so it needs neither the SSH session nor Trivet. The timer and ``keep()`` both
+/// try to remove the file with the previous rules, and the first to succeed wins.
 struct FirewallTrial: Sendable {
     static let seconds = 60.0
     private static let unit = "trivet-firewall-rollback"
 
-    /// Family and name, such as `inet trivet`.
+    /// The nftables family and table name, such as `inet trivet`.
     let table: String
     var previousRules = "/run/trivet/firewall.previous"
     var nft = "/usr/sbin/nft"
     var run: @Sendable (Command) async throws -> CommandResult = { try await Shell.run($0) }
 
-    /// Loads rules in one transaction, after the timer has been set.
+    /// Starts the rollback timer, then loads the new rules in one transaction.
     ///
     /// - Parameter current: the table as the kernel lists it now, or nil if there is none.
     func begin(_ ruleset: String, replacing current: String?) async throws {
         try await stopTimer()
-        // The rules of an unfinished trial were never confirmed, so the rules before them stay the ones to go back to.
+        // Keep the rollback file of an unfinished trial, because that trial's rules were never confirmed.
         if !HostFile.exists(previousRules) {
             try HostFile.write(previousRules, Array(script(current ?? "").utf8), mode: "0600", owner: nil, group: nil)
         }
         try await check(
             Command(nft, ["--check", "-f", previousRules]),
-            what: "the current firewall rules could not be restored, so they stay"
+            what: "the firewall was not changed, because a rollback to its current rules would fail"
         )
         let delay = Int(TimeoutFactor.stretch(Self.seconds))
         let timer = [
@@ -41,13 +41,13 @@ struct FirewallTrial: Sendable {
         try await check(Command(nft, ["-f", "-"], input: script(ruleset)), what: "loading the firewall failed")
     }
 
-    /// Ends the trial in favour of the new rules.
+    /// Confirms the new rules and cancels the rollback timer.
     func keep() async throws {
         guard unsafe unlink(previousRules) == 0 else {
             throw Failure(
                 .timeout,
                 "the new firewall rules were confirmed too late, and the host has restored its previous ones",
-                next: "look at the host's load, then run `trivet apply` again"
+                next: "check the host's load, then run `trivet apply` again"
             )
         }
         try await stopTimer()
@@ -59,10 +59,10 @@ struct FirewallTrial: Sendable {
         try await stopTimer()
     }
 
-    /// A script for `nft` that puts a ruleset in the place of the table, whether the table exists or not.
+    /// Builds an `nft` script that replaces the table with `ruleset`, whether or not the table exists.
     func script(_ ruleset: String) -> String { "table \(table)\ndelete table \(table)\n\(ruleset)" }
 
-    /// It has no `$`, which systemd would replace.
+    /// The command that restores the previous rules. It must not contain `$`, which systemd would expand.
     private var rollback: Command {
         let previous = Quote.shell(previousRules)
         let claimed = Quote.shell(previousRules + ".restored")

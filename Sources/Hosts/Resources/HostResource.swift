@@ -1,13 +1,13 @@
 package import Planning
 
-/// A resource as the host itself sees it. Observing only reads; applying may be interrupted anywhere and run again.
+/// The host-side implementation of a resource. `observe` only reads, and `apply` must be safe to interrupt and repeat.
 package protocol HostResource: ResourceValue {
     func observe() async throws -> Observed
     func apply(_ change: Change, report: @escaping Reporter) async throws
 }
 
 extension Resource {
-    /// The same resource as a host has it.
+    /// The wrapped value, as a resource that can be observed and applied on this host.
     package var onHost: any HostResource {
         switch self {
         case .address(let value): value

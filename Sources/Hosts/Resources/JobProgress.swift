@@ -8,8 +8,8 @@ struct JobProgress {
     }
 
     private static let interval = Duration.seconds(5)
-    /// The host keeps the estate's lock while it waits, even after the operator has left. A job that logs for ever must not
-    /// keep the lock for ever.
+    /// The time after which progress no longer extends the wait. The host holds the apply lock while it waits, even
+    /// after the operator disconnects, so a job that logs for ever must still time out.
     private static let limit = Duration.seconds(3000)
 
     private var last = Activity.output([])

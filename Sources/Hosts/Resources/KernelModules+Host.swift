@@ -8,7 +8,7 @@ extension KernelModules: HostResource {
             if HostFile.exists("/sys/module/\(module)") || Self.builtIn(module) {
                 loaded.append(module)
             } else if let probe = try? await Shell.run(Command("modprobe", ["-n", "-q", module])), !probe.succeeded {
-                // Without modprobe nothing is known: the plan installs it.
+                // If modprobe is not installed yet, the module does not count as absent. The plan installs modprobe.
                 absent.append(module)
             }
         }

@@ -12,7 +12,7 @@ extension Mount: OverviewedResource {
         let enabled = overview.units[Self.unit]?["UnitFileState"].map(UnitFileState.init(name:)) == .enabled
         guard let type = Self.mounted(at: path) else {
             let files = FileManager.default
-            // An empty directory hides nothing.
+            // Ignore empty directories, because mounting over them hides no data.
             let strangers = ((try? files.contentsOfDirectory(atPath: path)) ?? []).filter { name in
                 (try? files.contentsOfDirectory(atPath: "\(path)/\(name)"))?.isEmpty != true
             }
@@ -24,7 +24,7 @@ extension Mount: OverviewedResource {
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
         let mounted = Self.mounted(at: path)
         if mounted == nil { try await seal(report: report) }
-        // Only the previous unit knows how to flush and end the previous client.
+        // When the CephFS client changes, stop the old unit first. Only that unit can flush and stop its client.
         let changesClient = mounted != nil && mounted != type && HostFile.exists(Self.unitPath)
         if changesClient {
             await report("unmounting \(path)")
@@ -46,13 +46,14 @@ extension Mount: OverviewedResource {
         guard Self.mounted(at: path) == type else {
             throw Failure(
                 .failed,
-                "\(Self.unit) runs and yet nothing is mounted at \(path)",
+                "\(Self.unit) is running, but nothing is mounted at \(path)",
                 next: "read `journalctl -u \(Self.unit)` on the host"
             )
         }
     }
 
-    /// What is mounted is known to the kernel without a look into it: a file system that hangs would hang us too.
+    /// Returns the type of the file system mounted at `path`. It reads only `mountinfo`, so a hung mount cannot block
+    /// it.
     static func mounted(at path: String) -> String? {
         let lines = (HostFile.text("/proc/self/mountinfo") ?? "").split(separator: "\n")
         let own = lines.last { line in
@@ -66,7 +67,8 @@ extension Mount: OverviewedResource {
         return String(words[dash + 1])
     }
 
-    /// Asked by a program that can be killed. One that waits may wait for a cluster without quorum: no new mount helps.
+    /// Returns the error of a broken mount, using a `stat` process that can be killed. A timeout is not reported,
+    /// because Ceph may lack its quorum, and remounting would not help.
     private func problem() async -> String? {
         guard let asked = try? await Shell.run(Command("stat", ["-f", path], timeout: 3)), !asked.succeeded else {
             return nil
@@ -74,7 +76,7 @@ extension Mount: OverviewedResource {
         return Failure.tail(asked.errors, lines: 1)
     }
 
-    /// Made immutable before the first mount; the kernel refuses even root to write there then.
+    /// Makes the empty mount point immutable, so that not even root can write there while nothing is mounted.
     private func seal(report: Reporter) async throws {
         let strangers = try await observe().strangers
         guard strangers.isEmpty else {
@@ -82,7 +84,7 @@ extension Mount: OverviewedResource {
                 .refused,
                 "\(path) is not empty: \(strangers.prefix(5).joined(separator: ", "))",
                 next:
-                    "move it elsewhere (`chattr -i \(path)` first, if it refuses), then run `trivet apply` again; volumes of the time before Ceph: \"From one server to three\" in docs/reference/estate-file.md"
+                    "move its contents elsewhere (run `chattr -i \(path)` first if that is denied), then run `trivet apply` again. To migrate local volumes to Ceph, see docs/getting-started/three-servers.md"
             )
         }
         try HostFile.makeDirectory(path)

@@ -1,9 +1,9 @@
 package import Planning
 
-/// What several resources want to know of their host, asked once for all of them: a program started for each takes longer
-/// than all that it says.
+/// The states of systemd units and Debian packages, queried once for all resources. Starting a process for each
+/// resource would be much slower.
 package struct Overview: Sendable {
-    /// Of systemd, by unit.
+    /// The systemd properties, by unit name.
     var units: [String: [String: String]] = [:]
     var packages = Packages.Observed(installed: [:], held: [])
 
@@ -24,16 +24,16 @@ package struct Overview: Sendable {
     }
 }
 
-/// A resource of which part is seen in the overview.
+/// A resource that takes part of its observed state from the batched query of units and packages.
 protocol OverviewedResource: HostResource {
     func observe(in overview: Overview) async throws -> Observed
 }
 
-/// Debian's own list of packages.
+/// Queries Debian's database of installed packages.
 enum Dpkg {
     static func list(_ names: [String]) async throws -> Packages.Observed {
         guard !names.isEmpty else { return read([]) }
-        // Its status is 1 when one of them is unknown; what it knows it prints all the same.
+        // Ignore the exit status. It is 1 if any package is unknown, but the others are still printed.
         let format = "${db:Status-Want} ${db:Status-Status} ${Package} ${Version}\\n"
         return read(try await Shell.run(Command("dpkg-query", ["-W", "-f", format] + names)).lines)
     }

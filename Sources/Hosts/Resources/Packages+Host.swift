@@ -14,14 +14,14 @@ extension Packages: OverviewedResource {
 
     private func install(_ names: [String], removing allowed: [String], report: @escaping Reporter) async throws {
         await report("installing \(names.joined(separator: ", "))")
-        // An installation that was cut off leaves dpkg half way; this finishes it and does nothing otherwise.
+        // Finish any interrupted installation. This does nothing if dpkg's state is clean.
         try await Shell.check(
             Apt.command("dpkg", ["--force-confold", "--configure", "-a"]),
             what: "finishing an interrupted installation failed"
         )
         var result = try await Self.attempt(names, removing: allowed)
         if !result.succeeded {
-            await report("reading the package lists again")
+            await report("updating the package lists")
             _ = try await Shell.run(Apt.command("apt-get", ["update", "-q"]))
             result = try await Self.attempt(names, removing: allowed)
         }
@@ -31,12 +31,12 @@ extension Packages: OverviewedResource {
                 "installing \(names.joined(separator: ", ")) failed",
                 words: Failure.tail(result.errors.isEmpty ? result.output : result.errors, lines: 8),
                 next:
-                    "run `apt-get install \(names.joined(separator: " "))` on the host to see it, then `trivet apply` again"
+                    "run `apt-get install \(names.joined(separator: " "))` on the host to see the error, then run `trivet apply` again"
             )
         }
     }
 
-    /// APT removes whatever conflicts with a new package, so it is asked first.
+    /// Installs packages after a simulated run, because APT removes any package that conflicts with a new one.
     ///
     /// - Throws: ``Failure`` when it would remove a package that the plan did not name.
     static func attempt(

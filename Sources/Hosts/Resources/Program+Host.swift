@@ -11,12 +11,12 @@ extension Program: HostResource {
         )
     }
 
-    /// What is stored comes first: the services that start with the new program find it in its form.
+    /// Installs the Trivet binary. The host's data is migrated first, so that the new version's services can read it.
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
         try HostFormat.migrate(to: format)
         let beside = "\(path).next"
         if OwnBinary.place == beside {
-            // By its time services know that it is newer than they are.
+            // Update the modification time, so that running services count as outdated and are restarted.
             try FileManager.default.setAttributes([.modificationDate: Date.now], ofItemAtPath: beside)
             guard unsafe rename(beside, path) == 0 else { throw HostFile.systemFailure("replacing \(path)") }
         } else if OwnBinary.place != path {

@@ -11,17 +11,19 @@ extension Repository: HostResource {
             let fetched = try await Shell.run(
                 Command("/usr/lib/apt/apt-helper", ["download-file", key, temporary], timeout: 120)
             )
-            guard fetched.succeeded else { throw unreachable("fetching its key failed", fetched) }
+            guard fetched.succeeded else {
+                throw unreachable("downloading the repository's signing key failed", fetched)
+            }
             try await Shell.check(Command("chmod", ["644", temporary]))
             try await Shell.check(Command("mv", [temporary, keyPath]))
         }
         try HostFile.write(path, Array(text.utf8))
-        // Its lists alone: others may be old on purpose.
+        // Update only this repository's package lists. The others may be outdated on purpose.
         let only = [
             "-o", "Dir::Etc::sourcelist=\(path)", "-o", "Dir::Etc::sourceparts=-", "-o", "APT::Get::List-Cleanup=0",
         ]
         let read = try await Shell.run(Apt.command("apt-get", ["update", "-q"] + only))
-        guard read.succeeded else { throw unreachable("reading its lists failed", read) }
+        guard read.succeeded else { throw unreachable("downloading the repository's package lists failed", read) }
     }
 
     private func unreachable(_ what: String, _ result: CommandResult) -> Failure {
@@ -29,7 +31,7 @@ extension Repository: HostResource {
             .refused,
             "\(address): \(what)",
             words: Failure.tail(result.errors.isEmpty ? result.output : result.errors, lines: 6),
-            next: "see that the host reaches \(address), then run `trivet apply` again"
+            next: "check that the host can reach \(address), then run `trivet apply` again"
         )
     }
 }

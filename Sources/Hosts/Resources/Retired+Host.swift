@@ -24,7 +24,7 @@ extension Retired: HostResource {
         case Firewall.kind: try await Firewall.retire(name)
         case ServiceAddress.kind: try await ServiceAddress.retire(name)
         case Stack.kind:
-            // It would hold the stack's networks. The leader's agent makes it again afterwards.
+            // The anchor service would keep the stack's networks in use. The Swarm leader's agent recreates it later.
             if let anchor = try await Docker.Client().anchor() { try await Docker.Client().remove(service: anchor.id) }
             try await Shell.check(
                 Command("docker", ["stack", "rm", name], timeout: 120),

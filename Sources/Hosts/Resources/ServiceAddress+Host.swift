@@ -15,7 +15,7 @@ extension ServiceAddress: HostResource {
         try await Systemd.act("restart", Self.unit)
     }
 
-    /// Takes the address away; the unit goes with it unless it serves another address by now.
+    /// Removes the address from the loopback interface. Its unit is removed too, unless it now sets another address.
     static func retire(_ address: String) async throws {
         _ = try await Shell.run(Command("ip", ["address", "del", "\(address)/32", "dev", "lo"]))
         guard HostFile.text(unitPath)?.contains("\(address)/32") ?? false else { return }

@@ -3,10 +3,11 @@ import Escaping
 import Estate
 
 extension Stack {
-    /// The privileges of its running services, by service. They are read from the Swarm, so it does not matter who has deployed them.
+    /// Returns the privileges of the stack's running services, by service. They are read from the Swarm, so they are
+    /// correct no matter who deployed the stack.
     func heldPrivileges(_ docker: Docker.Client) async throws -> [String: [Privilege]] {
         let networks = try await docker.networkNames()
-        // The stack has a network of its own in the place of these, and keeps it.
+        // A missing reverse-proxy network was replaced by one of the stack's own, so it is not a new privilege.
         let replaced = Set(proxyNetworks).subtracting(networks.values).map { Privilege(.externalNetwork, $0) }
         var held: [String: [Privilege]] = [:]
         for spec in try await docker.serviceSpecs(labelled: "\(Labels.stack)=\(name)") {
@@ -36,7 +37,7 @@ extension Stack {
             return mount
         }
         access.capabilities = container["CapabilityAdd"].items.compactMap(\.text)
-        // Docker does not list the Swarm's own record of the host's network.
+        // An unknown network ID means the host network, whose Swarm record Docker does not list.
         access.networks = task["Networks"].items.compactMap(\.["Target"].text).map { networks[$0] ?? "host" }
         access.secrets = container["Secrets"].items.compactMap(\.["SecretName"].text)
         access.configs = container["Configs"].items.compactMap(\.["ConfigName"].text)

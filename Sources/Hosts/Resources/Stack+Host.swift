@@ -17,7 +17,7 @@ extension Stack: HostResource {
                 observed.services[index].privileges = held[service.name]
             }
         }
-        // A deployment needs to know of all, but one that only brings the constraint for lost hosts changes no image.
+        // A deployment needs the digests of all images, unless it only adds the constraint that avoids lost hosts.
         var plain = observed
         for index in plain.services.indices { plain.services[index].leavesLostHost = nil }
         if deployment(over: plain) != nil { found.add(await published(services.filter { !$0.isFollowed })) }
@@ -31,7 +31,7 @@ extension Stack: HostResource {
             let services = try await Docker.Client().services(filters: ["label": ["\(Labels.stack)=\(name)"]])
             return services.map { $0.observed(in: name) }.sorted { $0.name < $1.name }
         } catch let failure as Docker.Failure where failure.code == .unreachable {
-            // It is started before the stack is deployed.
+            // Docker is not running yet. The plan starts it before deploying the stack.
             return []
         }
     }
@@ -71,19 +71,20 @@ extension Stack: HostResource {
         await removeUnused()
     }
 
-    /// In memory only: the files may hold secrets, and nothing of them stays after the deployment.
+    /// The temporary directory for a deployment. It is in memory and is deleted afterwards, because its files may
+    /// contain secrets.
     private var directory: String { "/run/trivet/deploy-\(name)" }
 
     func deploy(_ document: StackDocument, _ options: [String] = [], report: Reporter) async throws {
         try HostFile.write("\(directory)/stack.yaml", Array(document.text.utf8), mode: "0600")
         let deploy = ["stack", "deploy", "--with-registry-auth", "-c", "\(directory)/stack.yaml"] + options + [name]
-        // Docker asks a registry about each service's image in turn.
+        // The timeout grows with the services, because Docker looks up their images one at a time.
         let seconds = 300 + 30 * Double(services.count)
         let said = try await carryOut(
             Command("docker", ["--config", "\(directory)/docker"] + deploy, timeout: seconds)
         )
         for image in Self.imagesNotFound(in: said.output + said.errors) {
-            await report("the image \(image) is not in its registry, or the registry does not answer")
+            await report("the image \(image) is not in its registry, or the registry does not respond")
         }
     }
 
@@ -98,13 +99,14 @@ extension Stack: HostResource {
         throw Failure(.refused, "Docker refuses the stack \(name)", words: words)
     }
 
-    /// The network of a stack that was removed just now is still listed, and gone when the first service asks for it.
+    /// Whether a deployment failed on a missing stack network. The network of a stack that was just removed can still
+    /// be listed, and then disappear before the first service uses it.
     func lacksNetwork(_ said: CommandResult) -> Bool {
         !said.succeeded && said.errors.contains("network \(name)_") && said.errors.contains(" not found")
     }
 
-    /// `image NAME could not be accessed on a registry to record its digest. …`: Docker deploys it all the same, and what
-    /// becomes of it does not say why.
+    /// Extracts the images from Docker's warning `image NAME could not be accessed on a registry`. Docker deploys them
+    /// anyway, and the later errors do not show this cause.
     static func imagesNotFound(in text: String) -> [String] {
         let lines = text.split(whereSeparator: \.isNewline).filter {
             $0.contains("could not be accessed on a registry")
@@ -115,7 +117,8 @@ extension Stack: HostResource {
         return Array(Set(images)).sorted()
     }
 
-    /// Swarm's secrets and configs cannot be changed, so a new content is a new name; the old ones go when nothing uses them.
+    /// Removes the stack's unused secrets and configs. They are immutable in Swarm, so each change leaves an old one
+    /// behind.
     private func removeUnused() async {
         for kind in ["secret", "config"] {
             let list = Command(
@@ -123,7 +126,7 @@ extension Stack: HostResource {
                 [kind, "ls", "--filter", "label=\(Labels.stack)=\(name)", "--format", "{{.Name}}"]
             )
             for old in (try? await Shell.run(list).lines) ?? [] where !text.shown.contains(old) {
-                // Refused by Docker while a service still uses it: then the next deployment takes it.
+                // Docker refuses while a service still uses the object. The next deployment then tries again.
                 _ = try? await Shell.run(Command("docker", [kind, "rm", old]))
             }
         }
@@ -132,8 +135,8 @@ extension Stack: HostResource {
 
 extension Docker.Service {
     func observed(in stack: String) -> Stack.Observed.Service {
-        // A replacement holds the apply lock. If a deployment sees its hold, the replacement was interrupted.
-        // The plan leaves the stack out while the volume is missing.
+        // A volume replacement holds the apply lock, so a deployment only sees the hold of an interrupted one. The plan
+        // skips the stack while the volume is missing.
         let hold = DataHold(self)
         let isLeftOver = hold.map { !$0.hasRollback && !$0.staysPaused } ?? false
         let paused = isLeftOver ? nil : spec.labels?[Labels.paused].flatMap { Int($0) }

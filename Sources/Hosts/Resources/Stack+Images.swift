@@ -3,10 +3,10 @@ import Estate
 import FoundationEssentials
 import Planning
 
-/// The digests that the plan has found for tags are written into what is deployed.
+/// Pins the deployed images to the digests that the plan resolved.
 /// See docs/internals/swarm.md, "Stacks and images".
 extension Stack {
-    /// The digests that updates of this stack have refused.
+    /// Returns the image digests that automatic updates have rejected for this stack.
     func refused() async throws -> [String] {
         struct Memory: Decodable {
             struct Refusal: Decodable { var stack, digest: String }
@@ -17,7 +17,7 @@ extension Stack {
             .map(\.digest)
     }
 
-    /// An update may have failed between the plan and now.
+    /// Throws if a planned image has been rejected. An automatic update may have failed since the plan was made.
     func check(_ images: [String: String], over running: [Observed.Service]) async throws {
         let refused = try await refused()
         for there in running {
@@ -28,13 +28,13 @@ extension Stack {
             }
             throw Failure(
                 .refused,
-                "the image of \(name)_\(there.name) was refused just now",
-                next: "run the same command again: it keeps the image before"
+                "an update rejected the new image of \(name)_\(there.name) after this plan was made",
+                next: "run the same command again to deploy with the previous image"
             )
         }
     }
 
-    /// From Docker's `config.json`, by server.
+    /// Parses Docker's `config.json` into logins by registry server.
     package static func logins(_ text: String) -> [String: Docker.Login] {
         struct Configuration: Decodable {
             struct Entry: Decodable { var auth: String }
@@ -54,11 +54,11 @@ extension Stack {
     }
 
     func isPaused(_ service: Service, among running: [Observed.Service]) -> Bool {
-        // A job that was left out has no service, and follows the others.
+        // A job that was skipped has no Swarm service, so its paused state follows the other services.
         running.first { $0.name == service.name }?.isPaused ?? (beginsPaused && running.allSatisfy(\.isPaused))
     }
 
-    /// The stack's file with the images of the plan, and with none of the paused services running.
+    /// Builds the Compose document to deploy. It uses the plan's images and keeps paused services stopped.
     func document(images: [String: String], over running: [Observed.Service], forDocker version: String) throws
         -> StackDocument
     {
@@ -69,7 +69,7 @@ extension Stack {
             if let digest = loginDigest(of: service) { document.setLabel(Labels.login, to: digest, of: service.name) }
         }
         for there in running {
-            // Defaults of a newer Trivet would replace the tasks of a service that the plan leaves as it is.
+            // Unchanged services keep their current values, so that newer defaults do not restart their tasks.
             let stays =
                 images[there.name] ?? there.image == there.image
                 && services.contains { $0.name == there.name && $0.configuration == there.configuration }

@@ -2,7 +2,8 @@ import Engines
 import Estate
 import Planning
 
-/// A stack with jobs is deployed in parts, each service once: a second deployment would take away what it is rolled back to.
+/// Deploys a stack with jobs in several rounds. Each service is deployed only once, because a second deployment would
+/// overwrite its rollback target.
 extension Stack {
     func deployInRounds(
         _ document: StackDocument,
@@ -27,7 +28,7 @@ extension Stack {
         }
     }
 
-    /// A run that an earlier deployment began and did not see to its end is waited for, not begun again.
+    /// Returns the ID of a job run that an interrupted deployment started, so that it is awaited instead of repeated.
     private func unfinishedRun(of job: Service, image: String?, _ docker: Docker.Client) async throws -> String? {
         guard let service = try await docker.services().first(where: { $0.spec.name == "\(name)_\(job.name)" }),
             service.spec.labels?[Labels.configuration] == job.unfinished, let run = service.spec.labels?[Labels.run],
@@ -61,10 +62,10 @@ extension Stack {
         var defeated: String?
         try await wait(for: [whole], docker, report) {
             guard let tasks = try? await docker.tasks(of: whole, labelled: Labels.run, run).newest else {
-                return "Swarm to answer"
+                return "Swarm to respond"
             }
             if tasks.count >= job.replicas ?? 1, tasks.allSatisfy(\.isComplete) { return nil }
-            // Seen twice: Swarm may be about to try it again.
+            // Give up only when two polls find the same failed task, because Swarm may be about to retry it.
             let task = tasks.first { $0.defeat != nil }
             if let task, task.id == defeated { throw await failure(of: job, task, docker) }
             defeated = task?.id
@@ -85,16 +86,17 @@ extension Stack {
         )
     }
 
-    /// Swarm calls a task running once its health check passes.
+    /// Waits until the services that a job depends on are running. Swarm reports a task as running once its health
+    /// check passes.
     private func awaitNeeds(of job: Service, _ docker: Docker.Client, _ report: Reporter) async throws {
         let needs = services.filter { job.needs.contains($0.name) && !$0.isJob }.map { "\(name)_\($0.name)" }
         guard !needs.isEmpty else { return }
-        // An update that was just asked for takes a moment to begin.
+        // Swarm takes a moment to start an update that was just requested.
         try await Task.sleep(for: .seconds(1))
         try await wait(for: needs, docker, report) {
             guard let all = try? await docker.services().filter({ needs.contains($0.spec.name) }),
                 let tasks = try? await docker.tasks(filters: ["service": needs]).newest
-            else { return "Swarm to answer" }
+            else { return "Swarm to respond" }
             let late = all.filter { service in
                 let up = tasks.count {
                     $0.service == service.id && ($0.status?.state == .running || $0.isComplete && service.mayEnd)
@@ -123,10 +125,10 @@ extension Stack {
         return .output(activity.sorted())
     }
 
-    /// Waits until the services have made no progress for the stack's timeout. No task is stopped then, and the next deployment
-    /// goes on waiting for the same run.
+    /// Polls `missing` until it returns nil, and throws if the services make no progress for the stack's timeout. A
+    /// timeout stops no task, and the next deployment resumes waiting for the same run.
     ///
-    /// - Parameter missing: what is still waited for; nil at the end.
+    /// - Parameter missing: describes what is still pending, or returns nil when the wait is over.
     private func wait(
         for services: [String],
         _ docker: Docker.Client,
@@ -147,8 +149,8 @@ extension Stack {
         } late: {
             throw Failure(
                 .timeout,
-                "the deployment of \(name) stops: it has waited \(time.now().components.seconds) s for \($0)",
-                next: "see `trivet logs \(name)`; `trivet deploy \(name) --timeout 3600` waits on"
+                "the deployment of \(name) timed out after waiting \(time.now().components.seconds) s for \($0)",
+                next: "check `trivet logs \(name)`, or run `trivet deploy \(name) --timeout 3600` to keep waiting"
             )
         }
     }

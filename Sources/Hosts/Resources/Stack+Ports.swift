@@ -3,16 +3,17 @@ import Escaping
 import Estate
 import Planning
 
-/// Fixed ports of the hosts that are to become ports that Docker chooses.
+/// Switches services from fixed host ports to ports that Docker assigns.
 extension Stack {
-    /// Of one that is published twice, the port that Docker chooses counts.
+    /// Maps each container port, such as `80/tcp`, to its host port, or to 0 if Docker assigns one. If a port is
+    /// published both ways, 0 wins.
     static func ports(_ ports: [Docker.Task.Port]) -> [String: Int] {
         let own = ports.filter { $0.mode == "host" }
         return Dictionary(own.map { ("\($0.target ?? 0)/\($0.transport ?? "tcp")", $0.published ?? 0) }) { min($0, $1) }
     }
 
-    /// Swarm would keep the fixed port, and a new task that starts before the old one has ended finds no host for it. So the service
-    /// publishes nothing there for a moment.
+    /// Briefly unpublishes fixed host ports that become dynamic. Otherwise Swarm would keep the fixed port, and could
+    /// not schedule a new task while the old one still runs.
     func freePorts(_ there: [Observed.Service], report: Reporter) async throws {
         for service in services {
             guard let old = there.first(where: { $0.name == service.name }) else { continue }
@@ -21,13 +22,14 @@ extension Stack {
             await report("freeing \(fixed.compactMap { old.ports?[$0] }.map { "port \($0)" }.joined(separator: ", "))")
             try await Shell.check(withdrawal(of: fixed, from: service.name))
             try await settle(service.name) { ports in fixed.allSatisfy { ports[$0] == nil } }
-            // Published again before anything else changes: what the deployment may be rolled back to has a way for its routes.
+            // Publish the port again before deploying, so that routes still work after a rollback.
             try await Shell.check(publication(of: fixed, by: service.name))
             try await settle(service.name) { ports in fixed.allSatisfy { ports[$0] == 0 } }
         }
     }
 
-    /// Forced: a task that waits for the fixed port is otherwise taken for one of the new kind, and waits on.
+    /// The command that unpublishes ports. Without `--force`, a task that waits for the fixed port would count as up to
+    /// date and keep waiting.
     func withdrawal(of ports: [String], from service: String) -> Command {
         update(service, ["--force"] + ports.flatMap { ["--publish-rm", Self.option($0)] })
     }
@@ -45,7 +47,8 @@ extension Stack {
         return "target=\(parts[0]),protocol=\(parts[1]),mode=host"
     }
 
-    /// Swarm's allocator looks at the newest form of a service alone: one that publishes again too soon keeps its port.
+    /// Waits until Swarm has applied a port change. Its allocator sees only the newest spec, so a service that
+    /// publishes again too soon keeps its old port.
     private func settle(_ service: String, _ isSettled: ([String: Int]) -> Bool) async throws {
         for _ in 0..<100 {
             if isSettled(try await deployed().first { $0.name == service }?.ports ?? [:]) { return }
@@ -53,7 +56,7 @@ extension Stack {
         }
         throw Failure(
             .timeout,
-            "Swarm does not change the ports of \(name)_\(service)",
+            "timed out waiting for Swarm to change the ports of \(name)_\(service)",
             next: "read `journalctl -u docker` on the host, then run the same command again"
         )
     }

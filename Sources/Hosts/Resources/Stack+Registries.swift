@@ -4,7 +4,7 @@ import Estate
 import Planning
 
 extension Stack {
-    /// The responses of registries about images.
+    /// The results of looking up images in their registries.
     struct Published: Sendable {
         var digests: [String: String] = [:]
         var warnings: Set<String> = []
@@ -17,13 +17,13 @@ extension Stack {
 
     private static let registryDeadline = Duration.seconds(3)
 
-    /// A registry that does not respond soon, or does not have the image, gives no digest.
+    /// Resolves the services' image tags to digests. An image is omitted if its registry is slow or does not have it.
     func published(_ services: [Service]) async -> Published {
         let named = services.map(\.image).filter { ImageReference($0).digest == nil }
         return await lookUp(Set(named + services.compactMap(\.lastImage)))
     }
 
-    /// Tries the logins of registries from which no image is followed, each with one image.
+    /// Tests the registry logins that the plan's digest lookups do not already cover, with one image for each registry.
     func loginWarnings() async -> Set<String> {
         let byServer = Dictionary(grouping: services) { ImageReference.server(of: $0.image) }
         let untried = byServer.filter { server, services in
@@ -33,11 +33,11 @@ extension Stack {
         return await lookUp(Set(untried.values.compactMap { $0.first?.image })).warnings
     }
 
-    /// Swarm does not replace a running task whose service differs only in its login.
+    /// Updates the registry login of the named services. Swarm does not restart a task if only the login changes.
     func updateLogins(of names: [String], _ docker: Docker.Client) async throws {
         for service in services where names.contains(service.name) {
             let fullName = "\(name)_\(service.name)"
-            // Any write would replace the version to which Swarm rolls a failed update back, and resume a paused update.
+            // Changing a service during an update would overwrite its rollback target, and resume a paused update.
             let update = try await docker.service(fullName).updateStatus?.state
             guard [nil, .completed, .rollbackCompleted].contains(update) else {
                 throw Failure(
@@ -80,7 +80,8 @@ extension Stack {
         }
     }
 
-    /// Other people's registries are asked by `HEAD`. Docker would fetch the manifest, which Docker Hub counts as a pull.
+    /// Resolves an image's digest. External registries get a `HEAD` request, because Docker would fetch the manifest,
+    /// which Docker Hub counts as a pull.
     private func digest(of image: String, with client: Registry.Client) async throws -> String {
         let server = ImageReference.server(of: image)
         if server != ownRegistry {
@@ -89,7 +90,7 @@ extension Stack {
             do {
                 return try await client.digest(of: named.path, ImageReference(image).digest ?? named.version)
             } catch Registry.Failure.unreachable where server != ImageReference.hub {
-                // Docker may reach it through a proxy, with a client certificate or without TLS.
+                // Fall back to Docker, which may use a proxy, a client certificate or plain HTTP.
             }
         }
         let docker = Docker.Client(deadline: Self.registryDeadline)

@@ -11,7 +11,7 @@ extension Sysctl: HostResource {
 
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
         try HostFile.write(path, Array(text.utf8))
-        // -e: a key that this kernel does not have is no failure, neither now nor at boot.
+        // `-e` ignores keys that this kernel does not have. They are ignored at boot too.
         try await Shell.check(Command("sysctl", ["-e", "-q", "-p", path]), what: "setting \(path) failed")
     }
 }

@@ -9,10 +9,10 @@ extension TextBlock: HostResource {
         try Self.rewrite(path, with: text)
     }
 
-    /// Replaces our lines, or takes them out when `text` is nil; every other line stays.
+    /// Replaces Trivet's marked block in a file, or removes it if `text` is nil. All other lines are kept.
     static func rewrite(_ path: String, with text: String?) throws {
         let status = FileStatus(path)
-        // The file may have been removed with its package. An empty one must not take its place.
+        // The file may have been removed with its package. Do not recreate it as an empty file.
         if status == nil, text == nil { return }
         let outside = without(HostFile.text(path) ?? "")
         var content = outside

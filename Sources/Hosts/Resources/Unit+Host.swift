@@ -5,7 +5,7 @@ import Synchronization
 import Timeouts
 
 extension Unit: OverviewedResource {
-    /// A reload changes a unit's state and not its start.
+    /// The systemd properties to query. A reload updates the state-change timestamp, but not the start timestamp.
     static let properties = [
         "ActiveState", "UnitFileState", "ExecMainStartTimestampMonotonic", "StateChangeTimestampMonotonic",
     ]
@@ -31,7 +31,7 @@ extension Unit: OverviewedResource {
 
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
         try await Systemd.enableAndReload(name)
-        // A failed unit counts its starts; it is given a fresh count, and the state decides, not what the plan once saw.
+        // Reset the start limit of a failed unit. Then act on its current state, which may differ from the plan's.
         _ = try await Shell.run(Command("systemctl", ["reset-failed", name]))
         let now = try await observe()
         let isCurrent = now.stale.isEmpty && now.isWhole
@@ -53,11 +53,11 @@ extension Unit: OverviewedResource {
             try await wait(for: ready, seconds: 90, "did not become ready")
         }
         if change.oneAtATime, let rejoined {
-            try await wait(for: rejoined, seconds: 60, "did not come back to the other hosts")
+            try await wait(for: rejoined, seconds: 60, "did not rejoin the other hosts")
         }
     }
 
-    /// Those whose last change is younger than a moment of the monotonic clock.
+    /// Returns the paths that were modified after a timestamp of the monotonic clock.
     private static func files(_ paths: [String], since microseconds: String?) -> [String] {
         guard let since = microseconds.flatMap(Double.init), since > 0 else { return [] }
         let moment = seconds(CLOCK_REALTIME) - seconds(CLOCK_MONOTONIC) + since / 1e6
@@ -70,7 +70,9 @@ extension Unit: OverviewedResource {
         return Double(now.tv_sec) + Double(now.tv_nsec) / 1e9
     }
 
-    /// - Parameter what: what it did not do in time.
+    /// Repeats a check command until it succeeds.
+    ///
+    /// - Parameter what: the clause for the timeout error, such as `did not become ready`.
     private func wait(for command: Command, seconds: Double, _ what: String) async throws {
         let name = name
         let words = Mutex("")
@@ -84,7 +86,7 @@ extension Unit: OverviewedResource {
         } onExpiry: {
             Failure(
                 .timeout,
-                "\(name) runs but \(what) within \(Int(TimeoutFactor.stretch(seconds))) s",
+                "\(name) is running but \(what) within \(Int(TimeoutFactor.stretch(seconds))) s",
                 words: Failure.tail(words.withLock { $0 }),
                 next: "read `journalctl -u \(name)` on the host, then run `trivet apply` again"
             )
@@ -92,26 +94,26 @@ extension Unit: OverviewedResource {
     }
 }
 
-/// systemd by its own tool.
+/// Controls systemd through `systemctl`.
 package enum Systemd {
     package static func show(_ unit: String, _ properties: [String]) async throws -> [String: String] {
         try await show([unit], properties)[unit] ?? [:]
     }
 
-    /// Of several units at once.
+    /// Returns the properties of several units, by unit name.
     static func show(_ units: [String], _ properties: [String]) async throws -> [String: [String: String]] {
         guard !units.isEmpty else { return [:] }
         let all = Command("systemctl", ["show"] + units + ["-p", properties.joined(separator: ",")])
         let paragraphs = read(try await Shell.run(all).output)
         if paragraphs.count == units.count { return Dictionary(zip(units, paragraphs)) { first, _ in first } }
-        // One that systemd takes for no unit's name has none, and which it is only asking again tells.
+        // systemd prints nothing for an invalid unit name, so query each unit separately to match the results.
         guard units.count > 1 else { return [:] }
         var each: [String: [String: String]] = [:]
         for unit in units { each.merge(try await show([unit], properties)) { first, _ in first } }
         return each
     }
 
-    /// A paragraph for each unit.
+    /// Parses the output of `systemctl show`, which has one paragraph per unit.
     static func read(_ output: String) -> [[String: String]] {
         let lines = output.split(separator: "\n", omittingEmptySubsequences: false)
         return lines.split(whereSeparator: \.isEmpty).map { paragraph in
@@ -126,14 +128,15 @@ package enum Systemd {
         try await Shell.check(Command("systemctl", ["daemon-reload"]))
     }
 
-    /// Makes systemd read a unit's files and start it at boot. It reloads only once, because a reload takes seconds on a slow host.
+    /// Makes systemd read a unit's files and start it at boot. It reloads only once, because a reload takes seconds on
+    /// a slow host.
     package static func enableAndReload(_ unit: String) async throws {
         try await enable(unit)
         try await reload()
     }
 
     private static func enable(_ unit: String) async throws {
-        // A masked unit was masked on purpose by somebody; Trivet was asked to run it and says so in the plan.
+        // Unmask the unit even though it was masked on purpose. The estate needs it, and the plan shows the change.
         let state = UnitFileState(name: try await show(unit, ["UnitFileState"])["UnitFileState"] ?? "")
         if [.masked, .maskedRuntime].contains(state) {
             try await Shell.check(Command("systemctl", ["unmask", "--no-reload", unit]))
@@ -155,7 +158,7 @@ package enum Systemd {
             guard !result.succeeded else { return }
             let log = try await Shell.run(Command("journalctl", ["-u", unit, "-n", "12", "--no-pager", "-o", "cat"]))
             attempts += 1
-            // What its service listened on may be in use for a moment after that has ended.
+            // The socket's address may stay in use for a moment after its service has stopped.
             if unit.hasSuffix(".socket"), attempts < 10, log.output.contains("Address already in use") {
                 try await Task.sleep(for: .milliseconds(500))
                 continue

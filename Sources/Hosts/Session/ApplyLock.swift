@@ -3,7 +3,8 @@ import FoundationEssentials
 import Glibc
 import Planning
 
-/// One change of the estate at a time. The kernel lets go when the process ends, however it ends.
+/// A file lock that allows only one command at a time to change the host. The kernel releases it when the process exits
+/// for any reason.
 package actor ApplyLock {
     private let path: String
     private var descriptor: Int32?
@@ -12,7 +13,8 @@ package actor ApplyLock {
 
     init(path: String = usual) { self.path = path }
 
-    /// Who has it now. The lock is not tried, since that would refuse somebody who takes it at the same moment.
+    /// The current holder of the lock. It is found through `/proc`, because testing the lock could make another command
+    /// fail to take it.
     package static var holder: LockHolder? {
         let holder = HostFile.read(usual).flatMap { try? JSONDecoder().decode(LockHolder.self, from: Data($0)) }
         let place = "/proc/\(holder?.process ?? 0)/fd"
@@ -41,38 +43,42 @@ package actor ApplyLock {
 
     private func held(from other: LockHolder) -> Failure {
         let holder = HostFile.read(path).flatMap { try? JSONDecoder().decode(LockHolder.self, from: Data($0)) }
-        guard let holder else { return Failure(.locked, "somebody is at work here", next: LockHolder.wait) }
+        guard let holder else {
+            return Failure(.locked, "another trivet command has locked this host", next: LockHolder.wait)
+        }
         return holder.refusal(at: Date.now, host: other.host, runs: holder.process.map(Descendants.words) ?? [])
     }
 }
 
 extension LockHolder {
-    static let wait = "wait until that is done, then run the same command again"
+    static let wait = "wait until the other command has finished, then run the same command again"
 
-    /// What somebody else is told.
+    /// Builds the error for a command that finds the lock already held.
     ///
     /// - Parameter runs: the programs that the holder waits for.
     func refusal(at now: Date, host: String?, runs: [String]) -> Failure {
-        let what = "\(who) has been at work here since \(since) (`\(self.what)`)"
-        // Nobody is shown how to end what was begun just now.
+        let what = "\(who) has held the lock on this host since \(since) (`\(self.what)`)"
+        // Suggest killing the holder only after it has held the lock for five minutes.
         guard let process, let host, let since = try? Date(since, strategy: .iso8601),
             now.timeIntervalSince(since) >= 300
         else { return Failure(.locked, what, next: Self.wait) }
         return Failure(
             .locked,
             what,
-            words: runs.isEmpty ? "no program runs for it on this host" : "runs: \(runs.joined(separator: ", "))",
+            words: runs.isEmpty
+                ? "the lock holder is running no program on this host" : "running: \(runs.joined(separator: ", "))",
             next: """
-                wait until that is done; if nobody works there any more, `trivet host shell \(host) -- kill \(process)` ends it. \
-                Then run the same command again: it goes on from what it finds
+                wait until the other command has finished. If it was abandoned, stop it with `trivet host shell \(host) -- kill \(process)`. \
+                Then run the same command again to continue from the current state
                 """
         )
     }
 }
 
-/// The programs that a process waits for, which are those it began and that began no other.
+/// Finds the programs that a process is waiting for, which are the leaves of its process tree.
 enum Descendants {
-    /// Such as `docker stack deploy`: a program's other arguments may be secret.
+    /// Returns shortened command lines, such as `docker stack deploy`. Other arguments are omitted because they may be
+    /// secret.
     static func words(of process: Int32) -> [String] {
         children(of: process).flatMap { child in
             let below = words(of: child)

@@ -3,15 +3,16 @@ package import Estate
 package import Planning
 import Timeouts
 
-/// How a host is reached: OpenSSH with the operator's own keys, agent and jump hosts, host keys pinned beside the estate.
+/// Builds the OpenSSH commands that connect to hosts. They use the operator's keys, SSH agent and jump hosts, and the
+/// host keys pinned in the estate's directory.
 /// See docs/internals/apply.md, "SSH connections and timeouts".
 package struct Connector: Sendable {
     /// The directory of the estate file.
     package var directory: String
-    /// Lies beside the estate when it needs other settings than the operator's.
+    /// The path of the estate's own `ssh_config`, or nil to use the operator's SSH configuration.
     package var configuration: String?
     package var connectTimeout: Int
-    /// The outside addresses that the hosts' firewall lets in; nil where no estate file tells.
+    /// The external addresses that the hosts' firewall admits (`network.admin`), or nil if they are unknown.
     package var admin: [String]?
 
     package init(directory: String, connectTimeout: Int = 5, admin: [String]? = nil) {
@@ -24,7 +25,7 @@ package struct Connector: Sendable {
 
     package var knownHosts: String { "\(directory)/known_hosts" }
 
-    /// The command that runs `script` as root on the host, by a POSIX shell.
+    /// The command that runs `script` as root on the host, in a POSIX shell.
     package func command(for host: Host, script: String, terminal: Bool = false) -> Command {
         let asRoot = Self.asRoot(script)
         guard host.ssh != .local else { return Command("sh", ["-c", asRoot]) }
@@ -34,7 +35,8 @@ package struct Connector: Sendable {
     /// Logs in over a new TCP connection, even where the operator's configuration shares connections.
     func freshLogin(to host: Host) -> Command { ssh(to: host.ssh, settings: ["ControlPath=none"], running: "true") }
 
-    /// The operator's configuration with connection sharing turned off. Unlike an option, a configuration also reaches jump hosts.
+    /// The operator's SSH configuration with connection sharing turned off. Unlike a command-line option, a
+    /// configuration file also applies to jump hosts.
     var unsharedConfiguration: String {
         let files = configuration.map { [$0] } ?? ["~/.ssh/config", "/etc/ssh/ssh_config"]
         return "ControlPath none\n" + files.map { "Include \(Quote.sshOption($0))\n" }.joined()
@@ -42,8 +44,8 @@ package struct Connector: Sendable {
 
     /// Connects as a session would, writes the server's host key into `file`, and leaves without logging in.
     ///
-    /// `ssh-keyscan` reads no configuration. `ssh` follows aliases, ports and jump hosts, and stores the key under the name that it
-    /// will look for later.
+    /// It uses `ssh` because `ssh-keyscan` reads no configuration. `ssh` follows aliases, ports and jump hosts, and
+    /// stores the key under the name that it will look up later.
     package func fetchHostKey(of target: SSHTarget, algorithms: String, into file: String) -> Command {
         let settings = [
             "UserKnownHostsFile=\(Quote.sshOption(file))", "StrictHostKeyChecking=accept-new",
@@ -62,7 +64,8 @@ package struct Connector: Sendable {
 
     package var configurationArguments: [String] { configuration.map { ["-F", $0] } ?? [] }
 
-    /// - Parameter settings: go before Trivet's usual ones, and OpenSSH takes the first value of each.
+    /// - Parameter settings: SSH options that override Trivet's defaults. They go first, because OpenSSH uses the first
+    ///   value of each option.
     private func ssh(to target: SSHTarget, settings: [String] = [], terminal: Bool = false, running command: String)
         -> Command
     {
@@ -72,11 +75,11 @@ package struct Connector: Sendable {
         return Command("ssh", options + login + ["--", name, command])
     }
 
-    /// The command that runs `script` on a machine outside of the estate, as `[USER@]NAME` logs in.
+    /// The command that runs `script` on a machine outside the estate. `login` has the form `[USER@]NAME`.
     package func command(login: String, script: String) -> Command {
-        // Its key may be known beside the estate, or to the operator.
+        // Accept a host key from either the estate's or the operator's `known_hosts`.
         let own = ["-o", "UserKnownHostsFile=\(Quote.sshOption(knownHosts)) ~/.ssh/known_hosts"]
-        // Such a machine is not trusted, whatever the operator's configuration forwards to others.
+        // The machine is untrusted, so disable any forwarding that the operator's configuration enables.
         let closed = ["ForwardAgent=no", "ForwardX11=no", "ClearAllForwardings=yes"].flatMap { ["-o", $0] }
         return Command("ssh", own + closed + options(terminal: false) + ["--", login, "sh -c \(Quote.shell(script))"])
     }
@@ -93,7 +96,7 @@ package struct Connector: Sendable {
         return configurationArguments + [terminal ? "-t" : "-T"] + settings.flatMap { ["-o", $0] }
     }
 
-    /// Runs the script at once as root, else through sudo, which must not ask.
+    /// Wraps a script so that it runs as root, through passwordless `sudo` if necessary.
     private static func asRoot(_ script: String) -> String {
         let inner = Quote.shell(script)
         return """
@@ -104,8 +107,10 @@ package struct Connector: Sendable {
     }
 }
 
-/// The first words over a fresh connection: is our program there, and if not, here it is. It lies beside the one that the host's services
-/// run until an apply puts it in that one's place, and one that does not run there is refused at once.
+/// The handshake of a new connection, which uploads this Trivet binary if the host lacks it.
+///
+/// The upload is stored next to the installed binary until `trivet apply` installs it. A binary that cannot run on the
+/// host is rejected at once.
 enum Bootstrap {
     static let have = "trivet-have"
     static let noSudo = "trivet-no-sudo"

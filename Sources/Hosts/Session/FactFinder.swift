@@ -2,7 +2,7 @@ import Escaping
 import FoundationEssentials
 import Planning
 
-/// Reads what is so on this host whatever the estate says.
+/// Gathers facts about this host, such as its Debian release, network interfaces and memory.
 enum FactFinder {
     private static let hostsTemplate = "/etc/cloud/templates/hosts.debian.tmpl"
 
@@ -43,7 +43,7 @@ enum FactFinder {
             String($0.trimmingPrefix("ceph-"))
         }
         facts.hostsTemplate = HostFile.exists(hostsTemplate) ? hostsTemplate : nil
-        // A container's kernel belongs to the machine around it.
+        // Skip kernel features inside a container, where the kernel belongs to the outer machine.
         if !HostFile.exists("/run/systemd/container") {
             facts.kernelHasAppArmor = HostFile.exists("/sys/kernel/security/apparmor/profiles")
             facts.kernelAllowsTracing = allowsTracing(
@@ -65,7 +65,7 @@ enum FactFinder {
         }
     }
 
-    /// As `ip -json` names its parts.
+    /// One network interface in the output of `ip -json`.
     private struct Link: Decodable {
         struct Address: Decodable { var local: String }
         var ifname: String
@@ -73,8 +73,11 @@ enum FactFinder {
         var addr_info: [Address]
     }
 
-    /// From the kernel's tables, such as `eth0 00000000 0101A8C0 0003 0 0 0 00000000 …` with interface, target and mask, and `0…0 00
-    /// … eth0` with target, length and, at the end, the interface.
+    /// Returns the interfaces that have a default route, given the text of `/proc/net/route` and
+    /// `/proc/net/ipv6_route`.
+    ///
+    /// An IPv4 row starts with the interface and destination, and has the mask in its eighth column. An IPv6 row starts
+    /// with the destination and prefix length, and ends with the interface.
     static func outward(_ ipv4: String, _ ipv6: String) -> [String] {
         let nothing = String(repeating: "0", count: 32)
         let names =
@@ -87,14 +90,16 @@ enum FactFinder {
         table.split(whereSeparator: \.isNewline).map { $0.split(whereSeparator: \.isWhitespace).map(String.init) }
     }
 
-    /// Loaded, built in, or a module that waits to be; a plain Debian may have no tool yet to ask.
+    /// Whether the kernel's CephFS client is loaded, built in or available as a module. It reads files, because a fresh
+    /// Debian may lack the module tools.
     private static func kernelHasCeph() -> Bool {
         let known = (HostFile.text("/proc/filesystems") ?? "").split(whereSeparator: \.isWhitespace)
         let module = "/lib/modules/\(kernelRelease)/kernel/fs/ceph/ceph.ko"
         return known.contains("ceph") || ["", ".xz", ".zst", ".gz"].contains { HostFile.exists(module + $0) }
     }
 
-    /// Tracing needs the type information of modules, and direct calls from traced functions. Linux has those on arm64 from 6.4 on.
+    /// Whether the kernel supports BPF tracing of modules. That needs BTF for modules and ftrace direct calls, which
+    /// arm64 has since Linux 6.4.
     static func allowsTracing(kernelConfig: String) -> Bool {
         let lines = kernelConfig.utf8.split(separator: UInt8(ascii: "\n"))
         return ["CONFIG_DEBUG_INFO_BTF_MODULES=y", "CONFIG_DYNAMIC_FTRACE_WITH_DIRECT_CALLS=y"].allSatisfy { option in

@@ -2,14 +2,14 @@ import Estate
 import FoundationEssentials
 import Planning
 
-/// The session's framing: four bytes of length, big end first, then so many bytes of JSON.
+/// The wire format of session messages: a four-byte big-endian length, followed by that many bytes of JSON.
 package enum Frame {
-    /// A frame beyond this is not one of ours.
+    /// The maximum frame size in bytes. A larger length means that the stream is corrupt.
     package static let longest = 256 << 20
 
     package static func encode(_ message: some Encodable) throws -> [UInt8] {
         let encoder = JSONEncoder()
-        // This is the one encoder that may carry secrets: it writes to the session, whose other end is the host.
+        // Only this encoder may include secrets, because its output goes straight to the host.
         if let key = CodingUserInfoKey.deliversSecrets { encoder.userInfo[key] = true }
         let body = Array(try encoder.encode(message))
         let length = UInt32(body.count)
@@ -21,8 +21,8 @@ package enum Frame {
         guard length <= longest else {
             throw Failure(
                 .failed,
-                "the session is disturbed: a frame of \(length) bytes was announced",
-                next: "see that nothing but trivet writes to its output, such as a line in the login's profile"
+                "the session's data is corrupt: it announced a frame of \(length) bytes",
+                next: "check that nothing else, such as the login shell's profile, prints to the SSH session's output"
             )
         }
         return length

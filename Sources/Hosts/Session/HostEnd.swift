@@ -4,7 +4,8 @@ import Glibc
 import Planning
 import Synchronization
 
-/// The far end of a session: `trivet host-session`, reading requests from standard input. They are answered side by side.
+/// The host's side of a session (`trivet host-session`). It reads requests from standard input and handles them
+/// concurrently.
 package struct HostEnd: Sendable {
     private let agent: any AgentGateway
     private let input: Int32
@@ -16,7 +17,7 @@ package struct HostEnd: Sendable {
         self.output = FrameWriter(output)
     }
 
-    /// Serves until its input ends. A change under way when the connection is lost is finished first.
+    /// Handles requests until the input ends. If the connection is lost, changes in progress still run to completion.
     package func run() async throws {
         // A lost connection must not end a change half way.
         _ = signal(SIGPIPE, SIG_IGN)
@@ -36,7 +37,7 @@ package struct HostEnd: Sendable {
         } catch {
             reply = .failed(Failure.of(error, while: "the request"))
         }
-        // Nobody hears it when the connection was lost; whatever else is under way goes on.
+        // Ignore the write error of a lost connection, so that other requests can finish.
         try? output.write(Numbered(request.number, reply))
     }
 
@@ -64,7 +65,8 @@ package struct HostEnd: Sendable {
         }
     }
 
-    /// Side by side: most of it waits for small programs. Those of which the overview tells come when it is there.
+    /// Observes resources concurrently, because most of them wait for a subprocess. Resources that need the batched
+    /// unit and package query go last.
     private func observe(_ resources: [Resource]) async -> [Observation] {
         let (later, first) = resources.indices.reduce(into: ([Int](), [Int]())) { halves, index in
             if resources[index].onHost is any OverviewedResource {
@@ -124,13 +126,13 @@ package struct HostEnd: Sendable {
         report: @escaping Reporter
     ) async throws {
         let record = Facts.Record(system: system, resource: resource.id)
-        // Noted before it is made: what is there is always in the manifest.
+        // Record the resource before creating it, so that an interruption cannot leave it out of the manifest.
         if resource.value.isRetirable { try Manifest.add(record) }
         try await resource.onHost.apply(change, report: report)
         if case .retired(let retired) = resource { try Manifest.remove(retired.target) }
     }
 
-    /// Read on a thread of its own, which waits for them.
+    /// The stream of incoming requests. A separate thread reads them, because reading blocks.
     private func requests() -> AsyncThrowingStream<Numbered<SessionRequest>, any Error> {
         let (stream, continuation) = AsyncThrowingStream<Numbered<SessionRequest>, any Error>.makeStream()
         DispatchQueue(label: "trivet.session").async {
@@ -150,7 +152,7 @@ package struct HostEnd: Sendable {
         return try Frame.decode(body)
     }
 
-    /// Nil at the end of the input.
+    /// Reads exactly `count` bytes, or returns nil at the end of the input.
     private func bytes(_ count: Int) -> [UInt8]? {
         var all = [UInt8](repeating: 0, count: count)
         var filled = 0
@@ -166,7 +168,7 @@ package struct HostEnd: Sendable {
     }
 }
 
-/// Writes whole frames, whoever writes at the same time.
+/// Writes frames under a lock, so that concurrent responses do not interleave.
 private final class FrameWriter: Sendable {
     private let descriptor: Int32
     private let turn = Mutex(())
@@ -182,7 +184,7 @@ private final class FrameWriter: Sendable {
                     unsafe Glibc.write(descriptor, bytes.baseAddress?.advanced(by: sent), frame.count - sent)
                 }
                 if count < 0, errno == EINTR { continue }
-                guard count > 0 else { throw HostFile.systemFailure("answering") }
+                guard count > 0 else { throw HostFile.systemFailure("sending the response") }
                 sent += count
             }
         }

@@ -20,14 +20,15 @@ extension HostSession {
         throw lockedOut(refusal, isRestored: reply != nil)
     }
 
-    /// Tries for half of the trial's time.
+    /// Tries to open a new SSH connection, for up to half the time until the firewall's automatic rollback.
     ///
     /// - Returns: the last message of `ssh`, or nil once a connection has reached the host's SSH server.
     private func refusalOfNewLogin() async throws -> String? {
         var connector = connector
         let scratch = FileManager.default.temporaryDirectory.path + "/trivet-ssh-\(UUID().uuidString)"
         defer { try? HostFile.remove(scratch) }
-        // A host that is its own jump host needs a new connection for the jump too. Any other jump host may need its shared connection for a second factor.
+        // A host that is its own jump host needs a new connection for the jump too. Other jump hosts keep their shared
+        // connection, because a new login may require a second factor.
         if facts?.isClientTheHostItself == true {
             try HostFile.write(
                 scratch,
@@ -42,8 +43,9 @@ extension HostSession {
             var login = connector.freshLogin(to: host)
             login.timeout = FirewallTrial.seconds / 3
             let result = try? await Shell.run(login)
-            let words = Failure.tail(result?.errors ?? "ssh did not end in time", lines: 2)
-            // An operator who shares one connection may have no key for a second one. The refusal still came through the firewall.
+            let words = Failure.tail(result?.errors ?? "ssh timed out", lines: 2)
+            // A rejected login also proves that the firewall is open. An operator who uses a shared connection may have
+            // no key for a second one.
             return result?.succeeded == true || SSHFailure.isRefusedLogin(words) ? .done(nil) : .waiting(words)
         } late: { words in
             words

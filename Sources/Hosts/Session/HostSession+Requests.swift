@@ -2,7 +2,7 @@ import Estate
 package import Planning
 import Timeouts
 
-/// What one asks of a host, with its own deadline each.
+/// The requests that a session can send to its host, each with its own timeout.
 extension HostSession {
     package func observe(_ resources: [Resource]) async throws -> [Observation] {
         guard case .observed(let all) = try await ask(.observe(resources), within: 60) else {
@@ -43,7 +43,7 @@ extension HostSession {
         return result
     }
 
-    /// Holds the host for this session alone until it ends.
+    /// Takes the host's apply lock, and holds it until this session ends.
     ///
     /// - Throws: ``Failure`` of kind `locked` that says who holds it and since when.
     package func lock(_ holder: LockHolder) async throws {
@@ -52,14 +52,14 @@ extension HostSession {
         _ = try await ask(.lock(holder), within: 20)
     }
 
-    /// The agent's answer as one text.
+    /// Sends a request to the host's agent and returns the whole response body.
     package func agent(_ request: AgentRequest, within seconds: Double = 20) async throws -> String {
         let text = Collected()
         _ = try await ask(.agent(request), within: seconds, chunk: { await text.add($0) })
         return await text.text
     }
 
-    /// The agent's answer as it comes, for as long as it comes.
+    /// Sends a request to the host's agent and streams the response, without a timeout.
     package func stream(_ request: AgentRequest, chunk: @escaping @Sendable (String) async -> Void) async throws {
         _ = try await receive(.agent(request), report: { _ in }, chunk: chunk)
     }
@@ -76,9 +76,9 @@ extension HostSession {
         } onExpiry: {
             Failure(
                 .timeout,
-                "no answer within \(Int(TimeoutFactor.stretch(seconds))) s",
+                "no response within \(Int(TimeoutFactor.stretch(seconds))) s",
                 host: name,
-                next: "look at the host's load, then run the same command again"
+                next: "check the host's load, then run the same command again"
             )
         }
     }
@@ -101,12 +101,12 @@ extension HostSession {
     }
 
     private func confused(_ request: String) -> Failure {
-        Failure(.failed, "the host's end answered \(request) with something else", host: host.name)
+        Failure(.failed, "the host sent an unexpected response to the \(request) request", host: host.name)
     }
 }
 
 extension Resource {
-    /// Whether the host itself gives up a change of this resource when it makes no progress.
+    /// Whether applying this resource needs no overall timeout, because the host aborts it when progress stops.
     fileprivate var isLimitedByProgress: Bool {
         switch self {
         case .packages: true

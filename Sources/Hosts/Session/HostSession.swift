@@ -4,14 +4,14 @@ import Subprocess
 import Synchronization
 import SystemPackage
 
-/// The operator's end of the one connection to a host.
+/// The operator's side of the single SSH connection to a host.
 ///
-/// Requests go side by side. When the connection ends, those under way and all later ones throw the reason.
+/// Requests run concurrently. Once the connection ends, all pending and later requests throw the reason.
 package final class HostSession: Sendable {
     private typealias Replies = AsyncThrowingStream<SessionReply, any Error>.Continuation
     private struct Asked {
         var last = 0
-        /// Requests that are not answered yet, by number.
+        /// The response streams of pending requests, by request number.
         var open: [Int: Replies] = [:]
         var isClosed = false
     }
@@ -34,7 +34,7 @@ package final class HostSession: Sendable {
         (queue, enqueue) = AsyncStream.makeStream()
     }
 
-    /// Waits for the connection; the failure when there is none.
+    /// Waits for the connection to open. Returns nil on success, and the failure otherwise.
     package func opened() async -> Failure? {
         await withCheckedContinuation { continuation in
             let known: Failure?? = state.withLock { state in
@@ -55,7 +55,7 @@ package final class HostSession: Sendable {
         enqueue.finish()
     }
 
-    /// The replies to a request, as they come.
+    /// Sends a request and returns the stream of its replies.
     package func replies(to request: SessionRequest) throws -> AsyncThrowingStream<SessionReply, any Error> {
         let (stream, continuation) = AsyncThrowingStream<SessionReply, any Error>.makeStream()
         let number = asked.withLock { asked in
@@ -100,7 +100,7 @@ package final class HostSession: Sendable {
         for replies in open.values { replies.finish(throwing: failure) }
     }
 
-    /// Holds the connection until ``close()`` or its end. Never throws: the state tells.
+    /// Connects, and runs until ``close()`` is called or the connection ends. Errors are stored in the session's state.
     package func serve() async {
         do {
             try await connect()
@@ -121,7 +121,7 @@ package final class HostSession: Sendable {
         waiting?.resume(returning: failure)
     }
 
-    /// What the host said of itself when the connection was made.
+    /// The facts that the host reported on connecting, or nil if the session is not open.
     package var facts: Facts? {
         state.withLock { state in if case .open(let facts) = state { facts } else { nil } }
     }
@@ -139,7 +139,7 @@ package final class HostSession: Sendable {
         let digest = try OwnBinary.digest()
         let command = connector.command(for: host, script: Bootstrap.script(digest: digest))
         var options = PlatformOptions()
-        // Away from the terminal's group: an interrupt is trivet's to handle, not ssh's.
+        // Give ssh its own process group, so that Ctrl-C reaches only Trivet.
         options.processGroupID = 0
         let said = LastWords()
         let result = try await Subprocess.run(
@@ -166,14 +166,16 @@ package final class HostSession: Sendable {
             }
         }
         if let failure = result.closureResult { throw failure }
-        // A server that only prints a message may well end with status 0.
+        // Status 0 without a handshake is an error too. Some servers only print a message and exit.
         if case .exited(let status) = result.terminationStatus, status != 0 || facts == nil {
             throw SSHFailure.explain(said.text, status: status, host: host, connector: connector)
         }
         guard asked.withLock({ $0.isClosed }) else { throw lost }
     }
 
-    /// The whole conversation; a failure that explains itself, or nil when it ended as it should or ssh's status tells why.
+    /// Performs the handshake, then exchanges frames until the connection ends.
+    ///
+    /// - Returns: the failure, or nil if the session ended normally or the exit status of `ssh` gives the reason.
     private func talk(_ digest: String, _ writer: StandardInputWriter, _ source: ByteReader, _ said: LastWords)
         async throws -> Failure?
     {
@@ -182,7 +184,7 @@ package final class HostSession: Sendable {
         guard case .open = state.withLock({ $0 }) else { return nil }
         return try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
-                // That it cannot be written is seen at the other end of the conversation, which then ends too.
+                // Ignore write errors. The reading side notices a broken connection and ends the session.
                 for await frame in self.queue { _ = try? await writer.write(frame) }
                 try? await writer.finish()
             }
@@ -199,7 +201,7 @@ package final class HostSession: Sendable {
             .unreachable,
             "the connection to the host was lost",
             host: host.name,
-            next: "see that the host is on, then run the same command again: it goes on where it stopped"
+            next: "check that the host is running, then run the same command again to continue where it stopped"
         )
     }
 
@@ -228,10 +230,10 @@ package final class HostSession: Sendable {
         return nil
     }
 
-    /// The far end's first frame proves that the binary runs there.
+    /// Waits for the host's first frame, which proves that the Trivet binary runs there.
     private func awaitHello(_ reader: inout ByteReader) async throws -> Failure? {
         guard let head = try await reader.take(4) else { return cannotRun("") }
-        // A frame begins with a zero byte; anything else is the shell explaining itself.
+        // A frame begins with a zero byte. Anything else is an error message from the shell.
         guard head[0] == 0 else {
             let rest = String(decoding: head, as: UTF8.self) + (try await reader.line() ?? "")
             return cannotRun(rest)
@@ -241,7 +243,7 @@ package final class HostSession: Sendable {
         switch reply.message {
         case .failed(let failure): return failure.on(host.name)
         case .facts(let facts): markOpen(facts)
-        default: return cannotRun("it has another version of Trivet")
+        default: return cannotRun("the host has a different version of Trivet")
         }
         return nil
     }
@@ -249,10 +251,11 @@ package final class HostSession: Sendable {
     private func cannotRun(_ words: String) -> Failure {
         Failure(
             .unreachable,
-            "trivet could not be copied there or does not run there",
+            "trivet could not be copied to the host, or does not run there",
             host: host.name,
             words: words,
-            next: "see that /usr/local/bin has 200 MB free and that the host is a Debian 12 or 13 on the same processor"
+            next:
+                "check that /usr/local/bin has 200 MB free, and that the host runs Debian 12 or 13 on the same CPU architecture as this machine"
         )
     }
 
@@ -264,7 +267,7 @@ package final class HostSession: Sendable {
     }
 }
 
-/// The end of what ssh says on standard error, and of what the server prints before Trivet's greeting.
+/// Keeps the last output of `ssh` for error messages: its standard error, and anything printed before the handshake.
 private final class LastWords: Sendable {
     private let kept = Mutex("")
     var text: String { kept.withLock { $0 } }

@@ -1,6 +1,6 @@
 package import Planning
 
-/// Sessions in which a host is connected to again once its connection has ended, for work that goes on after a lost answer.
+/// Sessions that reconnect to a host whose connection has ended, for operations that continue after a lost response.
 package struct LastingSessions: HostsThroughOthers {
     private let sessions: Sessions
     package var hosts: any HostAccess { sessions }
@@ -23,7 +23,7 @@ package struct LastingSessions: HostsThroughOthers {
 }
 
 extension HostSession {
-    /// Connects once more, for one request.
+    /// Opens a new connection to the same host for a single request.
     fileprivate func again<Value: Sendable>(
         _ body: @escaping @Sendable (HostSession) async throws -> Value
     ) async throws -> Value {

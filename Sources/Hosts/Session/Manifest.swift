@@ -1,7 +1,8 @@
 import FoundationEssentials
 package import Planning
 
-/// What Trivet has made on this host, so that it can go when it leaves the estate.
+/// The list of resources that Trivet has created on this host, so that it can remove those that the estate no longer
+/// needs.
 package enum Manifest {
     package static let path = "/var/lib/trivet/manifest.json"
 
@@ -14,7 +15,8 @@ package enum Manifest {
                 .failed,
                 "\(path) is damaged",
                 words: "\(error)",
-                next: "move it away; what left the estate then stays on the host until you remove it by hand"
+                next:
+                    "move the file away. Resources that the estate no longer needs then stay on the host until you remove them by hand"
             )
         }
     }

@@ -1,10 +1,10 @@
 package import Estate
 package import Planning
 
-/// Explains why an SSH connection could not be made. OpenSSH has one exit status for all causes, so its messages must be read. They
-/// have not changed for many years.
+/// Explains why an SSH connection failed. OpenSSH has one exit status for all causes, so this matches its messages,
+/// which have been stable for many years.
 package enum SSHFailure {
-    /// One cause, and the part of OpenSSH's message that shows it.
+    /// One cause of an SSH failure, with the text that identifies it in OpenSSH's output.
     private struct Cause {
         var mark: String
         var what: String
@@ -14,16 +14,21 @@ package enum SSHFailure {
     /// - Parameter words: the last lines of `ssh` and of the server.
     package static func explain(_ words: String, status: Int32, host: Host, connector: Connector) -> Failure {
         guard host.ssh != ServerSpec.nowhere(host.name) else {
-            let next = "`trivet apply` finds or orders it"
-            return Failure(.unreachable, "its server is not known here yet", host: host.name, next: next)
+            let next = "run `trivet apply` to find or provision the server"
+            return Failure(
+                .unreachable,
+                "the address of this host's server is not known yet",
+                host: host.name,
+                next: next
+            )
         }
-        // Any other status is that of the server's command, and then the words are the server's too.
+        // ssh exits with 255 on its own errors. Any other status, and its output, comes from the remote command.
         let cause = status == 255 ? causes(host, connector).first { words.contains($0.mark) } : nil
         let login = connector.pasteable("ssh", to: host.ssh)
         let next =
             status == 255
             ? "try it by hand: \(login)"
-            : "if the server names another user, write that one into hosts.\(host.name).ssh. Otherwise try it by hand: \(login)"
+            : "if the server asks for another user, set that user in hosts.\(host.name).ssh. Otherwise try it by hand: \(login)"
         return Failure(
             .unreachable,
             cause?.what ?? "the connection to \(host.ssh) ended (ssh status \(status))",
@@ -33,7 +38,7 @@ package enum SSHFailure {
         )
     }
 
-    /// Whether the host's own SSH server answered and refused the login.
+    /// Whether the host's own SSH server, rather than a jump host, responded and refused the login.
     static func isRefusedLogin(_ words: String) -> Bool {
         ["Permission denied (", "Too many authentication failures"].contains { words.contains($0) }
             && !words.contains(proxyEnded)
@@ -49,12 +54,13 @@ package enum SSHFailure {
         )
     }
 
-    /// Trivet's own firewall does not answer a stranger, and at home one's address changes.
+    /// Advice about the firewall, as a clause that follows "check". Trivet's firewall silently drops unknown addresses,
+    /// and an operator's home address can change.
     static func firewall(_ admin: [String]?) -> String {
         guard let admin else { return "that no firewall is in the way" }
-        let places = admin.isEmpty ? "no outside address" : "\(admin.joined(separator: ", ")) alone"
+        let places = admin.isEmpty ? "no external address" : "only \(admin.joined(separator: ", "))"
         return
-            "that your address is still one that the firewall lets in: \(places), by `network.admin`. If not, see \"Locked out\" in docs/troubleshooting/index.md"
+            "that the firewall still allows your address (`network.admin` allows \(places)). If not, see \"Locked out\" in docs/troubleshooting/access.md"
     }
 
     /// OpenSSH's name for the peer of a jump host or a proxy command.
@@ -65,36 +71,36 @@ package enum SSHFailure {
         let fix = "fix hosts.\(host.name).ssh in the estate file"
         let timeout = Cause(
             mark: "timed out",
-            what: "\(target) does not answer",
-            next: "see that the host is on, and \(firewall(connector.admin))"
+            what: "\(target) does not respond",
+            next: "check that the host is running, and \(firewall(connector.admin))"
         )
         let proxy = Cause(
             mark: proxyEnded,
             what: "the jump host or proxy command on the way to \(target) failed",
-            next: "make this work without a question: \(connector.pasteable("ssh", to: target))"
+            next: "make sure that this command connects without a prompt: \(connector.pasteable("ssh", to: target))"
         )
-        // A jump host's own complaints about keys are not about this host.
+        // Match proxy errors before key errors, so that a jump host's key problem is not blamed on this host.
         return [timeout, proxy] + keyCauses(host, connector) + [
             Cause(
                 mark: "Connection refused",
-                what: "nothing answers SSH at \(target)",
+                what: "\(target) refused the SSH connection",
                 next: "start sshd there, or \(fix)"
             ),
-            Cause(mark: "Could not resolve hostname", what: "\(target) is not a name that resolves", next: fix),
+            Cause(mark: "Could not resolve hostname", what: "cannot resolve the host name of \(target)", next: fix),
             Cause(
                 mark: "No route to host",
                 what: "there is no route to \(target)",
-                next: "see that the host is on and that its network cable is in"
+                next: "check that the host is running and connected to the network"
             ),
             Cause(
                 mark: "Network is unreachable",
                 what: "there is no route to \(target)",
-                next: "see that this machine is on the network"
+                next: "check that this machine is connected to the network"
             ),
             Cause(
                 mark: "not responding",
-                what: "the host stopped answering",
-                next: "see that the host is on, then run the same command again"
+                what: "the host stopped responding",
+                next: "check that the host is running, then run the same command again"
             ),
         ]
     }
@@ -105,16 +111,16 @@ package enum SSHFailure {
                 mark: "REMOTE HOST IDENTIFICATION HAS CHANGED",
                 what: "its SSH host key is not the one that is pinned: this may be another machine",
                 next:
-                    "if a new machine is in its place: trivet host replace \(host.name); if it was reinstalled: trivet trust \(host.name) --replace; if neither, find out who answers there"
+                    "if you replaced the machine, run `trivet host replace \(host.name)`. If you reinstalled it, run `trivet trust \(host.name) --replace`. Otherwise, find out which machine responds at this address"
             ),
             Cause(
                 mark: "Host key verification failed",
                 what: "its SSH host key is not known yet",
-                next: "trivet trust \(host.name), and compare the fingerprint it shows with the machine's own"
+                next: "run `trivet trust \(host.name)`, and compare the fingerprint it shows with the machine's own"
             ),
             Cause(
                 mark: "Permission denied",
-                what: "it refuses the key for \(host.ssh)",
+                what: "the SSH server refuses the key for \(host.ssh)",
                 next: "load the key with ssh-add, or install it: \(connector.pasteable("ssh-copy-id", to: host.ssh))"
             ),
         ]

@@ -1,7 +1,7 @@
 import FoundationEssentials
 import Planning
 
-/// Finds out how this host is reached by SSH, so that the firewall leaves that way open.
+/// Finds this host's SSH ports and the operator's address, so that the firewall keeps allowing them.
 enum SSHServer {
     /// The SSH connection that this process descends from.
     struct Connection: Equatable {
@@ -9,7 +9,7 @@ enum SSHServer {
         var serverPort: Int
     }
 
-    /// `sudo` removes `SSH_CONNECTION` from the environment, so the ancestors of this process are searched too.
+    /// Reads `SSH_CONNECTION` from the environment of a process or its ancestors, because `sudo` removes the variable.
     static func connection(of process: String = "self", processes: String = "/proc") -> Connection? {
         var process = process
         // A process has few ancestors. The bound only guards against a cycle while processes end.

@@ -1,18 +1,18 @@
 package import Planning
 
-/// What the operator's end asks of a host.
+/// A request from the operator's machine to a host.
 package enum SessionRequest: Codable, Sendable {
     case hello
     case observe([Resource])
     case apply(Resource, Change, SystemName)
-    /// Ends the trial of firewall rules that were just applied.
+    /// Confirms or rolls back the firewall rules that were just loaded.
     case settleFirewall(Firewall, isKept: Bool)
     case run(Command)
     case lock(LockHolder)
     case agent(AgentRequest)
 }
 
-/// What the host answers: any number of progress lines or chunks, then one of the others.
+/// A host's reply. Each request gets any number of `progress` or `chunk` replies, followed by one final reply.
 package enum SessionReply: Codable, Sendable {
     case progress(String)
     case chunk(String)
@@ -22,7 +22,7 @@ package enum SessionReply: Codable, Sendable {
     case done
     case failed(Failure)
 
-    /// Whether more replies to the same request follow.
+    /// Whether this is the final reply to its request.
     package var isLast: Bool {
         switch self {
         case .progress, .chunk: false
@@ -31,7 +31,7 @@ package enum SessionReply: Codable, Sendable {
     }
 }
 
-/// A request and its number, or a reply and the number of what it answers: several requests go side by side.
+/// A message with a request number, which matches replies to concurrent requests.
 package struct Numbered<Message: Codable & Sendable>: Codable, Sendable {
     package var number: Int
     package var message: Message
@@ -42,17 +42,17 @@ package struct Numbered<Message: Codable & Sendable>: Codable, Sendable {
     }
 }
 
-/// Who is changing the estate.
+/// The user and command that hold a host's apply lock.
 package struct LockHolder: Codable, Sendable, Equatable {
-    /// Such as `ada@laptop`.
+    /// The user and machine, such as `ada@laptop`.
     package var who: String
-    /// Such as `trivet apply`.
+    /// The command, such as `trivet apply`.
     package var what: String
-    /// ISO 8601, UTC; set by the host.
+    /// The time at which the lock was taken, in ISO 8601 and UTC. The host sets it.
     package var since: String
-    /// The host's end of the session that holds the lock.
+    /// The ID of the `trivet host-session` process that holds the lock.
     package var process: Int32?
-    /// The host that is locked, as the estate calls it.
+    /// The name of the locked host in the estate file.
     package var host: String?
 
     package init(who: String, what: String, since: String = "") {
@@ -62,8 +62,8 @@ package struct LockHolder: Codable, Sendable, Equatable {
     }
 }
 
-/// The way to the agent, given in by whoever runs the far end.
+/// Forwards a session's requests to the agent on the same host. The command that serves the session provides it.
 package protocol AgentGateway: Sendable {
-    /// - Throws: ``Failure`` when the agent does not run or refuses.
+    /// - Throws: ``Failure`` if the agent is not running or rejects the request.
     func send(_ request: AgentRequest, onChunk: @Sendable (String) async throws -> Void) async throws
 }

@@ -36,6 +36,7 @@ extension Sessions: HostAccess {
 
     private func opened(_ host: String) throws -> HostSession {
         if let session = session(for: host) { return session }
-        throw failures.first { $0.host == host } ?? Failure(.unreachable, "there is no connection to it", host: host)
+        throw failures.first { $0.host == host }
+            ?? Failure(.unreachable, "there is no connection to this host", host: host)
     }
 }

@@ -4,7 +4,7 @@ import Synchronization
 
 /// Open sessions to several hosts at once.
 package struct Sessions: Sendable {
-    /// In the order of the estate; only those that could be opened.
+    /// The sessions that connected successfully, in the estate file's order.
     package var open: [HostSession]
     package var failures: [Failure]
 
@@ -15,7 +15,7 @@ package struct Sessions: Sendable {
 
     package func session(for host: String) -> HostSession? { open.first { $0.host.name == host } }
 
-    /// Connects to all hosts side by side, runs `body`, and closes every connection.
+    /// Connects to all hosts in parallel, runs `body`, and closes every connection.
     package static func with<Value: Sendable>(
         _ hosts: [Host],
         connector: Connector,
@@ -46,10 +46,10 @@ package struct Sessions: Sendable {
 }
 
 extension Sessions {
-    /// Connects to all hosts at once and goes on with the first that answers: for questions that any host can answer.
+    /// Connects to all hosts in parallel, and runs `body` on the first that connects.
     ///
-    /// - Parameter fallback: whether the next host is asked when one that can be reached cannot answer.
-    /// - Throws: ``Failure`` of the first host when none answers.
+    /// - Parameter fallback: whether to try the next host if `body` fails on a reachable one.
+    /// - Throws: the first host's ``Failure`` if none succeeds, or a summary if all are unreachable.
     package static func withAny<Value: Sendable>(
         _ hosts: [Host],
         connector: Connector,
@@ -80,9 +80,10 @@ extension Sessions {
         }
     }
 
-    /// Asks for what any host can answer. One that takes its time does not hold it up: the next one is asked too.
+    /// Sends a query that any host can serve. If one host is slow, the next is queried too, and the first response
+    /// wins.
     ///
-    /// - Parameter patience: for the answer of each before it.
+    /// - Parameter patience: the time to wait for each host before also querying the next.
     package static func ask<Value: Sendable>(
         _ hosts: [Host],
         connector: Connector,
@@ -92,7 +93,7 @@ extension Sessions {
         let turn = Atomic(0)
         let first = await firstAnswer(of: hosts) { host in
             try await withAny([host], connector: connector, fallback: false) { session in
-                // All at once would have each of them ask all the others.
+                // Stagger the queries, because each host in turn queries all the others.
                 try await Task.sleep(for: patience * turn.add(1, ordering: .relaxed).oldValue)
                 return try await question(session)
             }
@@ -103,7 +104,7 @@ extension Sessions {
         return answer
     }
 
-    /// One failure for all hosts.
+    /// Reduces the failures of all hosts to one error.
     private static func common(_ failures: [Failure], admin: [String]?) -> Failure {
         guard let first = failures.first else { return Failure(.invalid, "the estate has no host") }
         guard failures.count > 1, failures.allSatisfy({ $0.kind == .unreachable }) else { return first }
@@ -111,7 +112,7 @@ extension Sessions {
             .unreachable,
             "no host of the estate can be reached",
             words: failures.map { "\($0.host ?? ""): \($0.what)" }.sorted().joined(separator: "\n"),
-            next: "see that they are on, and \(SSHFailure.firewall(admin))"
+            next: "check that the hosts are running, and \(SSHFailure.firewall(admin))"
         )
     }
 }

@@ -2,14 +2,15 @@ import Escaping
 import FoundationEssentials
 import Planning
 
-/// Finds the VPNs that end on this host, so that the firewall does not close them.
+/// Finds this host's VPN interfaces, so that the firewall does not block them.
 enum VPNProbe {
     /// The kinds of tunnels, as `ip -details link` names them. `tun` includes TAP devices.
     private static let tunnelKinds: Set<String> = [
         "wireguard", "tun", "ovpn", "ovpn-dco", "xfrm", "vti", "vti6", "gre", "gretap", "ip6gre", "ip6gretap", "ipip",
         "ip6tnl", "sit", "vxlan", "geneve",
     ]
-    /// Tailscale and ZeroTier stay connected to their relays.
+    /// The interface prefixes of Tailscale and ZeroTier. They need no open port, because they connect out to their
+    /// relays.
     private static let outgoingPrefixes = ["tailscale", "zt"]
 
     private struct Route: Decodable { var dev: String? }
@@ -29,7 +30,7 @@ enum VPNProbe {
         }
     }
 
-    /// Their ports must stay open even if they are down during an apply.
+    /// The WireGuard interfaces that start at boot. Their ports must stay open even if they are down during an apply.
     private static func wireGuardsStartedAtBoot() -> [String] {
         let units = (try? FileSystem.names(in: "/etc/systemd/system/multi-user.target.wants")) ?? []
         return units.filter { $0.hasPrefix("wg-quick@") }.map {
@@ -42,7 +43,8 @@ enum VPNProbe {
         return try? JSONDecoder().decode([Route].self, from: Data(routes.output.utf8)).first?.dev
     }
 
-    /// Reads lines such as `7: gre1@NONE: <UP> mtu 1476 \ link/gre … \ gre remote …`, in which a later section starts with the kind.
+    /// Returns the tunnel interfaces in the output of `ip -oneline -details link show`. In a line such as `7:
+    /// gre1@NONE: <UP> mtu 1476 \ link/gre … \ gre remote …`, one of the later sections starts with the link's kind.
     static func tunnels(in links: [String]) -> [String] {
         links.compactMap { line -> String? in
             let sections = line.splitBytes(at: "\\").map { $0.split(separator: " ") }

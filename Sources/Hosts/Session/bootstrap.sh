@@ -1,8 +1,9 @@
 # shellcheck shell=sh
-# The first words over a fresh connection: is our program there (DIGEST), and if not, here it is. It lies beside the one that the host's
-# services run until an apply puts it in that one's place, and one that does not run there is refused at once.
+# The handshake of a new connection. It receives the Trivet binary with the SHA-256 DIGEST if the host lacks it. The
+# upload is stored next to the installed binary until an apply installs it. A binary that cannot run here is rejected at
+# once.
 
-# digest PROGRAM NOTE: it is noted with size, time and inode, so that the program is not read each time.
+# digest PROGRAM CACHE: prints the SHA-256 of PROGRAM, cached by size, modification time and inode.
 digest() {
   [ -f "$1" ] || { echo none; return; }
   at=$(stat -c '%s %Y %i' "$1")
@@ -12,7 +13,7 @@ digest() {
   cut -d' ' -f1 "$2"
 }
 
-# Takes a program of so many bytes; what went wrong is said in a line.
+# take BYTES: reads the binary from standard input and verifies it. On failure, prints one error line and exits.
 take() {
   new="$bin.$$" said="/run/trivet-copy.$$"
   if ! { head -c "$1" > "$new" && chmod 755 "$new" && sync "$new" &&

@@ -3,9 +3,9 @@ import Estate
 import Glibc
 import Planning
 
-/// Writes files with a stranger's names below one directory, and follows no link on the way.
+/// Writes files with untrusted paths inside one directory, without following symbolic links.
 package struct ConfinedDirectory: Sendable {
-    /// The operator chose it, so it may be a link itself.
+    /// The directory to write into. It may itself be a symbolic link, because the operator chose it.
     package let root: String
 
     package init(_ root: String) { self.root = root }
@@ -27,7 +27,7 @@ package struct ConfinedDirectory: Sendable {
         for name in try FileSystem.names(in: origin) { try move("\(origin)/\(name)", to: "\(path)/\(name)") }
     }
 
-    /// - Throws: ``Failure`` when the path leaves the root, or when a directory on its way is a link.
+    /// - Throws: ``Failure`` if the path leaves the root, or if one of its directories is a symbolic link.
     package func absolute(_ path: String) throws -> String {
         guard Paths.staysInside(path), !path.isEmpty else {
             throw Failure(.invalid, "\(path) would be written outside \(root)", next: "correct that path in the source")

@@ -2,10 +2,11 @@ import Escaping
 import FoundationEssentials
 import Planning
 
-/// Searches directories of any size for texts, which may be secret. It follows no links in them.
+/// Searches directories of any size for strings, which may be secret. It does not follow symbolic links inside them.
 package enum DirectorySearch {
     package static func files(in directories: [String], containing texts: [String]) async throws -> [String] {
-        // grep looks for lines. A file that has the longest line of a text is then searched for all of it.
+        // grep matches single lines, so search for each string's longest line, then check the hits for the whole
+        // string.
         let lines = texts.compactMap { text in text.splitBytes(at: "\n").max { $0.utf8.count < $1.utf8.count } }
         guard !directories.isEmpty, !lines.isEmpty else { return [] }
         let options = [

@@ -2,7 +2,7 @@ import Escaping
 package import Estate
 import Glibc
 
-/// Reads files of this machine whose paths a stranger may have chosen.
+/// Reads local files whose paths come from untrusted input, and refuses to read the operator's keys.
 package struct GuardedFiles: Sendable {
     private struct Identity: Equatable {
         var device: dev_t
@@ -15,7 +15,7 @@ package struct GuardedFiles: Sendable {
     }
 
     private let keyPaths: [String]
-    /// A hard link or a bind mount leads to a key by another path.
+    /// The device and inode of each key, which identify it even through a hard link or a bind mount.
     private let keyIdentities: [Identity]
 
     /// - Parameter keys: the operator's keys, which are never read.
@@ -27,7 +27,8 @@ package struct GuardedFiles: Sendable {
     /// The absolute path without links, or nil if nothing is there.
     package static func realPath(_ path: String) -> String? { status(path).map { _ in HostFile.followed(path) } }
 
-    /// Returns nil where there is nothing, or a directory. Compose files use `/dev/null` for an empty file.
+    /// Reads a regular file, or returns nil for a missing path or a directory. `/dev/null` is allowed, because Compose
+    /// files use it as an empty file.
     package func read(_ path: String) throws(FileRefusal) -> [UInt8]? {
         guard path != "/dev/null" else { return [] }
         guard let status = Self.status(path), status.st_mode & S_IFMT != S_IFDIR else { return nil }
@@ -45,7 +46,7 @@ package struct GuardedFiles: Sendable {
         return bytes
     }
 
-    /// Refuses a key, and any directory above one.
+    /// Throws if the path is one of the operator's keys, or a directory that contains one.
     package func refuseKey(at path: String) throws(FileRefusal) {
         guard let status = Self.status(path) else { return }
         if keyIdentities.contains(Identity(status)) {
@@ -58,12 +59,12 @@ package struct GuardedFiles: Sendable {
         if let key = keyPaths.first(where: { Paths.isWithin($0, real) }) {
             throw FileRefusal(
                 "`\(path)` contains `\(key)`, your key to the estate's secrets",
-                "name a directory without it"
+                "use a directory that does not contain the key"
             )
         }
     }
 
-    /// The kernel would end a path at a NUL.
+    /// Calls `stat`. A path that contains a NUL byte gives nil, because the kernel would truncate it.
     private static func status(_ path: String) -> stat? {
         var status = stat()
         return unsafe !path.utf8.contains(0) && stat(path, &status) == 0 ? status : nil

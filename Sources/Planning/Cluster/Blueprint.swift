@@ -1,10 +1,10 @@
-/// What hosts are to be, derived from the estate: stages, one after the other.
+/// The desired state of all hosts, derived from the estate and divided into stages that are applied in order.
 package struct Blueprint: Sendable {
     package enum Stage: Sendable {
-        /// Ordered resources by host; hosts go side by side.
+        /// The ordered resources of each host. Hosts apply them in parallel.
         case hosts([String: [Item]])
         case step(system: SystemName, any ClusterStep)
-        /// Resources of the estate as a whole, applied through one manager.
+        /// Cluster-wide resources, which are applied through one Swarm manager.
         case estate([Item])
     }
 

@@ -1,22 +1,24 @@
-/// What needs several hosts, such as forming the Swarm: looked at, decided and done, until nothing is left to do. It looks at
-/// what is, never at what was done last time; ``decide(_:)`` is pure.
+/// A reconciliation loop for work that spans several hosts, such as forming the Swarm.
+///
+/// It observes, decides and acts until nothing is left to do. ``decide(_:)`` is a pure function of the observed state,
+/// and never depends on earlier runs.
 package protocol ClusterStep: Sendable {
     associatedtype State: Sendable
     associatedtype Action: ClusterAction
 
-    /// What it makes, as a failure names it, such as `the Swarm`.
+    /// The name of the step's target in error messages, such as `the Swarm`.
     var subject: String { get }
-    /// Where to read more when it does not get on, such as "see `docker node ls` on a manager".
+    /// The advice shown if the step stalls, such as "see `docker node ls` on a manager".
     var hint: String { get }
-    /// How long nothing may move before it is given up.
+    /// The time without progress after which the step fails.
     var patience: Duration { get }
     func observe(_ hosts: any HostAccess) async -> State
     func decide(_ state: State) -> Decision<Action>
     func perform(_ action: Action, _ state: State, _ work: StepWork) async throws
 
-    /// The state as it will be once the plan's other steps are done.
+    /// Predicts the state after the plan's other steps have been applied.
     func expecting(_ steps: [Plan.Step], in state: State) -> State
-    /// Whether it looks after what a host had on its own before.
+    /// Whether this step now manages a resource that used to belong to a single host.
     func keeps(_ resource: ResourceID, on host: String) -> Bool
 }
 
@@ -26,31 +28,31 @@ extension ClusterStep {
     package func keeps(_ resource: ResourceID, on host: String) -> Bool { false }
 }
 
-/// One thing that a cluster step does.
+/// A single action of a cluster step, such as joining one host to the Swarm.
 package protocol ClusterAction: Sendable {
-    /// Stable, for programs that read a plan: a verb and its object, such as `join merlin`.
+    /// A stable identifier for scripts that read plans. It is a verb and its object, such as `join merlin`.
     var id: String { get }
-    /// The host it happens on; nil for the cluster as a whole.
+    /// The host that the action affects, or nil for the whole cluster.
     var host: String? { get }
-    /// For the plan, in words.
+    /// The description of the action in the plan.
     var change: Change { get }
-    /// Whether the cluster is another one afterwards and must be looked at before anything else is done.
+    /// Whether the cluster must be observed again after this action, before the next one runs.
     var changesCluster: Bool { get }
 }
 
-/// What follows from a state.
+/// The result of evaluating a cluster's state: the actions to perform, and any reasons to wait or stop.
 package struct Decision<Action: Sendable>: Sendable {
-    /// All that is left to do, in order.
+    /// The remaining actions, in order.
     package var actions: [Action]
-    /// What must come by itself before more can be done.
+    /// Describes the condition that the step must wait for before it can continue.
     package var waiting: String?
-    /// It comes by itself, and how long it takes depends on how much there is.
+    /// Whether the awaited work is progressing. Its duration depends on the amount of data, so it should not time out.
     package var isMoving = false
-    /// Why nothing can be done.
+    /// The error that prevents the step from doing anything.
     package var failure: Failure?
-    /// What is left alone, and why; all else is done.
+    /// The reasons why parts of the step are skipped. The other actions still run.
     package var refusals: [Failure] = []
-    /// Why the whole plan may not be applied.
+    /// Problems that prevent the whole plan from being applied.
     package var obstacles: [Failure] = []
 
     package init(_ actions: [Action] = [], waiting: String? = nil, failure: Failure? = nil) {
@@ -62,11 +64,11 @@ package struct Decision<Action: Sendable>: Sendable {
 
 extension Decision: Equatable where Action: Equatable {}
 
-/// What an action works with.
+/// The host connections, progress reporter and clock that a cluster action uses.
 package struct StepWork: Sendable {
     package var hosts: any HostAccess
     package var report: Reporter
-    /// True once the operator asked to stop: nothing that takes hours is waited for.
+    /// Returns true once the operator has interrupted the command. Actions then abandon long waits.
     package var isStopping: @Sendable () -> Bool
     package var time: Stopwatch
 
@@ -83,20 +85,20 @@ package struct StepWork: Sendable {
     }
 }
 
-/// A cluster step as a plan has it.
+/// The planned actions of a cluster step, and the problems found while planning them.
 package struct StepOutlook: Sendable {
     package var steps: [Plan.Step]
-    /// Why nothing, or not all, can be done.
+    /// The errors that prevent some or all of the actions.
     package var failures: [Failure]
     package var obstacles: [Failure]
-    /// Whether what needs this system must wait.
+    /// Whether the step cannot run, so that resources which depend on it must wait.
     package var isBlocked: Bool
 }
 
 extension ClusterStep {
-    /// Looks now.
+    /// Observes the cluster now, and defers the decision.
     ///
-    /// - Returns: what decides, once the hosts' own changes are known.
+    /// - Returns: a closure that plans this step once the changes to individual hosts are known.
     package func outlook(_ hosts: any HostAccess, system: SystemName, stage: Int) async
         -> @Sendable ([Plan.Step]) ->
         StepOutlook

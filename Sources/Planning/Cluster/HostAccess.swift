@@ -1,12 +1,12 @@
-/// Hosts as plans and cluster steps reach them: sessions over SSH, or values in a test.
+/// The interface through which plans and cluster steps reach hosts. SSH sessions implement it, and tests use fakes.
 package protocol HostAccess: Sendable {
-    /// Those that answer, in the order of the estate.
+    /// The names of the reachable hosts, in the estate file's order.
     var reachable: [String] { get }
-    /// Why the others do not.
+    /// The connection errors of the unreachable hosts.
     var failures: [Failure] { get }
     func facts(of host: String) -> Facts?
     func run(_ command: Command, on host: String) async throws -> CommandResult
-    /// The answer of the host's agent, over its root-only socket.
+    /// Sends a request to the host's agent over its root-only socket, and returns the response body.
     func agent(_ request: AgentRequest, on host: String, within seconds: Double) async throws -> String
     func observe(_ resources: [Resource], on host: String) async throws -> [Observation]
     func apply(
@@ -18,22 +18,23 @@ package protocol HostAccess: Sendable {
     ) async throws
 }
 
-/// Takes lines about work that is under way.
+/// Receives progress messages, one line at a time.
 package typealias Reporter = @Sendable (String) async -> Void
 
-/// A request to the agent of a host, or to another receiver there.
+/// An HTTP request to a host's agent, or to another service on that host.
 package struct AgentRequest: Codable, Sendable, Equatable {
     package enum Receiver: String, Codable, Sendable {
         case agent
-        /// The host's end of the session reads them as the agent does, which may not run yet.
+        /// Queries about the database or Ceph. The session process handles them itself, because the agent may not be
+        /// running yet.
         case database, ceph
-        /// Docker's API, for reading.
+        /// Read-only requests to Docker's API.
         case docker
     }
 
     package var receiver: Receiver
     package var method: String
-    /// With its query, such as `/v1/logs?service=site_web`.
+    /// The path and query, such as `/v1/logs?service=site_web`.
     package var path: String
     package var body: String?
 
@@ -54,7 +55,7 @@ package struct HostResults<Value: Sendable>: Sendable {
 extension HostAccess {
     /// Runs a command that must succeed.
     ///
-    /// - Parameter what: what has failed when it does not.
+    /// - Parameter what: the error message to use if the command fails.
     @discardableResult
     package func run(_ command: Command, on host: String, _ what: String, next: String) async throws -> CommandResult {
         guard reachable.contains(host) else { throw Failure(.unreachable, what, host: host) }
@@ -65,7 +66,7 @@ extension HostAccess {
         return result
     }
 
-    /// Asks hosts at once.
+    /// Runs a query on several hosts in parallel, by default on all reachable ones.
     ///
     /// - Returns: results by host, and one failure for each host that gave none.
     package func each<Value: Sendable>(
@@ -76,7 +77,7 @@ extension HostAccess {
             for host in hosts ?? reachable {
                 group.addTask {
                     do { return (host, .success(try await ask(host))) } catch {
-                        return (host, .failure(Failure.of(error, while: "asking it").on(host)))
+                        return (host, .failure(Failure.of(error, while: "querying the host").on(host)))
                     }
                 }
             }
@@ -92,13 +93,13 @@ extension HostAccess {
         }
     }
 
-    /// The same hosts without some of them.
+    /// Returns a wrapper that does not list the `lost` hosts as reachable.
     package func without(_ lost: Set<String>) -> any HostAccess {
         lost.isEmpty ? self : RemainingHosts(hosts: self, lost: lost)
     }
 }
 
-/// Hosts that are reached through others: what it does not do itself, those do.
+/// A wrapper around another ``HostAccess``. Every call that it does not override is forwarded to `hosts`.
 package protocol HostsThroughOthers: HostAccess {
     var hosts: any HostAccess { get }
 }

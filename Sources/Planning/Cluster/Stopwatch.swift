@@ -1,6 +1,6 @@
 import Timeouts
 
-/// The time that passes, and a way to let it pass; another one in tests.
+/// A clock that measures elapsed time and sleeps. Tests replace it with a simulated one.
 package struct Stopwatch: Sendable {
     package var now: @Sendable () -> Duration
     package var sleep: @Sendable (Duration) async throws -> Void
@@ -17,21 +17,22 @@ package struct Stopwatch: Sendable {
     }
 }
 
-/// What one look at something shows that is waited for.
+/// The result of one check in a polling loop.
 package enum PollResult<Value> {
     case done(Value)
-    /// For what, in words; nil where there is nothing new to tell. What gets on has all the time again.
+    /// Keep waiting. The text names what is awaited, or is nil if there is nothing new to report. `isMoving` resets the
+    /// timeout.
     case waiting(String?, isMoving: Bool = false)
-    /// Something was done: the next look follows at once, and has all the time again.
+    /// An action was performed, so check again immediately and reset the timeout.
     case again
 }
 
 extension Stopwatch {
-    /// Looks again and again, at least once, and tells each new reason for waiting once.
+    /// Repeats a check until it is done or times out. It checks at least once, and reports each new reason for waiting.
     ///
     /// - Parameters:
-    ///   - look: may throw, which ends it.
-    ///   - late: what comes of it once the time is over, by what was waited for last.
+    ///   - look: the check. An error from it ends the polling.
+    ///   - late: called on timeout with the last reason for waiting. It returns the result or throws.
     package func poll<Value>(
         within timeout: Duration,
         every pause: Duration,

@@ -1,10 +1,10 @@
-/// What is so on a host whatever the estate says; read when the session opens.
+/// Facts about a host, such as its Debian release and network interfaces. They are gathered when the session opens.
 package struct Facts: Sendable, Equatable, Codable {
     package struct Interface: Sendable, Equatable, Codable {
         package var name: String
         /// IPv4 addresses without their prefix length.
         package var addresses: [String]
-        /// The longest packet in bytes; nil when it does not say.
+        /// The MTU in bytes, or nil if it is unknown.
         package var mtu: Int?
 
         package init(name: String, addresses: [String], mtu: Int? = nil) {
@@ -14,7 +14,7 @@ package struct Facts: Sendable, Equatable, Codable {
         }
     }
 
-    /// A network interface whose packets travel inside other packets, which must get through the firewall too.
+    /// A tunnel interface. The firewall must also allow the outer packets that carry its traffic.
     package struct VPNInterface: Sendable, Equatable, Codable {
         package enum Access: Sendable, Equatable, Codable {
             /// WireGuard listens on this UDP port.
@@ -33,7 +33,7 @@ package struct Facts: Sendable, Equatable, Codable {
         }
     }
 
-    /// The names in the settings of a host's agent, as the last apply wrote them.
+    /// The estate, host and peer names that the last `trivet apply` wrote into the agent's settings.
     package struct Identity: Sendable, Equatable, Codable {
         package struct Peer: Sendable, Equatable, Codable {
             package var name: String
@@ -58,7 +58,7 @@ package struct Facts: Sendable, Equatable, Codable {
     }
 
     package var hostname: String
-    /// Nil on a host that has never had an agent.
+    /// The names in the agent's settings, or nil if the host has never had an agent.
     package var identity: Identity?
     /// The names of the Ceph monitors that have data on the host.
     package var cephMonitors: [String] = []
@@ -66,7 +66,7 @@ package struct Facts: Sendable, Equatable, Codable {
     package var release: String
     package var architecture: String
     package var interfaces: [Interface]
-    /// The interfaces of its default routes.
+    /// The names of the interfaces that have a default route.
     package var outward: [String]
     /// The address from which the operator is logged in by SSH, or nil at the host's own console.
     package var client: String?
@@ -75,17 +75,17 @@ package struct Facts: Sendable, Equatable, Codable {
     package var vpnInterfaces: [VPNInterface] = []
     /// The ports other than 22 on which the host's SSH server listens, sorted.
     package var otherSSHPorts: [Int] = []
-    /// What Trivet has made here.
+    /// The resources that Trivet has created on the host.
     package var manifest: [Record]
-    /// Of the whole machine.
+    /// The host's total memory.
     package var memoryBytes: Int
-    /// Whether its kernel can mount CephFS itself.
+    /// Whether the host's kernel has a CephFS client.
     package var kernelHasCeph: Bool
-    /// Whether BPF programs can watch the functions of its kernel's modules return.
+    /// Whether BPF programs can trace the return of functions in kernel modules.
     package var kernelAllowsTracing = false
-    /// Whether its kernel runs AppArmor, and the host may load profiles.
+    /// Whether the kernel runs AppArmor, and the host may load profiles.
     package var kernelHasAppArmor = false
-    /// Whether `trivet move` keeps an SSH link from it to an old server.
+    /// Whether `trivet move` keeps an SSH link from this host to a server that is being migrated.
     package var hasOldServerLink = false
     /// The template from which cloud-init may rewrite `/etc/hosts` at each boot, or nil if the host has none.
     package var hostsTemplate: String?
@@ -112,7 +112,8 @@ package struct Facts: Sendable, Equatable, Codable {
         self.kernelHasCeph = kernelHasCeph
     }
 
-    /// Whether the operator's connection comes from the host itself, through a tunnel or because the host is its own jump host.
+    /// Whether the operator's connection comes from the host itself, through a tunnel or because the host is its own
+    /// jump host.
     package var isClientTheHostItself: Bool {
         client.map { $0 == "::1" || $0.hasPrefix("127.") || interface(with: $0) != nil } ?? false
     }

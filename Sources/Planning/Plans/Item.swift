@@ -2,7 +2,7 @@
 package struct Item: Sendable, Equatable {
     package var system: SystemName
     package var resource: Resource
-    /// The system whose cluster step must have succeeded before.
+    /// The system whose cluster step must succeed before this resource is applied.
     package var needs: SystemName?
 
     package init(_ system: SystemName, _ resource: Resource, needs: SystemName? = nil) {

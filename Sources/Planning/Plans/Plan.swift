@@ -1,14 +1,14 @@
-/// The changes that would make hosts match the estate; nothing else is ever done.
+/// The changes that would make the hosts match the estate. `trivet apply` makes no other changes.
 package struct Plan: Sendable, Equatable, Codable {
     package struct Step: Sendable, Equatable, Codable {
-        /// The host it happens on; nil for the estate as a whole.
+        /// The host that the step changes, or nil for a cluster-wide step.
         package var host: String?
         package var system: SystemName
         package var resource: ResourceID
         package var change: Change
-        /// Index of its stage in the blueprint.
+        /// The index of the step's stage in the blueprint.
         package var stage: Int
-        /// The system whose cluster step must have succeeded before.
+        /// The system whose cluster step must succeed before this step runs.
         package var needs: SystemName?
 
         package init(
@@ -27,17 +27,17 @@ package struct Plan: Sendable, Equatable, Codable {
             self.needs = needs
         }
 
-        /// Whether it belongs to a cluster step, whose summary says all.
+        /// Whether this is an action of a cluster step. Its summary then describes it without the resource's name.
         package var isOfCluster: Bool { resource.kind == "step" }
     }
 
     package var estate: String
     package var steps: [Step]
-    /// Hosts that could not be seen, and why; nothing happens there.
+    /// The errors of hosts that could not be inspected. The plan changes nothing on them.
     package var unseen: [Failure]
-    /// Why this plan may not be applied as it is.
+    /// Problems that prevent this plan from being applied.
     package var obstacles: [Failure]
-    /// Faults that the plan found and cannot repair. They do not stop it. Nil when there are none.
+    /// Problems that the plan cannot repair but that do not block it, or nil if there are none.
     package var warnings: [String]?
 
     package init(estate: String, steps: [Step], unseen: [Failure] = [], obstacles: [Failure] = []) {
@@ -51,12 +51,13 @@ package struct Plan: Sendable, Equatable, Codable {
 }
 
 extension Plan {
-    /// Such as `Plan: 2 to create, 1 to restart.`
+    /// A one-line summary, such as `Plan: 2 to create, 1 to restart.`
     package var summary: String {
         guard !isEmpty else {
             guard obstacles.isEmpty else { return "No plan can be made." }
             return unseen.isEmpty
-                ? "Nothing to do: the hosts match the estate." : "Nothing to do, but a part could not be planned."
+                ? "Nothing to do: the hosts match the estate."
+                : "Nothing to do, but part of the estate could not be planned."
         }
         let counts = [Change.Action.create, .change, .restart, .reload, .remove].compactMap { action -> String? in
             let count = steps.count { $0.change.action == action }

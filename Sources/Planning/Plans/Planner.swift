@@ -1,6 +1,6 @@
 import FoundationEssentials
 
-/// Compares what should be with what is. Pure: the same input gives the same plan.
+/// Compares the desired state with the observed state. It is pure, so the same input always gives the same plan.
 package enum Planner {
     package struct Outcome: Sendable {
         package var steps: [Plan.Step]
@@ -45,8 +45,10 @@ package enum Planner {
         return Outcome(steps: steps, failures: failures, context: context)
     }
 
-    /// What Trivet made on a host and the estate no longer has, in an order in which it can go: units before their files.
-    /// Drop-ins of units that stay go first, because they could start a unit again that has just been stopped.
+    /// Returns the resources that Trivet created on a host and no longer needs, in a safe order for removal.
+    ///
+    /// Units are removed before their files. Drop-ins of remaining units are removed first of all, because they could
+    /// restart a unit that was just stopped.
     package static func retired(
         manifest: [Facts.Record],
         keeping items: [Item],
@@ -75,7 +77,7 @@ package enum Planner {
 }
 
 extension ResourceValue {
-    /// Its change from what the host's end of the session reported.
+    /// Decodes the observed state that the host reported, and returns the change that the resource needs.
     package func change(fromJSON json: String, in context: PlanContext) throws -> Change? {
         change(from: try JSONDecoder().decode(Observed.self, from: Data(json.utf8)), in: context)
     }

@@ -1,11 +1,11 @@
-/// Which part of the estate a command is about: `--only`, `--skip`, `--host`.
+/// The part of the estate that a command applies to, as chosen by `--only`, `--skip` and `--host`.
 package struct Selection: Sendable, Equatable {
     package var only: Set<SystemName>
     package var skip: Set<SystemName>
     package var hosts: Set<String>
-    /// One stack alone, of `trivet deploy`: none other is looked at, so none is removed.
+    /// The single stack that `trivet deploy` deploys. Other stacks are neither inspected nor removed.
     package var stack: String?
-    /// Whether new hosts may have less memory than Trivet asks for.
+    /// Whether new hosts may have less memory than Trivet requires.
     package var allowsLowMemory = false
 
     package init(only: Set<SystemName> = [], skip: Set<SystemName> = [], hosts: Set<String> = []) {
@@ -16,6 +16,6 @@ package struct Selection: Sendable, Equatable {
 
     package func has(_ system: SystemName) -> Bool { (only.isEmpty || only.contains(system)) && !skip.contains(system) }
     package func has(host: String) -> Bool { hosts.isEmpty || hosts.contains(host) }
-    /// Steps for the estate as a whole are left out when single hosts are named.
+    /// Whether cluster-wide steps are included. They are skipped when `--host` selects individual hosts.
     package var hasEstate: Bool { hosts.isEmpty }
 }

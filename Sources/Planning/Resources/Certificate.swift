@@ -1,14 +1,16 @@
 package import Estate
 
-/// A certificate of the estate's authority with its key. A fresh pair comes with each plan and is delivered only
-/// when the one on the host is missing, of another authority, for other names, or soon too old.
+/// A certificate and key issued by the estate's certificate authority.
+///
+/// Every plan generates a new pair. It is installed only if the host's certificate is missing, has another issuer or
+/// other names, or is due for renewal.
 package struct Certificate: ResourceValue {
     package static let kind = "certificate"
-    /// With fewer days left any plan renews it: a year before the end, so that one `apply` a year is enough.
+    /// A certificate is renewed when it has fewer than this many days left, so one `trivet apply` a year is enough.
     package static let renewal = 365
 
     package struct Observed: Codable, Sendable, Equatable {
-        /// The note on the first line of the certificate's file; nil without one or without its key.
+        /// The comment on the first line of the certificate file, or nil if the comment or the key is missing.
         package var note: String?
         package var daysLeft: Int
 
@@ -20,9 +22,9 @@ package struct Certificate: ResourceValue {
 
     package var path: String
     package var keyPath: String
-    /// Says what the certificate is for: authority, names and addresses.
+    /// A one-line description of the certificate's issuer, names and addresses.
     package var note: String
-    /// Seconds since 1970 at which the fresh one ends.
+    /// The expiry time of the new certificate, in seconds since 1970.
     package var until: Int
     package var chain: String
     package var key: SealedText
@@ -48,7 +50,7 @@ package struct Certificate: ResourceValue {
 
     package var name: String { path }
     package var isRetirable: Bool { true }
-    /// PEM readers skip what stands before the first BEGIN.
+    /// The content of the certificate file. It starts with a comment line, which PEM parsers ignore.
     package var text: String { "# \(note) until=\(until)\n\(chain)" }
 
     package func change(from observed: Observed, in context: PlanContext) -> Change? {

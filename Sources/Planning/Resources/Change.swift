@@ -1,4 +1,4 @@
-/// What one resource needs, in words a person decides by.
+/// The change that one resource needs, described for the operator who approves the plan.
 package struct Change: Sendable, Equatable, Codable {
     package enum Action: String, Sendable, Codable {
         case create, change, remove, restart, reload
@@ -7,21 +7,22 @@ package struct Change: Sendable, Equatable, Codable {
     package var action: Action
     /// A short clause such as `install docker.io, caddy` or `restart`.
     package var summary: String
-    /// Why, or what exactly; one line each.
+    /// The reasons for the change and its details, one line each.
     package var details: [String]
-    /// Lines that go and come; empty when there is nothing to compare or it is secret.
+    /// The diff of the content. It is empty if there is nothing to compare or the content is secret.
     package var diff: [DiffLine]
-    /// What is lost or interrupted by it, in words.
+    /// A warning about the data loss or interruption that the change causes.
     package var caution: String?
-    /// Performed on one host after the other, each ready again before the next.
+    /// Whether the change is applied to one host at a time, waiting until each is ready again.
     package var oneAtATime: Bool
-    /// Whether who reads the resource must read it again; false for a change of mode or owner alone.
+    /// Whether the content changes, so that units must read it again. It is false if only the mode or owner changes.
     package var isOfContent: Bool
-    /// Of a stack: each service's image with the digest that the plan knew. These run, whatever the tags lead to by then.
+    /// For a stack, each service's image pinned to the planned digest. These are deployed even if the tags have moved
+    /// since.
     package var images: [String: String]?
-    /// Of a stack: the privileges that its services gain or lose.
+    /// For a stack, the privileges that its services gain or lose.
     package var privileges: [PrivilegeChange]?
-    /// Of a stack that is not deployed: the services that only get a changed registry login.
+    /// For a stack that needs no deployment, the services that only get a new registry login.
     package var loginUpdates: [String]?
     /// The packages that an installation may remove. It removes no other.
     package var removedPackages: [String]?
@@ -45,7 +46,7 @@ package struct Change: Sendable, Equatable, Codable {
     }
 }
 
-/// A line of a difference between two texts.
+/// One line of a diff.
 package struct DiffLine: Sendable, Equatable, Codable {
     package enum Mark: String, Sendable, Codable {
         case same = " "
@@ -61,7 +62,7 @@ package struct DiffLine: Sendable, Equatable, Codable {
     }
 }
 
-/// Line by line, what makes one text into another, with a little context.
+/// Computes a line-based diff of two texts, with a few lines of context.
 package enum Diff {
     package static func lines(from old: String, to new: String, context: Int = 2) -> [DiffLine] {
         let before = old.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)

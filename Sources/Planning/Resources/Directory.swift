@@ -1,4 +1,4 @@
-/// A directory with its owner and mode; what lies in it is its owner's.
+/// A directory with its owner and mode. Its contents are not managed.
 package struct Directory: ResourceValue {
     package static let kind = "directory"
 
@@ -20,7 +20,7 @@ package struct Directory: ResourceValue {
     package var mode: String
     package var owner: String
     package var group: String
-    /// What whoever makes it should know.
+    /// A note that the plan shows when it creates the directory.
     package var remark: String?
 
     package init(

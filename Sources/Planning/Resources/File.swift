@@ -1,19 +1,19 @@
 import Crypto
 package import Estate
 
-/// A file with its whole content.
+/// A file whose entire content, mode and owner Trivet manages.
 package struct File: ResourceValue {
     package static let kind = "file"
 
     package struct Observed: Codable, Sendable, Equatable {
         package var exists: Bool
-        /// Octal, such as `0644`.
+        /// The permissions in octal, such as `0644`.
         package var mode: String
         package var owner: String
         package var group: String
-        /// SHA-256 of its content, in hex.
+        /// The SHA-256 of the file's content, in hex.
         package var digest: String
-        /// Its content; nil when it is long, not text, or may hold a secret.
+        /// The file's content, or nil if it is large, is not text, or may contain a secret.
         package var text: String?
 
         package init(
@@ -70,7 +70,7 @@ package struct File: ResourceValue {
         guard observed.digest != digest else {
             return details.isEmpty ? nil : Change(.change, "change", details: details, isOfContent: false)
         }
-        // What not everybody may read can have had a secret until now.
+        // Show a diff only for world-readable files, because the old content of others may include a secret.
         if let text = observed.text, !content.hasSecrets, !observed.mode.hasSuffix("0") {
             return Change(.change, "change", details: details, diff: Diff.lines(from: text, to: content.shown))
         }
@@ -78,12 +78,12 @@ package struct File: ResourceValue {
     }
 }
 
-/// Fingerprints of texts.
+/// Hash functions for strings.
 package enum Digest {
     /// SHA-256 in lower-case hex.
     package static func sha256(_ text: String) -> String { hex(SHA256.hash(data: Array(text.utf8))) }
 
-    /// As MariaDB keeps a password for `mysql_native_password`.
+    /// Hashes a password in the format of MariaDB's `mysql_native_password`.
     package static func nativePassword(_ password: String) -> String {
         let once = Array(Insecure.SHA1.hash(data: Array(password.utf8)))
         return "*" + hex(Insecure.SHA1.hash(data: once)).uppercased()

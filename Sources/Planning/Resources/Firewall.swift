@@ -1,11 +1,11 @@
-/// The host's own nftables table, loaded now and at boot.
+/// Trivet's nftables table on a host, which is loaded immediately and at every boot.
 package struct Firewall: ResourceValue {
     package static let kind = "firewall"
 
     package struct Observed: Codable, Sendable, Equatable {
-        /// The saved ruleset; nil without it.
+        /// The ruleset that is saved on disk, or nil if there is none.
         package var saved: String?
-        /// Whether the kernel has exactly what was loaded last from the saved text.
+        /// Whether the kernel's rules are unchanged since the saved ruleset was last loaded.
         package var live: Bool
 
         package init(saved: String?, live: Bool) {
@@ -14,7 +14,7 @@ package struct Firewall: ResourceValue {
         }
     }
 
-    /// Family and name, such as `inet trivet`.
+    /// The nftables family and table name, such as `inet trivet`.
     package var table: String
     package var ruleset: String
 

@@ -1,11 +1,11 @@
-/// Kernel modules, loaded now and at boot.
+/// Kernel modules that are loaded immediately and at every boot.
 package struct KernelModules: ResourceValue {
     package static let kind = "modules"
 
     package struct Observed: Codable, Sendable, Equatable {
-        /// Those of ours that are loaded or built in.
+        /// The requested modules that are loaded or built in.
         package var loaded: [String]
-        /// Those of ours that this kernel does not have.
+        /// The requested modules that this kernel does not have.
         package var absent: [String]
         package var saved: String?
 
@@ -29,7 +29,7 @@ package struct KernelModules: ResourceValue {
     package var text: String { modules.map { "\($0)\n" }.joined() }
 
     package func change(from observed: Observed, in context: PlanContext) -> Change? {
-        // What the kernel does not have cannot be loaded; the engine that needs it says so itself.
+        // Skip modules that the kernel lacks. The engine that needs one reports its own error.
         let missing = modules.filter { !observed.loaded.contains($0) && !observed.absent.contains($0) }
         guard !missing.isEmpty || observed.saved != text else { return nil }
         let summary = missing.isEmpty ? "load at boot" : "load \(missing.joined(separator: ", "))"

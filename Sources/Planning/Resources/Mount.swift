@@ -1,18 +1,18 @@
-/// The estate's file system, mounted now and at boot by a unit of its own. While it is not, its place refuses writes: what
-/// is meant for it never lands beside it.
+/// The mount of the shared storage, which a systemd unit sets up at every boot. The mount point rejects writes while it
+/// is unmounted, so that data never lands on the local disk.
 package struct Mount: ResourceValue {
     package static let kind = "mount"
 
     package struct Observed: Codable, Sendable, Equatable {
-        /// The type of what is mounted there; nil when nothing is.
+        /// The type of the mounted file system, or nil if nothing is mounted.
         package var type: String?
-        /// What the mounted file system answers when it is broken; nil when it works or does not answer at all.
+        /// The error from a broken mount. It is nil if the mount works or does not respond at all.
         package var problem: String?
-        /// What lies in the place while nothing is mounted there.
+        /// The unexpected files in the mount point while nothing is mounted.
         package var strangers: [String]
-        /// The text of its unit; nil without it.
+        /// The content of the installed unit file, or nil if there is none.
         package var saved: String?
-        /// Whether it is mounted at boot.
+        /// Whether the file system is mounted at boot.
         package var enabled: Bool
 
         package init(
@@ -31,9 +31,9 @@ package struct Mount: ResourceValue {
     }
 
     package var path: String
-    /// As the kernel calls it, such as `ceph` or `fuse.ceph-fuse`.
+    /// The kernel's name for the file system type, such as `ceph` or `fuse.ceph-fuse`.
     package var type: String
-    /// Of the unit that mounts it.
+    /// The content of the systemd unit that mounts the file system.
     package var text: String
 
     package static let unit = "trivet-mount.service"
@@ -48,22 +48,23 @@ package struct Mount: ResourceValue {
     package var isRetirable: Bool { true }
 
     package func change(from observed: Observed, in context: PlanContext) -> Change? {
-        let loss = "containers on this host that use it lose their files until they start again"
+        let loss = "containers on this host lose access to the shared storage until they restart"
         guard let mounted = observed.type else {
             let found = observed.strangers.prefix(5).joined(separator: ", ")
             return Change(
                 .create,
                 "mount",
-                caution: found.isEmpty ? nil : "refused as long as something else lies there: \(found)"
+                caution: found.isEmpty
+                    ? nil : "this will fail unless you empty the mount point, which contains: \(found)"
             )
         }
         if mounted != type {
-            return Change(.change, "mount by \(type) in place of \(mounted)", caution: loss, oneAtATime: true)
+            return Change(.change, "mount with \(type) instead of \(mounted)", caution: loss, oneAtATime: true)
         }
         if let problem = observed.problem { return Change(.restart, "mount again", details: [problem], caution: loss) }
         guard observed.saved == text else {
             let diff = Diff.lines(from: observed.saved ?? "", to: text)
-            return Change(.change, "mount in another way from its next mount on", diff: diff)
+            return Change(.change, "change the mount settings, effective at the next mount", diff: diff)
         }
         return observed.enabled ? nil : Change(.change, "mount at boot")
     }

@@ -1,4 +1,4 @@
-/// What was read from a host, in the order of the resources asked for.
+/// The observed state of one resource on a host. Hosts return observations in the order of the requested resources.
 package struct Observation: Sendable, Equatable, Codable {
     /// The resource's `Observed` as JSON; nil when observing it failed.
     package var json: String?

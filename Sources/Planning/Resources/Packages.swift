@@ -1,4 +1,4 @@
-/// Debian packages that must be there.
+/// Debian packages that must be installed.
 package struct Packages: ResourceValue {
     package static let kind = "packages"
 
@@ -15,9 +15,9 @@ package struct Packages: ResourceValue {
 
     package var name: String
     package var packages: [String]
-    /// Packages that only the operator's decision may upgrade: an engine is never restarted by surprise.
+    /// The packages to put on APT's hold, so that no engine is upgraded and restarted unless the operator decides so.
     package var held: [String]
-    /// Packages that Debian cannot install beside one of `packages`, by that one's name. They do the same job, and are removed for it.
+    /// Maps a package to the conflicting alternatives that are removed when it is installed.
     package var replacing: [String: [String]]
 
     package init(_ name: String, _ packages: [String], held: [String] = [], replacing: [String: [String]] = [:]) {
@@ -32,7 +32,7 @@ package struct Packages: ResourceValue {
         let loose = held.filter { !observed.held.contains($0) }
         if !missing.isEmpty { return installation(of: missing, beside: observed) }
         guard !loose.isEmpty else { return nil }
-        return Change(.change, "hold \(loose.joined(separator: ", ")) at its version")
+        return Change(.change, "hold \(loose.joined(separator: ", ")) at the installed version")
     }
 
     /// All packages whose state the plan depends on.

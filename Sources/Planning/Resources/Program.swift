@@ -1,14 +1,16 @@
-/// Trivet itself on a host: the version that plans it is the one that its services run, and what is stored there has its form.
+/// The Trivet binary on a host. Applying it installs the version that made the plan, and migrates the host's data to
+/// that version's format.
 package struct Program: ResourceValue {
     package static let kind = "program"
-    /// The form of what this version stores on hosts and beside the estate; docs/internals/architecture.md tells the formats apart.
+    /// The format version of the data on hosts and in the estate's directory. See docs/internals/architecture.md.
     package static let currentFormat = 2
 
     package struct Observed: Codable, Sendable, Equatable {
         package var exists: Bool
-        /// Whether it is the program that looks.
+        /// Whether the installed binary is the one that runs this session.
         package var isOwn: Bool
-        /// The form of what is stored on the host; nil where nothing is, and where the first versions stored it.
+        /// The format version of the host's data. It is nil on a new host, and after early releases that did not record
+        /// it.
         package var format: Int?
 
         package init(exists: Bool, isOwn: Bool = false, format: Int? = nil) {
@@ -28,6 +30,6 @@ package struct Program: ResourceValue {
     package func change(from observed: Observed, in context: PlanContext) -> Change? {
         guard observed.exists else { return Change(.create, "install") }
         guard !observed.isOwn || observed.format != format else { return nil }
-        return Change(.change, "upgrade", details: ["its services run another version"])
+        return Change(.change, "upgrade", details: ["the host's services run another version of Trivet"])
     }
 }

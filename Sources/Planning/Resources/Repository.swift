@@ -1,9 +1,9 @@
-/// A vendor's repository of Debian packages, with the key that its lists are signed by.
+/// A third-party APT repository and its signing key.
 package struct Repository: ResourceValue {
     package static let kind = "repository"
 
     package struct Observed: Codable, Sendable, Equatable {
-        /// The text of its file; nil without one.
+        /// The content of the repository's `.sources` file, or nil if there is none.
         package var source: String?
         package var hasKey: Bool
 
@@ -16,7 +16,7 @@ package struct Repository: ResourceValue {
     package var name: String
     package var address: String
     package var suite: String
-    /// Where the vendor publishes the key; fetched once.
+    /// The URL of the signing key, which is downloaded only once.
     package var key: String
 
     package init(_ name: String, address: String, suite: String, key: String) {

@@ -1,6 +1,6 @@
 package import Estate
 
-/// What a resource is called on its host: its kind and its name, such as `file /etc/docker/daemon.json`.
+/// Identifies a resource on its host by kind and name, such as `file /etc/docker/daemon.json`.
 package struct ResourceID: Sendable, Hashable, Codable, Comparable, CustomStringConvertible {
     package var kind: String
     package var name: String
@@ -15,18 +15,19 @@ package struct ResourceID: Sendable, Hashable, Codable, Comparable, CustomString
     package static func < (left: Self, right: Self) -> Bool { left.description < right.description }
 }
 
-/// One thing that must be so on a host. The value and its comparison live here and are pure;
-/// how it is observed and applied lives in `Hosts/Resources`, in a file of the same name.
+/// One piece of a host's desired state, such as a file or a package.
+///
+/// This module holds the value and its pure comparison. The matching file in `Hosts/Resources` observes and applies it.
 package protocol ResourceValue: Codable, Sendable, Equatable {
-    /// What is there now, as read on the host.
+    /// The resource's current state, as read on the host.
     associatedtype Observed: Codable, Sendable
 
     static var kind: String { get }
     var name: String { get }
-    /// Whether it is taken away when it leaves the estate. Never true of a host's data.
+    /// Whether the resource is removed once the estate no longer needs it. This is never true for application data.
     var isRetirable: Bool { get }
 
-    /// The change that makes `observed` what it should be; nil when it already is.
+    /// Returns the change from `observed` to the desired state, or nil if they already match.
     func change(from observed: Observed, in context: PlanContext) -> Change?
 }
 
@@ -35,15 +36,15 @@ extension ResourceValue {
     package var isRetirable: Bool { false }
 }
 
-/// What a resource may know of the plan made so far for its host.
+/// The changes planned so far for a host, so that later resources can react to them.
 package struct PlanContext: Sendable, Equatable {
-    /// The resources before it that change.
+    /// The earlier resources whose content the plan changes.
     package var changing: Set<ResourceID>
 
     package init(changing: Set<ResourceID> = []) { self.changing = changing }
 }
 
-/// Every kind of resource, as it crosses the session.
+/// A resource of any kind, in a form that can be encoded and sent to a host.
 package enum Resource: Sendable, Equatable, Codable {
     case address(ServiceAddress)
     case block(TextBlock)

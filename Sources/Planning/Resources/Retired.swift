@@ -1,14 +1,14 @@
-/// Something Trivet made on a host that has left the estate and goes.
+/// The removal of a resource that Trivet created and that the estate no longer needs.
 package struct Retired: ResourceValue {
     package static let kind = "retired"
 
-    /// Nothing to observe: the host's manifest says that it is there.
+    /// An empty state, because the host's manifest already shows that the resource exists.
     package struct Observed: Codable, Sendable, Equatable {
         package init() {}
     }
 
     package var target: ResourceID
-    /// What is lost with it, in words.
+    /// A warning about what the removal destroys.
     package var caution: String?
 
     package init(_ target: ResourceID, caution: String? = nil) {
@@ -19,6 +19,6 @@ package struct Retired: ResourceValue {
     package var name: String { target.description }
 
     package func change(from observed: Observed, in context: PlanContext) -> Change? {
-        Change(.remove, "remove", details: ["it has left the estate"], caution: caution)
+        Change(.remove, "remove", details: ["it is no longer part of the estate"], caution: caution)
     }
 }

@@ -1,4 +1,4 @@
-/// The address that each host has on its loopback, now and at boot.
+/// An IP address that every host adds to its loopback interface, immediately and at every boot.
 package struct ServiceAddress: ResourceValue {
     package static let kind = "address"
 

@@ -1,11 +1,13 @@
 package import Estate
 import FoundationEssentials
 
-/// Swarm pulls an image with the login that it has stored with the service, so a changed login must reach every service.
+/// Swarm pulls an image with the login that it has stored with the service, so a changed login must reach every
+/// service.
 extension Stack {
     package func loginDigest(of service: Service) -> String? { loginDigests?[ImageReference.server(of: service.image)] }
 
-    /// Jobs and services that have ended get the login with their next deployment, because Swarm would run them again.
+    /// Plans the update of outdated registry logins. Jobs and finished services wait for their next deployment, because
+    /// an update would make Swarm run them again.
     func loginChange(from observed: Observed) -> Change? {
         let outdated = services.filter { service in
             guard !service.isJob, let there = observed.services.first(where: { $0.name == service.name }) else {
@@ -24,7 +26,7 @@ extension Stack {
         return change
     }
 
-    /// The warnings in the observations of stacks, each once.
+    /// Collects the warnings from the observed stacks, without duplicates.
     package static func warnings(in observations: [Observation]) -> [String] {
         observations.compactMap(\.json).flatMap {
             (try? JSONDecoder().decode(Observed.self, from: Data($0.utf8)))?.warnings ?? []

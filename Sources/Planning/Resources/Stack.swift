@@ -1,40 +1,41 @@
 package import EngineTypes
 package import Estate
 
-/// A stack is applied on one manager.
+/// Makes a stack a plannable resource, which is deployed through one Swarm manager.
 extension Stack: ResourceValue {
     package static let kind = "stack"
-    /// What is seen where nothing of it runs.
+    /// The observation of a stack that is not deployed.
     package static let absent = Observation(json: #"{"services":[],"published":{}}"#)
 
     package struct Observed: Codable, Sendable, Equatable {
         package struct Service: Codable, Sendable, Equatable {
             package var name: String
-            /// With the digest that Swarm adds.
+            /// The image reference, including the digest that Swarm adds.
             package var image: String
             package var replicas: Int?
-            /// The label Trivet put there; empty for a service that is not ours.
+            /// The value of Trivet's configuration label. It is empty if Trivet did not deploy the service.
             package var configuration: String
             /// Swarm's UpdateStatus.State, such as `completed` or `rollback_completed`.
             package var update: Docker.UpdateState?
-            /// Nothing of it runs; the replicas are those that it has again when it is resumed.
+            /// Whether the service is paused. It then runs no tasks, and `replicas` is the count that resuming
+            /// restores.
             package var isPaused: Bool
-            /// The hosts' ports that its tasks get, by port and protocol such as `80/tcp`; 0 where Docker chooses one.
+            /// The published host ports, by container port such as `80/tcp`. The value is 0 if Docker assigns the port.
             package var ports: [String: Int]?
-            /// Nanoseconds that its health check has to answer, where its service says so.
+            /// The health check's timeout in nanoseconds, if the service sets one.
             package var healthTimeout: Int?
-            /// The condition of its restarts, such as `any`.
+            /// The condition of the restart policy, such as `any`.
             package var restart: String?
-            /// Its label ``Labels/ended``.
+            /// The value of the service's ``Labels/ended`` label.
             package var ended: String?
             package var runningTasks: Int?
-            /// In nanoseconds.
+            /// The delay of the restart policy, in nanoseconds.
             package var restartDelay: Int?
             package var leavesLostHost: Bool?
-            /// Its label ``Labels/login``.
+            /// The digest of the service's registry login, from its ``Labels/login`` label.
             package var login: String?
             package var hold: DataHold?
-            /// Read only when the stack changes.
+            /// The service's current privileges. They are queried only if the stack needs a deployment.
             package var privileges: [Privilege]?
 
             package init(
@@ -58,11 +59,11 @@ extension Stack: ResourceValue {
             }
         }
         package var services: [Service]
-        /// The digests that registries have for the tags of images now; those that were not asked or gave none are absent.
+        /// The current registry digest of each image. An image is absent if it was not looked up or the lookup failed.
         package var published: [String: String]
-        /// The digests that updates of this stack have refused.
+        /// The image digests that automatic updates have rejected for this stack.
         package var refused: [String]?
-        /// Refused logins and rate limits of registries.
+        /// Warnings about registries, such as rejected logins and rate limits.
         package var warnings: [String]?
 
         package init(services: [Service], published: [String: String] = [:]) {
@@ -86,7 +87,8 @@ extension Stack: ResourceValue {
         return change
     }
 
-    /// What a tag leads to now; where its registry does not say, what runs stays.
+    /// Chooses the pinned image to deploy for each service. This is normally the tag's current digest, or the running
+    /// digest if the registry gave none.
     private func images(from observed: Observed) -> [String: String] {
         services.reduce(into: [:]) { images, service in
             let there = observed.services.first { $0.name == service.name }
@@ -100,7 +102,8 @@ extension Stack: ResourceValue {
         }
     }
 
-    /// The image that updates have left to a service, where that stays whatever its tag leads to.
+    /// Returns the running image if the service should keep it instead of following its tag, for example after an
+    /// automatic update or a rollback.
     private func kept(of service: Service, _ observed: Observed) -> String? {
         let wanted = ImageReference(service.image)
         let published = observed.published[service.image]
@@ -108,7 +111,7 @@ extension Stack: ResourceValue {
         let good = observed.services.filter {
             $0.origin.repository == wanted.repository && !observed.refuses($0.origin.digest)
         }
-        // A new service, and a job that ran with an image which was refused then, follow the others.
+        // A new service, or a job whose image was later rejected, follows another service with the same `image`.
         let sibling = good.first { other in services.contains { $0.name == other.name && $0.image == service.image } }
         guard let there = good.first(where: { $0.name == service.name }) ?? sibling else { return nil }
         let isCurrent =
@@ -117,7 +120,8 @@ extension Stack: ResourceValue {
         return observed.refuses(published) || service.accepts(there.origin) && isCurrent ? there.image : nil
     }
 
-    /// Registries do not keep every image for ever. One that is silent may have it.
+    /// Whether a recovered service can use the image that it last ran, which the registry may have deleted. A registry
+    /// that does not respond is assumed to have it.
     private static func runsAgain(_ service: Service, _ observed: Observed) -> Bool {
         service.lastImage.map { observed.published[$0] != nil || observed.published[service.image] == nil } ?? false
     }
@@ -174,7 +178,7 @@ extension Stack: ResourceValue {
         }
         if let ports = there.ports {
             for port in service.chosenPorts where ports[port] != 0 {
-                let old = ports[port].map { "\($0) of the host" } ?? "not published"
+                let old = ports[port].map { "host port \($0)" } ?? "not published"
                 details.append("\(service.name): port \(port): \(old) → one that Docker chooses")
             }
         }
@@ -187,11 +191,11 @@ extension Stack: ResourceValue {
             details.append("\(service.name): no longer waits for an interrupted volume replacement")
         }
         if details.isEmpty, service.leavesLostHost, there.leavesLostHost == false {
-            return ["\(service.name): moves as soon as its host is lost from now on; no task restarts"]
+            return ["\(service.name): will now be rescheduled as soon as its host is lost; no task restarts"]
         }
         if !details.isEmpty, stays, let published, observed.refuses(published) {
             details.append(
-                "\(service.name): keeps its image, since the new one was refused; `image: \(new.pinned(to: published))` runs it"
+                "\(service.name): keeps its image, because an update rejected the new one. To run it anyway, set `image: \(new.pinned(to: published))`"
             )
         } else if !details.isEmpty, stays, old.tag != new.tag {
             details.append("\(service.name): stays at \(old.version), which `update.tags` allows")
@@ -213,7 +217,7 @@ extension Stack: ResourceValue {
             service.lastImage == nil
             ? ""
             : runsAgain(service, observed)
-                ? ", as it ran last" : "; the one that ran last cannot be had from its registry"
+                ? ", pinned to the image that last ran" : "; the image that last ran is not available from its registry"
         return "\(service.image), \(count)\(history)"
     }
 }
@@ -227,11 +231,12 @@ extension Stack.Observed.Service {
 }
 
 extension Stack.Service {
-    /// What a job has in the place of its configuration until it has succeeded, so that the next plan has it again.
+    /// The configuration label of a job that has not succeeded yet. It differs from the final label, so the next plan
+    /// runs the job again.
     package var unfinished: String { "unfinished \(configuration)" }
 
-    /// Those that still have a fixed port of the host: Swarm looks at the number again only after a service published
-    /// nothing there, and until then no host has room for the next task.
+    /// Returns the ports that should be dynamic but still have a fixed host port. Swarm releases a fixed port only
+    /// after it is unpublished, and cannot schedule the next task until then.
     package func portsToFree(in there: Stack.Observed.Service) -> [String] {
         chosenPorts.filter { there.ports?[$0] ?? 0 != 0 }
     }

@@ -1,11 +1,11 @@
-/// Kernel settings, now and after a reboot.
+/// Kernel parameters that are set immediately and at every boot.
 package struct Sysctl: ResourceValue {
     package static let kind = "sysctl"
 
     package struct Observed: Codable, Sendable, Equatable {
         /// Live values by key; a key the kernel does not have is absent.
         package var live: [String: String]
-        /// The text of our file; nil without it.
+        /// The content of Trivet's file in `/etc/sysctl.d`, or nil if there is none.
         package var saved: String?
 
         package init(live: [String: String], saved: String?) {

@@ -1,4 +1,4 @@
-/// Lines of ours in a file that belongs to the host, between two marker lines.
+/// A block between two marker lines, in a file that Trivet does not otherwise manage.
 package struct TextBlock: ResourceValue {
     package static let kind = "block"
 

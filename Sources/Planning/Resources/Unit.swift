@@ -1,6 +1,6 @@
 package import EngineTypes
 
-/// A systemd unit, running and enabled, started again, or told to read again, when what it reads has changed.
+/// A systemd unit that must be enabled and running. It is restarted or reloaded when its files change.
 /// See docs/internals/apply.md, "When a unit restarts".
 package struct Unit: ResourceValue {
     package static let kind = "unit"
@@ -8,13 +8,14 @@ package struct Unit: ResourceValue {
     package struct Observed: Codable, Sendable, Equatable {
         package var active: UnitState
         package var enabled: UnitFileState
-        /// Watched files that are younger than the unit's last start.
+        /// The watched files that were modified after the unit last started.
         package var stale: [String]
-        /// Files it can read again that are younger than its last start and its last reload; nil from an earlier version.
+        /// The reloadable files that were modified after the unit's last start or reload. Earlier Trivet versions
+        /// report nil.
         package var unread: [String]?
-        /// Whether what the unit made in the kernel is still there.
+        /// Whether the kernel state that the unit set up, such as its firewall rules, is intact.
         package var isWhole: Bool
-        /// The reason that the failed check of `whole` printed, if any.
+        /// Describes the missing kernel state, as printed by the unit's `whole` check.
         package var lack: String?
 
         package init(
@@ -35,20 +36,21 @@ package struct Unit: ResourceValue {
     }
 
     package var name: String
-    /// Files the unit reads when it starts.
+    /// The files that the unit reads at start. A change to one restarts the unit.
     package var watches: [String]
-    /// Files that it also reads when it is told to reload.
+    /// The files for which a change only needs a reload of the unit.
     package var reloads: [String]
-    /// Succeeds once the unit serves; tried until then after a start.
+    /// A readiness check. After a start, it is repeated until it succeeds.
     package var ready: Command?
-    /// Whether the unit has work of any length to finish before it is ready. It is waited for while it makes progress.
+    /// Whether the unit's start-up work can take any length of time. Trivet then waits as long as it makes progress.
     package var worksBeforeReady: Bool?
-    /// Of an engine whose restart is felt elsewhere: succeeds once it is back among the others, and the next host may go.
+    /// A check that succeeds once a restarted unit has rejoined its cluster. Only then is the unit restarted on the
+    /// next host.
     package var rejoined: Command?
-    /// Succeeds while what the unit made in the kernel when it started is there; only a start makes it again.
-    /// When it fails, it may print what is missing.
+    /// A check that the kernel state which the unit set up is intact. If it fails, it may print what is missing, and
+    /// the unit is restarted to restore it.
     package var whole: Command?
-    /// Why a restart is felt, in words for the plan.
+    /// A warning about the impact of a restart, shown in the plan.
     package var caution: String?
     /// Advice on how to do without the unit. It is shown when the unit fails to start.
     package var alternative: String?
@@ -80,7 +82,7 @@ package struct Unit: ResourceValue {
             let details = observed.active == .failed ? ["it has failed"] : []
             return Change(.create, observed.enabled == .enabled ? "start" : "enable and start", details: details)
         }
-        let lack = observed.lack ?? "somebody took away what it had made in the kernel, such as its rules"
+        let lack = observed.lack ?? "kernel state that it set up, such as its firewall rules, was removed"
         let reasons =
             reasons(watches, observed.stale, "start", in: context) + (observed.isWhole ? [] : ["because \(lack)"])
         if !reasons.isEmpty {

@@ -14,7 +14,7 @@ package struct User: ResourceValue {
 
     package var name: String
     package var home: String
-    /// Its number, where it must be the same on all hosts; nil for any.
+    /// The UID, if it must be the same on all hosts. With nil, the host chooses one.
     package var id: Int?
 
     package init(_ name: String, home: String = "/nonexistent", id: Int? = nil) {
@@ -25,9 +25,9 @@ package struct User: ResourceValue {
 
     package func change(from observed: Observed, in context: PlanContext) -> Change? {
         guard observed.exists else {
-            return Change(.create, "create a system user", details: id.map { ["with the number \($0)"] } ?? [])
+            return Change(.create, "create a system user", details: id.map { ["with UID \($0)"] } ?? [])
         }
         guard let id, let present = observed.id, present != id else { return nil }
-        return Change(.change, "change", details: ["number \(present) → \(id)"])
+        return Change(.change, "change", details: ["UID \(present) → \(id)"])
     }
 }

@@ -1,4 +1,4 @@
-/// How Debian's package tools are run: without questions, and keeping the configuration that is there.
+/// Builds APT and dpkg commands that never prompt and that keep existing configuration files.
 package enum Apt {
     package static func command(_ name: String, _ arguments: [String]) -> Command {
         Command(

@@ -6,11 +6,11 @@ package struct Command: Sendable, Equatable, Codable {
     package var executable: String
     package var arguments: [String]
     package var input: String?
-    /// Added to the environment it inherits.
+    /// Variables to add to the inherited environment.
     package var environment: [String: String]
-    /// After so many seconds the program is killed.
+    /// The number of seconds after which the program is killed.
     package var timeout: Double
-    /// Set by ``whileProgressing``.
+    /// Whether the timeout restarts as long as the program makes progress. ``whileProgressing`` sets it.
     package var extendsOnProgress: Bool?
 
     package init(
@@ -27,7 +27,8 @@ package struct Command: Sendable, Equatable, Codable {
         self.timeout = timeout
     }
 
-    /// The same command for work that grows with the data. It is killed only after a whole `timeout` without progress.
+    /// A copy of the command that is killed only after a whole `timeout` without progress. Use it for work that grows
+    /// with the data.
     ///
     /// Progress is the CPU time and the I/O of the program and its descendants. Work that a daemon does for it, such as
     /// Docker or MariaDB, is not seen. A loop that polls looks like progress, and needs a limit of its own.
@@ -39,13 +40,13 @@ package struct Command: Sendable, Equatable, Codable {
 }
 
 extension Command: CustomStringConvertible {
-    /// The command as one would type it; its input stays unseen.
+    /// The shell-quoted command line, without the command's standard input.
     package var description: String {
         ([executable] + arguments).map(Quote.shell).joined(separator: " ")
     }
 }
 
-/// How a command ended and what it said.
+/// The exit status and output of a command.
 package struct CommandResult: Sendable, Equatable, Codable {
     /// The exit status; 128 + n after signal n.
     package var status: Int32

@@ -2,16 +2,17 @@ package import EngineTypes
 import Estate
 import FoundationEssentials
 
-/// A replacement or a rollback that has stopped services and has not finished yet.
+/// An unfinished volume replacement or data rollback, for which services have been stopped.
 package struct PendingSwap: Sendable, Hashable, Codable {
     package enum Kind: String, Sendable, Codable { case replacement, rollback }
 
     package var kind: Kind
-    /// The volume that is replaced, or the service whose update is rolled back. Earlier releases did not record the service.
+    /// The volume that is replaced, or the service whose update is rolled back. Earlier releases did not record the
+    /// service.
     package var name: String?
-    /// The volume that takes the name in a replacement. Earlier releases did not record it.
+    /// The replacement volume. Earlier releases did not record it.
     package var other: String?
-    /// The host that has the replaced volume, where hosts do not share their volumes.
+    /// The host that stores the replaced volume, in an estate without shared storage.
     package var host: String?
     package var volumes: [String]
     package var databases: [String] = []
@@ -33,7 +34,7 @@ package struct PendingSwap: Sendable, Hashable, Codable {
     /// The command that finishes the swap.
     package var command: String {
         switch kind {
-        case .rollback: "trivet update back \(name ?? "SERVICE") --with-data"
+        case .rollback: "trivet update rollback \(name ?? "SERVICE") --with-data"
         case .replacement:
             "trivet volume replace \(name ?? "VOLUME") \(other ?? "OTHER")" + (host.map { " --host \($0)" } ?? "")
         }
@@ -42,7 +43,7 @@ package struct PendingSwap: Sendable, Hashable, Codable {
     /// Whether the volumes are guessed from a service's mounts, because an earlier release began the swap.
     package var isGuessed: Bool { kind == .rollback ? name == nil : other == nil }
 
-    /// Whether the end of this swap also ends an earlier one.
+    /// Whether completing this swap also completes an earlier, interrupted one.
     package func finishes(_ earlier: PendingSwap) -> Bool {
         guard kind == earlier.kind else { return false }
         guard earlier.name != nil else {
@@ -66,8 +67,8 @@ package struct PendingSwap: Sendable, Hashable, Codable {
     }
 }
 
-/// Keeps a service stopped until every swap of its data has finished. It is stored in the service's labels, so it outlasts the
-/// command that made it.
+/// Keeps a service stopped until every replacement or rollback of its data has finished. It is stored in the service's
+/// labels, so it survives an interrupted command.
 package struct DataHold: Sendable, Equatable, Codable {
     package var swaps: [PendingSwap]
     /// Whether the operator has paused the service too, so that the last swap does not start it.
@@ -98,7 +99,7 @@ package struct DataHold: Sendable, Equatable, Codable {
 
     package var hasRollback: Bool { swaps.contains { $0.kind == .rollback } }
 
-    /// The swap to finish first. A rollback needs its volumes in place.
+    /// The swap to finish first. Volume replacements go first, because a rollback needs its volumes in place.
     package var next: PendingSwap? { swaps.first { $0.kind == .replacement } ?? swaps.first }
 
     package func labels() throws -> [String: String] {

@@ -1,5 +1,5 @@
 extension Failure {
-    /// The estate file has another name for a host than the estate's engines have.
+    /// The error for a host that was renamed in the estate file, while the cluster still uses its former name.
     package static func renamed(host: String, from former: String, words: String? = nil) -> Failure {
         Failure(
             .refused,
@@ -7,7 +7,7 @@ extension Failure {
             host: host,
             words: words,
             next:
-                "write `\(former)` again under `hosts:` in the estate file. If \(host) is another machine, correct its addresses. See \"Renaming a host\" in docs/guides/provision-servers.md"
+                "restore the name `\(former)` under `hosts:` in the estate file. If \(host) is another machine, correct its addresses. See docs/guides/rename-host.md"
         )
     }
 }

@@ -1,32 +1,32 @@
-/// The one shape of an error that a user sees.
+/// An error for the operator: what failed, on which host, the engine's own message, and the next step.
 package struct Failure: Error, Sendable, Equatable, Codable {
-    /// Decisions are made by kind, never by matching text.
+    /// The category of a failure. Code must branch on this, never on the message text.
     package enum Kind: String, Sendable, Codable {
         /// The operator's files or arguments are wrong; nothing was changed.
         case invalid
-        /// The host could not be reached or refused us.
+        /// The host could not be reached, or it refused the login.
         case unreachable
-        /// A program or an engine said no.
+        /// A program or an engine rejected the operation.
         case refused
-        /// It did not answer in time.
+        /// The operation did not finish in time.
         case timeout
-        /// Somebody else is at work.
+        /// Another operation holds the lock.
         case locked
-        /// The operator said no.
+        /// The operator declined a confirmation prompt.
         case declined
-        /// The operator interrupted.
+        /// The operator interrupted the command.
         case interrupted
-        /// Anything else.
+        /// Any other error.
         case failed
     }
 
     package var kind: Kind
-    /// What failed, as a clause: `installing docker.io failed`.
+    /// The main error message, such as `installing docker.io failed`.
     package var what: String
     package var host: String?
-    /// The engine's own words, its last lines.
+    /// The last lines of output from the program or engine that failed.
     package var words: String?
-    /// The next command to type, or what to look at.
+    /// The remedy: a command to run or something to check.
     package var next: String?
 
     package init(_ kind: Kind, _ what: String, host: String? = nil, words: String? = nil, next: String? = nil) {
@@ -45,7 +45,7 @@ package struct Failure: Error, Sendable, Equatable, Codable {
 }
 
 extension Failure {
-    /// What was asked for may have been done all the same.
+    /// Whether no response arrived. The request may still have been carried out.
     package var isLostAnswer: Bool { [.unreachable, .timeout].contains(kind) }
 }
 
@@ -56,20 +56,20 @@ extension Failure: CustomStringConvertible {
             text += "\n" + words.split(whereSeparator: \.isNewline).map { "    | \($0)" }.joined(separator: "\n")
         }
         if let next { text += "\n    → \(next)" }
-        // Containers and hosts write into it, and people read it on terminals.
+        // Escape control characters, because the text includes untrusted output and is printed on terminals.
         return text.visibleLines
     }
 }
 
 extension Failure {
-    /// Any error in the one shape.
-    package static func of(_ error: any Error, while what: String = "it") -> Failure {
+    /// Converts any error to a `Failure`. `what` names the operation in the message.
+    package static func of(_ error: any Error, while what: String = "the operation") -> Failure {
         if let failure = error as? Failure { return failure }
         if error is CancellationError { return Failure(.interrupted, "\(what) was interrupted") }
         return Failure(.failed, "\(what) failed", words: String(describing: error))
     }
 
-    /// The last lines of what a program said, for the engine's own words.
+    /// Returns the last lines of a program's output, for use in an error message.
     package static func tail(_ text: String, lines: Int = 12) -> String {
         text.split(whereSeparator: \.isNewline).suffix(lines).joined(separator: "\n")
     }

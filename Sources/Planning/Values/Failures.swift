@@ -4,7 +4,8 @@ package struct Failures: Error {
 
     package init(all: [Failure]) { self.all = all }
 
-    /// What befell several hosts alike is said once, with their names; what the operator did is no host's.
+    /// The failures with duplicates merged into one entry that lists their hosts. An interruption by the operator names
+    /// no host.
     package var joined: [Failure] {
         all.reduce(into: []) { told, failure in
             var failure = failure
@@ -17,7 +18,7 @@ package struct Failures: Error {
 }
 
 extension Failure {
-    /// Whether nothing but the host is another.
+    /// Whether two failures differ only in their host.
     fileprivate func isLike(_ other: Failure) -> Bool {
         var copy = other
         copy.host = host

@@ -1,14 +1,14 @@
 import Escaping
 
-/// A file of shell functions, which is a part of the program.
+/// A file of shell functions that is embedded in the Trivet binary.
 package struct ShellFile: Sendable {
     package let text: String
 
     package init(_ bytes: [UInt8]) { text = String(decoding: bytes, as: UTF8.self) }
 
-    /// The file, and a call of one of its functions.
+    /// Builds a script that consists of the file and a call to one of its functions.
     ///
-    /// - Parameter values: variables that it reads, by their names.
+    /// - Parameter values: the shell variables to set first.
     package func script(
         _ function: String,
         _ arguments: [String] = [],
@@ -18,9 +18,9 @@ package struct ShellFile: Sendable {
         return "\(given)\(text)\n" + ([function] + arguments.map(Quote.shell)).joined(separator: " ")
     }
 
-    /// The same as a command.
+    /// Builds a command that runs one of the file's functions.
     ///
-    /// - Parameter shell: with its options; without `-e` a command that fails does not end the script.
+    /// - Parameter shell: the shell and its options. Without `-e`, a failing command does not end the script.
     package func call(
         _ function: String,
         _ arguments: [String] = [],

@@ -1,4 +1,4 @@
-/// The name of a system, as `--only` takes it.
+/// The name by which `--only` and `--skip` select a system, such as the firewall or the database.
 package struct SystemName: RawRepresentable, Sendable, Hashable, Codable, CustomStringConvertible {
     package var rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }

@@ -1,16 +1,16 @@
 import Estate
 
 extension Failure {
-    /// Names that were typed, and that nothing has.
+    /// The error for unknown names on the command line. It suggests similar names, or lists the known ones.
     ///
     /// - Parameters:
-    ///   - what: as in `the estate has no host`.
-    ///   - listing: the command that shows all, where there is none to name here.
+    ///   - what: the start of the message, such as `the estate has no host`.
+    ///   - listing: a command that lists the valid names, suggested if `known` is empty.
     package static func unknown(_ what: String, _ names: [String], among known: [String], listing: String? = nil)
         -> Failure
     {
         let meant = names.compactMap { name in
-            // A service is called by its stack and its own name.
+            // Service names have the form `stack_service`, so match either half.
             known.first { $0.hasPrefix("\(name)_") || $0.hasSuffix("_\(name)") }
                 ?? Spelling.nearest(to: name, among: known)
         }.map { "`\($0)`" }

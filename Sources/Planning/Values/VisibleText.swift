@@ -1,5 +1,6 @@
 extension StringProtocol {
-    /// What others wrote, as a terminal shows it and does not obey it: `^[` for an escape. Tabs stay.
+    /// The text with control characters made printable, such as `^[` for escape, so that untrusted output cannot
+    /// control the terminal. Tabs are kept.
     package var visible: String {
         guard unicodeScalars.contains(where: \.isControl) else { return String(self) }
         return unicodeScalars.reduce(into: "") { shown, scalar in
@@ -10,7 +11,7 @@ extension StringProtocol {
         }
     }
 
-    /// The same of several lines, which stay lines.
+    /// The text with control characters made printable, except for line breaks and tabs.
     package var visibleLines: String {
         split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map(\.visible).joined(separator: "\n")
     }
