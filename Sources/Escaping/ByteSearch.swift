@@ -1,4 +1,5 @@
-/// Finds a text in another byte by byte. The Knuth-Morris-Pratt algorithm keeps the time linear, whoever chose the two.
+/// Searches for a substring byte by byte. It uses the Knuth-Morris-Pratt algorithm, so the time stays linear even for
+/// untrusted input.
 package struct ByteSearch: Sendable {
     private let needle: [UInt8]
     /// For each prefix of the needle, the length of the longest shorter prefix that is also its suffix.

@@ -1,6 +1,7 @@
-/// Takes the special meaning from the characters of a text that becomes part of a longer one. It adds no quotes.
+/// Escapes special characters so that a string can be embedded in another language. Unlike ``Quote``, it adds no
+/// quotes.
 package enum Escape {
-    /// For the inside of a double-quoted YAML scalar.
+    /// Escapes a string for use inside a double-quoted YAML scalar.
     package static func yaml(_ text: String) -> String {
         let isPlain = text.utf8.allSatisfy { byte in
             (32...126).contains(byte) && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
@@ -22,48 +23,49 @@ package enum Escape {
         return output
     }
 
-    /// For Compose files and systemd, which both expand `$NAME`.
+    /// Doubles dollar signs, so that Compose and systemd do not expand `$NAME`.
     package static func dollars(_ text: String) -> String { text.replacingBytes("$", with: "$$") }
 
-    /// For an argument without spaces in a command line of a systemd unit.
+    /// Escapes an argument for a command line in a systemd unit. The argument must not contain spaces.
     package static func systemdArgument(_ text: String) -> String { text.escaping(["$": "$$", "\\": #"\\"#]) }
 
-    /// The ways in which people write a text in a shell: without quotes, in double quotes and in single quotes.
+    /// Returns the string as it would be escaped in a shell command: unquoted, inside double quotes and inside single
+    /// quotes.
     package static func shellSpellings(_ text: String) -> [String] {
         [text.backslashing(#"\$`"' !&;|<>()*?#"#), text.backslashing(#"\$`""#), text.escaping(["'": #"'\''"#])]
     }
 
-    /// For the inside of a single-quoted YAML scalar of one line.
+    /// Escapes a single line for use inside a single-quoted YAML scalar.
     package static func singleQuotedYAML(_ text: String) -> String { text.escaping(["'": "''"]) }
 
-    /// For the command of a line in a crontab.
+    /// Escapes percent signs in the command of a crontab entry.
     package static func cron(_ text: String) -> String { text.backslashing("%") }
 
-    /// For one line of Markdown. Code spans stay, and nothing else becomes HTML, a link or emphasis.
+    /// Escapes one line of Markdown so that it cannot produce HTML, links or emphasis. Code spans are preserved.
     package static func markdown(_ line: String) -> String {
         let prose = { (text: String) in text.escaping(["&": "&amp;", "<": "&lt;"]).backslashing(#"\`*[]"#) }
         let parts = line.splitBytes(at: "`", keepingEmpty: true)
-        // Markdown would pair an odd backtick, or two in a row, differently.
+        // With unpaired or doubled backticks, Markdown would find different code spans, so escape the whole line.
         guard !parts.count.isMultiple(of: 2), !line.containsBytes("``") else { return prose(line) }
         return parts.enumerated().map { index, part in index.isMultiple(of: 2) ? prose(part) : part }.joined(
             separator: "`"
         )
     }
 
-    /// For `LIKE`, and for the database in a `GRANT`.
+    /// Escapes SQL wildcards for a `LIKE` pattern or for the database name in a `GRANT`.
     package static func sqlPattern(_ text: String) -> String { text.backslashing(#"\_%"#) }
 
     package static func regularExpression(_ text: String) -> String { text.backslashing(#"\.+*?()|[]{}^$"#) }
 
-    /// For an argument in which tmux expands `#{…}` and runs `#(…)`.
+    /// Escapes a tmux argument, so that tmux neither expands `#{…}` nor runs `#(…)`.
     package static func tmuxFormat(_ text: String) -> String { text.escaping(["#": "##"]) }
 
-    /// For text and for quoted attributes.
+    /// Escapes a string for use in HTML text or a quoted attribute.
     package static func html(_ text: String) -> String {
         text.escaping(["&": "&amp;", "<": "&lt;", ">": "&gt;", "\"": "&quot;", "'": "&#39;"])
     }
 
-    /// For one segment of a URL's path, or one name or value of its query.
+    /// Percent-encodes one URL path segment, query name or query value.
     package static func url(_ text: String) -> String {
         text.utf8.map { byte in
             let isPlain = byte.isAlphanumeric || "-._~".utf8.contains(byte)
@@ -99,12 +101,12 @@ extension String {
 }
 
 extension UInt8 {
-    /// Whether it is an ASCII letter or digit.
+    /// Whether the byte is an ASCII letter or digit.
     package var isAlphanumeric: Bool { (0x30...0x39).contains(self) || (0x61...0x7a).contains(self | 0x20) }
 }
 
 extension Escape {
-    /// The query of a URL with its question mark, or nothing when there are no items.
+    /// Builds a URL query string, including the leading question mark. Returns an empty string if there are no items.
     package static func query(_ items: [(String, String)]) -> String {
         guard !items.isEmpty else { return "" }
         return "?" + items.map { name, value in "\(url(name))=\(url(value))" }.joined(separator: "&")

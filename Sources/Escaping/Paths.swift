@@ -1,11 +1,11 @@
-/// Splits and compares paths by bytes, as the kernel does. Nothing here looks at the file system.
+/// Splits and compares paths byte by byte, as the kernel does. These functions never access the file system.
 package enum Paths {
     package static func isAbsolute(_ path: String) -> Bool { path.hasBytePrefix("/") }
 
-    /// The names between its slashes.
+    /// Splits a path at its slashes and omits empty components.
     package static func components(of path: String) -> [String] { path.splitBytes(at: "/") }
 
-    /// Empty for a file of the directory from which paths count.
+    /// Returns the parent directory, or an empty string if the path has no slash.
     package static func directory(of path: String) -> String {
         guard let slash = path.utf8.lastIndex(of: UInt8(ascii: "/")) else { return "" }
         return slash == path.startIndex ? "/" : String(decoding: path.utf8[..<slash], as: UTF8.self)
@@ -13,7 +13,8 @@ package enum Paths {
 
     package static func name(of path: String) -> String { components(of: path).last ?? "" }
 
-    /// An absolute path stays as it is. Any other result has no `.`, and `..` only at its start.
+    /// Resolves a relative path against a directory, removing `.` and all but leading `..` components. An absolute path
+    /// is returned unchanged.
     package static func join(_ directory: String, _ path: String) -> String {
         if isAbsolute(path) { return path }
         var parts: [String] = []
@@ -23,12 +24,13 @@ package enum Paths {
         return (isAbsolute(directory) ? "/" : "") + parts.joined(separator: "/")
     }
 
-    /// Whether a path is relative and has no `..`, so that only a link could lead it out of its directory.
+    /// Whether a path is relative and has no `..`, so that it can escape its base directory only through a symbolic
+    /// link.
     package static func staysInside(_ path: String) -> Bool {
         !isAbsolute(path) && !path.utf8.contains(0) && !components(of: path).contains("..")
     }
 
-    /// Whether a path is the directory itself or lies below it.
+    /// Whether a path is the directory itself or is inside it.
     package static func isWithin(_ path: String, _ directory: String) -> Bool {
         let inner = components(of: path)
         let outer = components(of: directory)
@@ -43,10 +45,11 @@ package enum Paths {
         return parts.dropFirst(shared).joined(separator: "/")
     }
 
-    /// `==` takes the two spellings of an accented letter for the same name, and the kernel does not.
+    /// Compares names byte by byte. Swift's `==` treats different Unicode normal forms as equal, but the kernel does
+    /// not.
     private static func isSame(_ one: String, _ other: String) -> Bool { one.utf8.elementsEqual(other.utf8) }
 
-    /// Its letters and digits, with a dash for all that stands between them.
+    /// Keeps the runs of ASCII letters and digits, and joins them with dashes.
     package static func slug(_ text: String) -> String {
         text.split { !$0.isASCII || !($0.isLetter || $0.isNumber) }.joined(separator: "-")
     }

@@ -1,15 +1,16 @@
-/// Turns any text into one complete token of another language, including its quotes.
+/// Quotes and escapes a string so that another language, such as shell or SQL, reads it as a single token.
 package enum Quote {
-    /// One word for a POSIX shell.
+    /// Quotes a string as one POSIX shell word, unless it is safe without quotes.
     package static func shell(_ word: String) -> String {
         let isPlain = word.utf8.allSatisfy { byte in byte.isAlphanumeric || "-_./:=,@%+".utf8.contains(byte) }
         return isPlain && !word.isEmpty ? word : shellAlways(word)
     }
 
-    /// One word for a POSIX shell, in quotes even where it needs none.
+    /// Quotes a string as one POSIX shell word, even if it would be safe without quotes.
     package static func shellAlways(_ word: String) -> String { "'" + word.replacingBytes("'", with: #"'\''"#) + "'" }
 
-    /// Expands a variable without splitting it, whichever quotes the script before it has left open.
+    /// Returns a reference to a shell variable that can be appended to `script`. It expands without word splitting,
+    /// whichever quote is open at that point.
     package static func shellVariable(_ name: String, after script: some Sequence<UInt8>) -> String {
         let single = UInt8(ascii: "'")
         let double = UInt8(ascii: "\"")
@@ -28,15 +29,16 @@ package enum Quote {
         }
     }
 
-    /// The name of a database, table or column in MariaDB.
+    /// Quotes a MariaDB database, table or column name.
     package static func sqlName(_ name: String) -> String { "`" + name.replacingBytes("`", with: "``") + "`" }
 
-    /// A string literal for MariaDB. Its client would drop a bare carriage return before a line feed, and refuse a bare NUL.
+    /// Returns a MariaDB string literal. CR and NUL are escaped too, because the client drops a raw CR before a line
+    /// feed and rejects a raw NUL.
     package static func sqlString(_ text: String) -> String {
         "'" + text.escaping(["\\": #"\\"#, "'": "''", "\0": #"\0"#, "\r": #"\r"#]) + "'"
     }
 
-    /// A value in an option file of MariaDB.
+    /// Quotes a value for a MariaDB option file.
     package static func mariaDBOption(_ value: String) -> String {
         "\"" + value.escaping(["\\": #"\\"#, "\"": #"\""#, "\n": #"\n"#, "\r": #"\r"#]) + "\""
     }
@@ -53,18 +55,18 @@ package enum Quote {
     /// A JSON string. ``Escape/yaml(_:)`` uses only the escapes that JSON has too.
     package static func json(_ text: String) -> String { yaml(text) }
 
-    /// The value of a label, in Prometheus' text format and in PromQL.
+    /// Quotes a label value for the Prometheus text format or PromQL.
     package static func prometheusLabel(_ value: String) -> String {
         "\"" + value.escaping(["\\": #"\\"#, "\"": #"\""#, "\n": #"\n"#]) + "\""
     }
 
-    /// A value in a Compose env file.
+    /// Quotes a value for a Compose env file.
     package static func environmentValue(_ value: String) -> String {
         guard value.containsByte(of: "'\\\r") else { return "'" + value + "'" }
         return "\"" + value.escaping(["\\": #"\\"#, "\"": #"\""#, "$": #"\$"#, "\n": #"\n"#, "\r": #"\r"#]) + "\""
     }
 
-    /// An argument in OpenSSH's configuration.
+    /// Quotes an argument for an OpenSSH configuration file.
     package static func sshOption(_ value: String) -> String {
         "\"" + value.escaping(["\\": #"\\"#, "\"": #"\""#]) + "\""
     }

@@ -1,11 +1,12 @@
-/// Searches text the way other programs read it.
+/// Byte-wise string operations, for text that other programs will parse.
 ///
-/// Swift's own methods compare `Character`s. To them, a quote with a combining accent after it is not a quote, and a slash after
-/// U+0600 is not a slash. A shell, MariaDB and the kernel disagree. `scripts/escaping` checks that such text goes through here.
+/// Swift's own methods compare `Character`s, so they miss a quote that is followed by a combining accent, or a slash
+/// after U+0600. Shells, MariaDB and the kernel still see those characters. The `escaping` check script enforces the
+/// use of these methods for such text.
 extension StringProtocol {
     package func hasBytePrefix(_ prefix: String) -> Bool {
         let bytes = String(self).utf8
-        // Paths share their starts, so the last byte tells most of them apart at once.
+        // Paths often start alike, so comparing the prefix's last byte first rejects most mismatches early.
         return bytes.prefix(prefix.utf8.count).last == prefix.utf8.last && bytes.starts(with: prefix.utf8)
     }
 
@@ -15,7 +16,7 @@ extension StringProtocol {
 
     package func containsBytes(_ text: String) -> Bool { firstByteRange(of: text) != nil }
 
-    /// Whether it has any of these ASCII characters.
+    /// Whether the string contains any of the given ASCII characters.
     package func containsByte(of characters: String) -> Bool {
         String(self).utf8.contains(where: ASCIISet(characters).contains)
     }
@@ -51,7 +52,7 @@ extension StringProtocol {
         return parts
     }
 
-    /// The parts between any of these ASCII characters, without empty ones.
+    /// Splits the string at any of the given ASCII characters and omits empty parts.
     package func splitBytes(atAnyOf characters: String) -> [String] {
         Array(String(self).utf8).split(whereSeparator: ASCIISet(characters).contains).map {
             String(decoding: $0, as: UTF8.self)
