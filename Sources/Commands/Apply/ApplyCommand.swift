@@ -1,15 +1,20 @@
 import ArgumentParser
 import Operations
 
-/// `trivet apply`
 struct ApplyCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "apply",
-        abstract: "Show the plan, ask, and make the hosts match the estate.",
+        abstract: "Show the plan, ask for confirmation, and make the hosts match the estate file.",
         discussion: """
-            Hosts are changed side by side; engines are restarted on one host after the other. A host that fails does not
-            stop the others. It may be interrupted at any moment: running it again finishes the work. Without a terminal
-            it wants --yes.
+            Trivet changes hosts in parallel, but restarts engines such as Docker on one host at a time. A failure on
+            one host does not stop the others. Without a terminal, add --yes.
+
+            Ctrl-C stops the command after the current step on each host. A second Ctrl-C exits immediately, and the
+            hosts still finish those steps. Run the command again to continue.
+
+            This command also installs your version of Trivet on the hosts, and renews their certificates once they are
+            a year old. A host that is off keeps its version until the next apply. An older version of Trivet refuses to
+            change a host that a newer one has changed.
 
             EXAMPLES
               trivet apply
@@ -21,9 +26,10 @@ struct ApplyCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @OptionGroup var options: SelectionOptions
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
-    @Flag(help: "Let names lead here that lead elsewhere at Cloudflare today.") var takeOver = false
-    @Option(help: ArgumentHelp("Timeout for a stack without progress.", valueName: "seconds")) var timeout = 300
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
+    @Flag(help: "Replace DNS records at Cloudflare that currently point elsewhere.") var takeOver = false
+    @Option(help: ArgumentHelp("Fail if a stack makes no progress for this long.", valueName: "seconds")) var timeout =
+        300
 
     func run() async throws {
         try await EstateChange(

@@ -1,14 +1,16 @@
 import ArgumentParser
 import Operations
 
-/// `trivet deploy`
 struct DeployCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "deploy",
-        abstract: "Bring one stack to what its Compose file says, and follow it to the end.",
+        abstract: "Deploy one stack from its Compose file, and wait for the result.",
         discussion: """
-            Nothing else of the estate is touched. The hosts are told what the estate file says of the stack's volumes.
-            When a service does not come up, its last log lines are shown.
+            The command changes only this stack, its routes and the settings of its volumes. It needs only one reachable
+            Swarm manager. It checks all registries for new images under the same tags. If a service fails to start, the
+            command shows its last log lines.
+
+            Ctrl-C stops the command after the current step. Run it again to continue.
 
             EXAMPLES
               trivet deploy site
@@ -18,8 +20,9 @@ struct DeployCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "The stack's name in the estate file.", completion: .estate(.stacks)) var stack: String
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
-    @Option(help: ArgumentHelp("Timeout for a stack without progress.", valueName: "seconds")) var timeout = 300
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
+    @Option(help: ArgumentHelp("Fail if a stack makes no progress for this long.", valueName: "seconds")) var timeout =
+        300
 
     func run() async throws {
         try await Deployment(estate.context(assumeYes: yes)).deploy(stack, timeout: timeout)

@@ -4,30 +4,36 @@ import Planning
 import Systems
 import Workspace
 
-/// `trivet plan`
 struct PlanCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "plan",
-        abstract: "Show what apply would change, on which host, and why; change nothing.",
+        abstract: "Show what `trivet apply` would change on each host, and why.",
         discussion: """
-            The hosts are read over SSH, all at once. Nothing is changed there: trivet itself is copied beside the
-            version that they run.
+            Trivet inspects all hosts in parallel over SSH. It copies its own program next to the installed version, and
+            changes nothing else.
+
+            The marks mean: `+` create, `~` change, `↻` restart or reload, `-` remove, and `!` something will be lost or
+            interrupted.
+
+            A new image under the same tag counts as a change, unless an automatic update has refused it. The digest in
+            the plan is the one that gets deployed. Trivet queries the estate's registry and those under `registries:`.
+            It queries other registries only for stacks that change anyway.
 
             EXAMPLES
               trivet plan
-              trivet plan --full                 new files with their content
+              trivet plan --full                 include the content of new files
               trivet plan --only edge,stacks
-              trivet plan --exit-code            3 when there is something to do
+              trivet plan --exit-code            exit with code 3 if there are changes
               trivet plan --format json | jq '.steps[].change.summary'
             """
     )
 
     @OptionGroup var estate: EstateOption
     @OptionGroup var options: SelectionOptions
-    @Flag(help: "End with code 3 when there is something to do.") var exitCode = false
+    @Flag(help: "Exit with code 3 if there are changes.") var exitCode = false
     @Flag(help: "Show the content of new files too.") var full = false
-    @Flag(help: "As `trivet apply --take-over` would do it.") var takeOver = false
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Flag(help: "Show the plan of `trivet apply --take-over`.") var takeOver = false
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let change = try EstateChange(

@@ -2,33 +2,36 @@ import ArgumentParser
 import Planning
 import Platform
 
-/// `--only`, `--skip` and `--host`.
+/// The options that limit a plan to some systems or hosts.
 struct SelectionOptions: ParsableArguments {
     private static let names = AllSystems.names.map(\.rawValue).joined(separator: ", ")
 
     @Option(
-        help: ArgumentHelp("Only these systems, separated by commas: \(names).", valueName: "systems"),
+        help: ArgumentHelp("Include only these systems, separated by commas: \(names).", valueName: "systems"),
         completion: .list(AllSystems.names.map(\.rawValue))
     )
     var only: [String] = []
     @Option(
-        help: ArgumentHelp("All but these of them.", valueName: "systems"),
+        help: ArgumentHelp("Exclude these systems, separated by commas.", valueName: "systems"),
         completion: .list(AllSystems.names.map(\.rawValue))
     )
     var skip: [String] = []
     @Option(
         name: .customLong("host"),
-        help: ArgumentHelp("Only this host; may be given more than once.", valueName: "name"),
+        help: ArgumentHelp(
+            "Include only this host, and leave out the Swarm and the stacks. Can be repeated.",
+            valueName: "name"
+        ),
         completion: .estate(.hosts)
     )
     var hosts: [String] = []
-    @Flag(help: "Accept new hosts that have less memory than Trivet asks for.") var allowLowMemory = false
+    @Flag(help: "Accept new hosts that have less than the required memory.") var allowLowMemory = false
 
     func selection() throws -> Selection {
         var selection = Selection(only: try systems(only), skip: try systems(skip), hosts: Set(hosts))
         selection.allowsLowMemory = allowLowMemory
         guard AllSystems.names.contains(where: selection.has) else {
-            throw Failure(.invalid, "no system is left to look at", next: "leave out --skip, or name others in it")
+            throw Failure(.invalid, "the options exclude every system", next: "remove --skip, or skip fewer systems")
         }
         return selection
     }

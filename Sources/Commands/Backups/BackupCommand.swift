@@ -5,19 +5,19 @@ import FoundationEssentials
 import Operations
 import Systems
 
-/// `trivet backup`
 struct BackupCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "backup",
-        abstract: "What is saved away from the estate: databases, volumes, images, the estate itself.",
+        abstract: "Manage off-site backups of databases, volumes, images and the estate's files.",
         discussion: """
-            `backup: sftp:box@backup.example:/trivet` in the estate file is all it takes; hosts then save by themselves.
+            Add a line such as `backup: sftp:box@backup.example:/trivet` to the estate file, and run `trivet backup
+            init`. The hosts then make backups automatically.
 
             EXAMPLES
-              trivet backup init          once: a login for the hosts, and the repository
-              trivet backup               is all saved, and when?
-              trivet backup run           now, and see how it goes
-              trivet backup sheet | lp    the page that brings the estate back when all else is lost
+              trivet backup init          set up the repository and the hosts' login
+              trivet backup               show when each item was last backed up
+              trivet backup run           back up now, and show the progress
+              trivet backup sheet | lp    print the recovery sheet
             """,
         subcommands: [
             BackupStatusCommand.self, BackupInitCommand.self, BackupRunCommand.self, BackupListCommand.self,
@@ -30,9 +30,9 @@ struct BackupCommand: AsyncParsableCommand {
 struct BackupStatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Is all saved, and when?",
+        abstract: "Show when each item was last backed up.",
         discussion: """
-            Ends with code 1 while something is late or fails.
+            Exits with code 1 if a backup is overdue or has failed.
 
             EXAMPLES
               trivet backup status
@@ -41,7 +41,7 @@ struct BackupStatusCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let backups = try await BackupClient(estate.context()).report()
@@ -53,14 +53,14 @@ struct BackupStatusCommand: AsyncParsableCommand {
     }
 }
 
-/// The hosts' reports, and the conclusions that the text shows.
+/// The JSON output of `trivet backup status`: the hosts' reports, and the problems derived from them.
 private struct BackupReport: Encodable {
     var hosts: [HostBackups]
     var missing: [String: String]
     var settings: BackupSettings?
     var problems: [String]
     var warnings: [String]
-    /// Item → the start of its last complete backup.
+    /// The start time of the last complete backup, by item.
     var saved: [String: Date]
 
     init(_ backups: EstateBackups, now: Date) {
@@ -73,7 +73,7 @@ private struct BackupReport: Encodable {
     }
 }
 
-/// Backups as people read them.
+/// Formats the text output of `trivet backup status`.
 enum BackupText {
     static func render(_ backups: EstateBackups, now: Date) -> String {
         guard !backups.awaitsSetup else {
@@ -86,20 +86,20 @@ enum BackupText {
         let jobs = backups.records.filter { $0.isRunning && $0.job != $0.job.item.map(BackupJob.save) }
         return
             (lines + jobs.map { "  \($0.host) is \($0.job)" }
-            + ["", Listing.table([["WHAT", "SAVED", "TRIED", "NOW", "READ", "NEW", "BY"]] + rows)]).joined(
+            + ["", Listing.table([["ITEM", "SAVED", "TESTED", "STATE", "READ", "NEW", "HOST"]] + rows)]).joined(
                 separator: "\n"
             )
     }
 
     private static func first(_ backups: EstateBackups, _ problems: [String], _ now: Date) -> String {
-        guard problems.isEmpty else { return Paint.red("not well:") }
+        guard problems.isEmpty else { return Paint.red("not healthy:") }
         let times = backups.items.map { backups.saved($0) }
-        guard let oldest = times.compactMap(\.self).min() else { return "nothing is saved yet" }
+        guard let oldest = times.compactMap(\.self).min() else { return "there are no backups yet" }
         let missing = times.count { $0 == nil }
         let age = Age.text(max(0, Int(now.timeIntervalSince(oldest))))
         return missing == 0
-            ? Paint.green("all is saved; the oldest backup was begun \(age) ago")
-            : "\(missing) of \(times.count) are not saved yet"
+            ? Paint.green("everything is backed up; the oldest backup started \(age) ago")
+            : "\(missing) of \(times.count) items have no backup yet"
     }
 
     private static func state(of item: BackupItem, in backups: EstateBackups) -> String {
@@ -126,18 +126,18 @@ enum BackupText {
 struct BackupRunCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
-        abstract: "Save all of it now, or one thing.",
+        abstract: "Back up everything now, or only the named items.",
         discussion: """
-            The hosts do it; leaving this command does not stop them.
+            The backups run on the hosts, and continue if you interrupt this command.
 
             EXAMPLES
               trivet backup run
-              trivet backup run forum              a database or a volume
+              trivet backup run forum              back up one database or volume
             """
     )
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "Databases and volumes; all when none is named.", completion: .estate(.databases, .volumes))
+    @Argument(help: "The databases and volumes to back up. Defaults to all.", completion: .estate(.databases, .volumes))
     var what: [String] = []
 
     func run() async throws {
@@ -148,7 +148,7 @@ struct BackupRunCommand: AsyncParsableCommand {
 struct BackupListCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "list",
-        abstract: "All backups that there are, the newest first.",
+        abstract: "List all backups, newest first.",
         discussion: """
             EXAMPLES
               trivet backup list
@@ -161,13 +161,14 @@ struct BackupListCommand: AsyncParsableCommand {
         var what: String
         var id: String
         var partial: Bool
-        static let columns = ["BEGUN", "WHAT", "ID"]
+        static let columns = ["STARTED", "ITEM", "ID"]
         var cells: [String] { [time.ISO8601Format(), what, partial ? "\(id) (partial)" : id] }
     }
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "A database or a volume.", completion: .estate(.databases, .volumes)) var what: String?
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Argument(help: "List only the backups of this database or volume.", completion: .estate(.databases, .volumes))
+    var what: String?
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let catalog = try await BackupClient(estate.context()).catalog()
@@ -190,19 +191,23 @@ struct BackupListCommand: AsyncParsableCommand {
 struct BackupCheckCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
-        abstract: "Restore something aside and compare it, or read a part of the repository.",
+        abstract: "Test a restore, or check part of the repository for damage.",
         discussion: """
-            Hosts do both by themselves: each day one of thirty parts, each month every database and volume. A database is loaded
-            into a server of its own and its rows are counted; of a volume two hundred files are compared.
+            The hosts do both automatically. They read one thirtieth of the repository each day, and test every database
+            and volume each month.
+
+            To test a database, a host loads it into a separate server and counts its rows. To test a volume, it
+            restores and compares 200 files.
 
             EXAMPLES
-              trivet backup check                 is nothing damaged where backups lie?
-              trivet backup check forum           does it come back, and is it all there?
+              trivet backup check                 check the repository for damage
+              trivet backup check forum           test that forum can be restored
             """
     )
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "Databases and volumes.", completion: .estate(.databases, .volumes)) var what: [String] = []
+    @Argument(help: "The databases and volumes to test.", completion: .estate(.databases, .volumes)) var what:
+        [String] = []
 
     func run() async throws {
         try await BackupClient(estate.context()).check(what)
@@ -212,20 +217,22 @@ struct BackupCheckCommand: AsyncParsableCommand {
 struct BackupTidyCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "tidy",
-        abstract: "Remove backups that have had their time, and free their room.",
+        abstract: "Remove expired backups and free their space.",
         discussion: """
-            `backup.keep` says what stays; nothing younger than 30 days ever goes. Hosts do it each week, but where they may only
-            add (`append_only`): there it is yours to do, with your key and restic on this machine.
+            `backup.keep` sets the retention. Backups younger than 30 days never expire.
+
+            The hosts remove expired backups weekly. With `append_only` they cannot, so you must run this command
+            yourself. It then needs your key and restic on this machine.
 
             EXAMPLES
               trivet backup tidy
-              trivet backup tidy 3d3dd757      this backup too, whatever its time
+              trivet backup tidy 3d3dd757      also remove this backup, whatever its age
             """
     )
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "Backups to remove besides, by their IDs.") var ids: [String] = []
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+    @Argument(help: "The IDs of additional backups to remove.") var ids: [String] = []
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
     func run() async throws {
         try await BackupTidying(estate.context(assumeYes: yes), ids: ids).run()

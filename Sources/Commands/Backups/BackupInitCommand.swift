@@ -1,15 +1,16 @@
 import ArgumentParser
 import Operations
 
-/// `trivet backup init`
 struct BackupInitCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "init",
-        abstract: "Give the hosts a login where backups lie, and make the repository there.",
+        abstract: "Create the backup repository, and give the hosts access to it.",
         discussion: """
-            Once, after `backup:` was written in the estate file; it may be run again. With `sftp:` your own login puts two keys
-            into `authorized_keys` there: that of the hosts and that of the recovery sheet. With `append_only: true` the hosts'
-            key opens nothing there but rclone, which lets them add and read.
+            Run this command after you add `backup:` to the estate file. It is safe to run again.
+
+            For an `sftp:` target, Trivet uses your own login to add two keys to `authorized_keys` on the backup server:
+            one for the hosts and one for the recovery sheet. With `append_only: true`, the hosts' key can only start
+            rclone, which lets them add and read backups.
 
             EXAMPLES
               trivet backup init
@@ -17,7 +18,7 @@ struct BackupInitCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
     func run() async throws {
         try await BackupSetup(estate.context(assumeYes: yes)).run()

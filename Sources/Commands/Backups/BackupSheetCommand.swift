@@ -7,26 +7,29 @@ import Operations
 import Planning
 import Trust
 
-/// `trivet backup sheet`
 struct BackupSheetCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "sheet",
-        abstract: "Print the page that brings the estate back when every server and every laptop is gone.",
+        abstract: "Print the recovery sheet, which restores the estate if all servers and laptops are lost.",
         discussion: """
-            It holds your key: who has the page can read and change everything. Print two, and keep one in another building.
-            With --html it is a page for a browser, on which a camera can read the line where qrencode is installed. --check asks for the line as it stands on the paper, and reads the estate with it as on the worst day; restic must be
-            installed here.
+            The sheet gives access to your key, so anyone who has it can read and change everything. Print two copies,
+            and keep one in another building.
+
+            With --html the sheet is a web page. It includes the recovery line as a QR code if qrencode is installed.
+
+            --check prompts for the recovery line of a printed sheet, and tests that it can read the estate from the
+            backups. This needs restic on this machine.
 
             EXAMPLES
               trivet backup sheet | lp
-              umask 077; trivet backup sheet --html > sheet.html     print it, then remove it
+              umask 077; trivet backup sheet --html > sheet.html     print the file, then delete it
               trivet backup sheet --check
             """
     )
 
     @OptionGroup var estate: EstateOption
-    @Flag(help: "Try the line of a printed sheet.") var check = false
-    @Flag(help: "Print it as a page for a browser.") var html = false
+    @Flag(help: "Test the recovery line of a printed sheet.") var check = false
+    @Flag(help: "Print the sheet as an HTML page.") var html = false
 
     func run() async throws {
         let sheet = try RecoverySheet(estate.context())
@@ -37,7 +40,7 @@ struct BackupSheetCommand: AsyncParsableCommand {
     }
 
     static func page(_ text: String, _ line: RecoveryLine) async -> HTML {
-        // By its input: others see what a program is called with.
+        // The secret goes through standard input, because other users can see a process's arguments.
         let code = Command("qrencode", ["--type=SVG", "--output=-"], input: line.line.reveal())
         let drawn = try? await Shell.check(code).output
         let start = drawn?.firstRange(of: "<svg")?.lowerBound

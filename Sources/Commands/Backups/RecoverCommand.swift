@@ -6,15 +6,15 @@ import Planning
 import Systems
 import Trust
 
-/// `trivet recover`
 struct RecoverCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "recover",
-        abstract: "Bring an estate back of which nothing is left but its backups and the recovery sheet.",
+        abstract: "Recover a lost estate from its backups and the recovery sheet.",
         discussion: """
-            Writes the estate's directory and your key as they were, and says how to go on with new servers. Old ones that are
-            given up get no visitors and save nothing any more, should they come back. restic must be installed here. The line may
-            come by standard input.
+            The command restores the estate's directory and your key, and explains how to continue with new servers. If
+            an abandoned server comes back, it receives no visitors and makes no more backups.
+
+            restic must be installed on this machine. The recovery line can also come from standard input.
 
             EXAMPLES
               trivet recover sftp:box@backup.example:/trivet
@@ -22,18 +22,25 @@ struct RecoverCommand: AsyncParsableCommand {
             """
     )
 
-    @Argument(help: "Where the backups are, as the sheet says.") var place: String
-    @Option(help: ArgumentHelp("A directory that is made.", valueName: "path"), completion: .directory) var into =
+    @Argument(help: "The backup location, as printed on the recovery sheet.") var place: String
+    @Option(help: ArgumentHelp("Create this directory for the estate.", valueName: "path"), completion: .directory)
+    var into =
         "estate"
-    @Option(help: ArgumentHelp("The login that the sheet names, for REST and S3.", valueName: "name")) var user: String?
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+    @Option(
+        help: ArgumentHelp("Log in to a REST or S3 server as this user, who is named on the sheet.", valueName: "name")
+    ) var user: String?
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
     func run() async throws {
         guard let target = BackupTarget(place) else {
-            throw Failure(.invalid, "`\(place)` is no place for backups", next: "write it as the recovery sheet does")
+            throw Failure(
+                .invalid,
+                "`\(place)` is not a valid backup location",
+                next: "copy it from the recovery sheet"
+            )
         }
         guard !HostFile.exists(into) else {
-            throw Failure(.invalid, "there is a directory \(into) already", next: "name another: --into PATH")
+            throw Failure(.invalid, "the directory \(into) already exists", next: "choose another with --into PATH")
         }
         let line = try await RecoveryLine(try Terminal.askSecret(RecoverySheet.question))
         let login = try user.map { user in

@@ -4,22 +4,23 @@ import FoundationEssentials
 import Operations
 import Planning
 
-/// `trivet restore`
 struct RestoreCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "restore",
-        abstract: "Bring back a database, a table, a volume or a file as it was.",
+        abstract: "Restore a database, table, volume or file from a backup.",
         discussion: """
-            What is restored gets a name of its own, with the day that it is of; --as chooses another. What was lost altogether may
-            have its own name again. With --replace it takes the place of what is there, which stays under a name with the time.
+            By default the restored copy gets a new name that includes the backup's date. Use --as to choose the name.
+            If the original no longer exists, the copy can take its name.
+
+            With --replace the copy replaces the current data, which is kept under a timestamped name.
 
             EXAMPLES
-              trivet restore forum                          the newest backup of a database, as forum_2026_12_20
-              trivet restore forum --at "2026-12-20 14:03"  as it was then, whatever was done to it since
-              trivet restore forum --table posts --replace  one table, in the place of the one that is there
-              trivet restore site_pages --at 2026-12-16     a volume as it was on that day
-              trivet restore site_pages/wxsim/latest.csv    one file, beside its volume's others
-              trivet restore --all                          after `trivet recover`: all that is not there
+              trivet restore forum                          restore the newest backup, as forum_2026_12_20
+              trivet restore forum --at "2026-12-20 14:03"  restore the database to a point in time
+              trivet restore forum --table posts --replace  replace one table
+              trivet restore site_pages --at 2026-12-16     restore a volume as it was on that day
+              trivet restore site_pages/wxsim/latest.csv    restore one file into its volume
+              trivet restore --all                          restore everything that is missing, after `trivet recover`
             """
     )
 
@@ -28,22 +29,22 @@ struct RestoreCommand: AsyncParsableCommand {
         String?
     @Option(
         help: ArgumentHelp(
-            "As it was then: 2026-12-16, \"2026-12-16 14:00:30\", or 3d ago. Databases to the second for a day, all else by the newest backup before.",
+            "Restore the state at this time: 2026-12-16, \"2026-12-16 14:00:30\", or 3d for three days ago. Within the last day, databases are restored to the second. Otherwise the newest earlier backup is used.",
             valueName: "time"
         )
     )
     var at: String?
-    @Option(name: .customLong("as"), help: ArgumentHelp("What it is to be called.", valueName: "name")) var name:
-        String?
-    @Option(help: ArgumentHelp("Of a database this table alone.", valueName: "name")) var table: String?
-    @Flag(help: "In the place of what is there.") var replace = false
-    @Flag(help: "All databases, volumes and images that are not there.") var all = false
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+    @Option(name: .customLong("as"), help: ArgumentHelp("Give the restored copy this name.", valueName: "name"))
+    var name: String?
+    @Option(help: ArgumentHelp("Restore only this table of the database.", valueName: "name")) var table: String?
+    @Flag(help: "Replace the current data with the restored copy.") var replace = false
+    @Flag(help: "Restore all missing databases, volumes and images.") var all = false
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
     func validate() throws {
-        guard all == (what == nil) else { throw ValidationError("name what is wanted, or say --all") }
+        guard all == (what == nil) else { throw ValidationError("either name an item to restore, or use --all") }
         if all, name != nil || table != nil || replace {
-            throw ValidationError("--as, --table and --replace belong to one thing")
+            throw ValidationError("--as, --table and --replace cannot be combined with --all")
         }
     }
 
@@ -53,11 +54,11 @@ struct RestoreCommand: AsyncParsableCommand {
         try await BackupRestoring(context, what: what, moment: moment, name: name, table: table, replace: replace).run()
     }
 
-    /// A day ends with its last second.
+    /// Parses the value of `--at`. A date without a time means the last second of that day.
     static func time(_ text: String) throws -> Date {
-        // As `date +%s` writes it.
+        // A Unix timestamp, as printed by `date +%s`.
         if text.hasPrefix("@"), let seconds = Double(text.dropFirst()) { return Date(timeIntervalSince1970: seconds) }
-        // As `trivet backup list` does.
+        // An ISO 8601 time, as printed by `trivet backup list`.
         if let time = try? Date(text, strategy: .iso8601) { return time }
         if let ago = Periods.seconds(text) { return Date().addingTimeInterval(-Double(ago)) }
         let numbers = text.split { !$0.isNumber }.compactMap { Int32($0) }
@@ -66,8 +67,8 @@ struct RestoreCommand: AsyncParsableCommand {
         else {
             throw Failure(
                 .invalid,
-                "`\(text)` is no time",
-                next: "--at 2026-12-16, --at \"2026-12-16 14:00\" or --at 3d"
+                "`\(text)` is not a valid time",
+                next: "use --at 2026-12-16, --at \"2026-12-16 14:00\" or --at 3d"
             )
         }
         return time

@@ -6,14 +6,15 @@ import Operations
 import Planning
 import Systems
 
-/// `trivet rebalance`
 struct RebalanceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "rebalance",
-        abstract: "Spread tasks over the hosts again: show the moves with their outages, and ask.",
+        abstract: "Spread tasks evenly across the hosts.",
         discussion: """
-            At most five moves a run, one at a time. The estate makes those that nobody notices by itself, 10 minutes after a host has
-            returned. With --format json it only prints the plan, unless you add --yes.
+            The command shows each move with its expected outage, and asks for confirmation. It makes at most five moves
+            per run, one at a time. With --format json it only prints the plan, unless you add --yes.
+
+            Trivet makes the moves that cause no outage automatically, 10 minutes after a host has returned.
 
             EXAMPLES
               trivet rebalance
@@ -22,8 +23,8 @@ struct RebalanceCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let rebalancer = Rebalancer(try estate.context(assumeYes: yes))
@@ -42,5 +43,5 @@ struct RebalanceCommand: AsyncParsableCommand {
 extension Balance.Move: Listable {
     static let columns = ["SERVICE", "FROM", "TO", "OUTAGE", "WHY"]
 
-    var cells: [String] { [title, from, to, outage == 0 ? "none" : "\(outage) s and its start", why] }
+    var cells: [String] { [title, from, to, outage == 0 ? "none" : "\(outage) s plus startup", why] }
 }

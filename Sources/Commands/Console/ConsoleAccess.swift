@@ -7,7 +7,7 @@ import Planning
 import Systems
 import Workspace
 
-/// Who may open the console that hosts serve.
+/// Invites, lists and removes the users of the web console that the hosts serve.
 struct ConsoleAccess {
     let agents: EstateClient
 
@@ -17,15 +17,15 @@ struct ConsoleAccess {
         guard try workspace.estate().consoleName != nil else {
             throw Failure(
                 .invalid,
-                "the hosts of this estate serve no console",
-                next: "write `console: { name: console.weather.example }` in \(workspace.file), then `trivet apply`"
+                "the console is not enabled on the hosts of this estate",
+                next: "add `console: { name: console.weather.example }` to \(workspace.file), then run `trivet apply`"
             )
         }
         if let person = command.add {
             let role: ConsolePeople.Role = command.view ? .view : .operate
             let link = try await agents.send(ConsoleAPI.invite, ConsoleInvitation(person: person, role: role))
             print(link)
-            Terminal.say("open it on \(person)'s device, once, within 15 minutes")
+            Terminal.say("open this link on \(person)'s device within 15 minutes; it works only once")
             let code = Command("qrencode", ["--type=UTF8", "--output=-"], input: link)
             if Terminal.isInteractive, let picture = try? await Shell.run(code), picture.succeeded {
                 print(picture.output)
@@ -33,11 +33,11 @@ struct ConsoleAccess {
         } else if let person = command.remove {
             let isKnown = try await known().contains { $0.person == person }
             try await agents.send(ConsoleAPI.removePerson.filling(person), NoContent())
-            // Links are known by their seal alone: there may have been one.
+            // Invitation links are signed and not stored, so an unknown person may still have had one.
             Terminal.say(
                 isKnown
-                    ? "no device of \(person)'s gets in any more, and no link that was not used yet"
-                    : "no device of \(person)'s was known; a link that was not used yet lets nobody in any more"
+                    ? "revoked all devices and unused invitation links of \(person)"
+                    : "\(person) had no registered devices; any unused invitation links are revoked"
             )
         } else {
             try Listing.print(try await known(), as: .text)
@@ -54,7 +54,7 @@ struct ConsoleAccess {
 }
 
 private struct KnownDevice: Listable {
-    static let columns = ["PERSON", "MAY", "SINCE"]
+    static let columns = ["PERSON", "ROLE", "SINCE"]
     var person: String
     var role: ConsolePeople.Role
     var since: Date

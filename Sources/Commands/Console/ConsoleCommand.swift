@@ -10,54 +10,53 @@ import Platform
 import Systems
 import Workspace
 
-/// `trivet console`
 struct ConsoleCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "console",
-        abstract: "The estate in your browser, for as long as this runs.",
+        abstract: "Serve the web console on this machine, or manage the console's users.",
         discussion: """
-            Prints a link that lets one browser in, once, within two minutes; without it the console prints a new one here. The pages are served on this
-            machine alone, and reach the estate over your own SSH.
+            The command prints a login link, which works once and expires after two minutes. It prints a new link when a
+            browser arrives without one. The console listens only on this machine, reaches the estate over your SSH
+            connection, and runs until you stop the command.
 
-            With `console: { name: … }` in the estate file every host serves it too, for phones and for people without SSH: a link that --add prints
-            makes a device's finger, face or code the way in.
+            With `console: { name: … }` in the estate file, every host also serves the console, for phones and for
+            people without SSH. They log in with a passkey, which they register through a link from --add.
 
             EXAMPLES
               trivet console
               trivet console --port 8000
-              trivet console --add ann          a link for a device of Ann's, who may restart and move services
-              trivet console --add bob --view   Bob may only look
+              trivet console --add ann          invite Ann, who can restart and move services
+              trivet console --add bob --view   invite Bob with read-only access
               trivet console --people
-              trivet console --remove ann       none of her devices gets in any more
+              trivet console --remove ann       revoke all of Ann's devices
             """
     )
 
     @OptionGroup var estate: EstateOption
-    @Option(help: "The port on this machine.") var port = LocalConsole.port
-    @Option(help: ArgumentHelp("Print a link that lets in a device of this person.", valueName: "person")) var add:
+    @Option(help: "Listen on this local port.") var port = LocalConsole.port
+    @Option(help: ArgumentHelp("Print an invitation link for one device of this person.", valueName: "person")) var add:
         String?
-    @Flag(help: "With --add: to look, not to change.") var view = false
-    @Option(help: ArgumentHelp("Let in none of this person's devices any more.", valueName: "person")) var remove:
-        String?
-    @Flag(help: "List who may open the console of the hosts.") var people = false
+    @Flag(help: "Grant read-only access. Requires --add.") var view = false
+    @Option(help: ArgumentHelp("Revoke all devices of this person.", valueName: "person")) var remove: String?
+    @Flag(help: "List the people who can log in to the console on the hosts.") var people = false
     @Option(help: .hidden) var socket: String?
     @Option(help: .hidden) var name: String?
 
     func validate() throws {
         guard (1...65535).contains(port) else { throw ValidationError("--port takes 1 to 65535") }
         guard [add != nil, remove != nil, people].filter(\.self).count < 2 else {
-            throw ValidationError("--add, --remove and --people go one at a time")
+            throw ValidationError("use only one of --add, --remove and --people")
         }
-        if view, add == nil { throw ValidationError("--view belongs to --add, as in: trivet console --add bob --view") }
+        if view, add == nil { throw ValidationError("--view requires --add, as in: trivet console --add bob --view") }
         if let name = add ?? remove, !ConsolePeople.isName(name) {
             throw ValidationError(
-                "`\(name)` cannot be a person's name here: write letters, digits, - and _, such as ann-lee"
+                "`\(name)` is not a valid name for a person: use letters, digits, - and _, such as ann-lee"
             )
         }
     }
 
     func run() async throws {
-        // On a host, behind the edge: trivet-console.service.
+        // On a host, trivet-console.service passes --socket and serves the console behind Caddy.
         if let socket { return try await EdgeConsole.run(socket: socket, agent: ConsoleSystem.agentSocket, name: name) }
         let agents = EstateClient(try estate.context())
         if add != nil || remove != nil || people { return try await ConsoleAccess(agents: agents).perform(self) }
@@ -69,13 +68,14 @@ struct ConsoleCommand: AsyncParsableCommand {
                 .failed,
                 "the console cannot use port \(port)",
                 words: "\(error)",
-                next: "is it open already? else: trivet console --port \(port < 65535 ? port + 1 : LocalConsole.port)"
+                next:
+                    "check whether a console is already running, or choose another port: trivet console --port \(port < 65535 ? port + 1 : LocalConsole.port)"
             )
         }
     }
 }
 
-/// The estate over the operator's SSH.
+/// Supplies the local console with data over the operator's SSH connection.
 private struct EstateSource: ConsoleSource {
     let view: EstateClient
     let workspace: Workspace
@@ -99,18 +99,18 @@ private struct EstateSource: ConsoleSource {
     }
 
     func log(_ target: String, _ hear: @escaping @Sendable (LogEntry) async -> Void) async throws {
-        // Half a log from one host is not continued by another.
+        // There is no fallback, because another host cannot continue a partly sent log.
         try await view.withAny(fallback: false) { try await LogReader.live(target, $0.log, hear) }
     }
 
     func command(_ words: [String]) -> Command? { own(words) }
 
-    /// All that the console shows, again and again over one session, until its host goes or nobody listens any more.
+    /// Streams snapshots of the estate over one SSH session, until the host is lost or the callback returns false.
     private func snapshots(_ hear: @escaping @Sendable (Snapshot) async -> Bool) async throws {
         try await view.withAny(fallback: true) { session in
             try await Snapshot.follow(
                 ask: { try await session.text(at: $0) },
-                // A host that is cut off knows the least.
+                // An isolated host sees only part of the estate, so query the other hosts too.
                 whole: { $0.isPartial ? try await view.status() : $0 },
                 hear: hear
             )
@@ -118,7 +118,7 @@ private struct EstateSource: ConsoleSource {
     }
 
     private func own(_ words: [String]) -> Command {
-        // Every command takes the estate; behind `--` stand names.
+        // `--estate` must come before `--`, after which everything is a positional argument.
         let verbs = words.prefix { !$0.hasPrefix("-") }
         let place = ["--estate", "\(workspace.directory)/\(workspace.file)"]
         return Command(OwnBinary.real, verbs + place + words.dropFirst(verbs.count))

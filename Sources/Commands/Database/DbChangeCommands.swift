@@ -1,13 +1,12 @@
 import ArgumentParser
 import Operations
 
-/// `trivet db drop`
 struct DbDropCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "drop",
-        abstract: "Remove a database, or a user, that is no longer in the estate file. For good.",
+        abstract: "Permanently delete a database or user that is no longer in the estate file.",
         discussion: """
-            Asks for the name. Without a terminal it wants --confirm with the name again.
+            You confirm by typing the name. Without a terminal, repeat the name with --confirm.
 
             EXAMPLES
               trivet db drop forum
@@ -17,25 +16,26 @@ struct DbDropCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "The database, or with --user the user.") var name: String
-    @Flag(help: "The name is a user's.") var user = false
-    @Option(help: ArgumentHelp("The name once more: do not ask.", valueName: "name")) var confirm: String?
+    @Argument(help: "The name of the database, or of the user with --user.") var name: String
+    @Flag(help: "Delete a user instead of a database.") var user = false
+    @Option(help: ArgumentHelp("Repeat the name to skip the confirmation prompt.", valueName: "name")) var confirm:
+        String?
 
     func run() async throws {
         try await DatabaseRemoval(estate.context(), name: name, isUser: user, confirm: confirm).run()
     }
 }
 
-/// `trivet db recover`
 struct DbRecoverCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "recover",
         abstract:
             "Recover the databases from one member's data, when quorum is lost and manual action is required.",
         discussion: """
-            Agents bring a cluster back by themselves when that cannot lose anything. This is for when it could, because
-            members are gone or their data differ. What only other members have is not lost: it is set aside on their hosts
-            when they join again.
+            The agents recover the cluster automatically when no data can be lost. Use this command when they cannot,
+            because members are missing or their data differs. It is refused while any member accepts writes.
+
+            Data that only other members have is set aside on their hosts when they rejoin.
 
             EXAMPLES
               trivet db recover kestrel
@@ -43,21 +43,22 @@ struct DbRecoverCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "The host whose data the others get.", completion: .estate(.hosts)) var host: String
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+    @Argument(help: "The host whose data is copied to the other members.", completion: .estate(.hosts)) var host: String
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
     func run() async throws {
         try await DatabaseClient(estate.context(assumeYes: yes)).recover(from: host)
     }
 }
 
-/// `trivet db restart`
 struct DbRestartCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "restart",
-        abstract: "Restart members of the database, one after the other; start one that was stopped.",
+        abstract: "Restart database members one at a time, or start a stopped member.",
         discussion: """
-            Each only when all others are synced, and the first that does not come back is the last.
+            Trivet restarts a member only while all others are synced, and moves the writer role away first. It waits
+            for a member that is catching up or running a long statement. If a member does not come back, the remaining
+            ones are not restarted.
 
             EXAMPLES
               trivet db restart merlin
@@ -66,11 +67,12 @@ struct DbRestartCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "The hosts.", completion: .estate(.hosts)) var hosts: [String] = []
-    @Flag(help: "All members, one after the other.") var all = false
+    @Argument(help: "The hosts whose database members to restart.", completion: .estate(.hosts)) var hosts: [String] =
+        []
+    @Flag(help: "Restart all members, one at a time.") var all = false
 
     func validate() throws {
-        if all != hosts.isEmpty { throw ValidationError("name the hosts, or say --all") }
+        if all != hosts.isEmpty { throw ValidationError("either name the hosts, or use --all") }
     }
 
     func run() async throws {

@@ -4,13 +4,13 @@ import Import
 import Operations
 import Planning
 
-/// `trivet db check`
 struct DbCheckCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
-        abstract: "What of an old server's databases is different in Galera, and the statements that fix it.",
+        abstract: "Check an old server's databases for compatibility with Galera.",
         discussion: """
-            Reads over SSH. Exit code 1 while a statement must run before a move.
+            The command reads the databases over SSH, and prints each problem with the SQL statement that fixes it. It
+            exits with code 1 if a statement must run before the migration.
 
             EXAMPLES
               trivet db check root@old.example
@@ -19,10 +19,10 @@ struct DbCheckCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "USER@OLD, or USER@OLD:DATABASE.") var source: String
-    @Flag(help: "Run the statements there.") var fix = false
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Argument(help: "The old server, as USER@OLD or USER@OLD:DATABASE.") var source: String
+    @Flag(help: "Run the statements on the old server.") var fix = false
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let old = OldDatabase(try estate.context(assumeYes: yes), source: source)
@@ -47,18 +47,20 @@ struct DbCheckCommand: AsyncParsableCommand {
             }
             try await old.run(statements)
         }
-        Terminal.say("Nothing stands against a move.")
+        Terminal.say("The databases are ready to move.")
     }
 }
 
-/// `trivet db follow`
 struct DbFollowCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "follow",
-        abstract: "Keep a database equal to that of an old server, until its application moves.",
+        abstract: "Replicate a database from an old server until its application moves.",
         discussion: """
-            Loads a dump, and replicates from then on through SSH; one database at a time. Nothing else may write to the side that follows.
-            Stop the application, then say --stop: it waits for the last rows and compares all tables.
+            The command loads a dump, and then replicates changes over SSH. It handles one database at a time. Nothing
+            else may write to the replica.
+
+            To finish, stop the application and run the command with --stop. It waits for the last rows and compares all
+            tables.
 
             EXAMPLES
               trivet db follow root@old.example:forum
@@ -68,10 +70,11 @@ struct DbFollowCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "USER@OLD:DATABASE; the estate has a database of the same name.") var source: String
-    @Flag(help: "The old server follows the estate.") var back = false
-    @Flag(help: "Wait for the last rows, compare, and end it.") var stop = false
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+    @Argument(help: "The source, as USER@OLD:DATABASE. The estate must have a database of the same name.") var source:
+        String
+    @Flag(help: "Replicate from the estate to the old server.") var back = false
+    @Flag(help: "Wait for the last rows, compare the tables, and stop replicating.") var stop = false
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
     func run() async throws {
         try await OldDatabase(estate.context(assumeYes: yes), source: source).follow(back: back, stop: stop)

@@ -9,18 +9,20 @@ import Systems
 import Trust
 import Workspace
 
-/// `trivet db load`
 struct DbLoadCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "load",
-        abstract: "Read SQL into a database: a dump, or what another server has.",
+        abstract: "Load a database from an SQL dump or from another server.",
         discussion: """
-            Goes through the router as the database's own user, with --root past it as MariaDB's root. A dump's own DROP TABLE
-            replaces what is there. Files that end in .gz and .zst are unpacked on the host.
+            The command connects through the router as the database's own user. With --root it bypasses the router and
+            connects as MariaDB's root. DROP TABLE statements in the dump replace existing tables. Files that end in .gz
+            or .zst are decompressed on the host.
 
-            The password of another server is asked for, or taken from TRIVET_FROM_PASSWORD or a secret of the estate.
-            ?tls=verified behind the address wants a certificate that the host trusts (or, from MariaDB 11.4 on, that the
-            password vouches for), ?tls=off wants none.
+            An interrupted load stops after a complete statement. Running it again starts from the beginning.
+
+            With --from, the password comes from --password-secret, from TRIVET_FROM_PASSWORD or from a prompt. Append
+            ?tls=verified to the address to require a certificate that the host trusts. MariaDB 11.4 and later can also
+            verify the certificate through the password. Append ?tls=off to connect without TLS.
 
             EXAMPLES
               trivet db load forum forum.sql
@@ -32,24 +34,25 @@ struct DbLoadCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "The database.", completion: .estate(.databases)) var database: String
-    @Argument(help: "The file; standard input else.", completion: .file()) var file: String?
-    @Option(help: ArgumentHelp("Another server, as mysql://USER@HOST:PORT/DATABASE.", valueName: "address")) var from:
-        String?
-    @Option(help: ArgumentHelp("Its password is this secret of the estate.", valueName: "name")) var passwordSecret:
-        String?
-    @Flag(help: "As MariaDB's root, on a member.") var root = false
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+    @Argument(help: "The dump file. Defaults to standard input.", completion: .file()) var file: String?
+    @Option(
+        help: ArgumentHelp("Copy from another server, given as mysql://USER@HOST:PORT/DATABASE.", valueName: "address")
+    ) var from: String?
+    @Option(help: ArgumentHelp("Read the other server's password from this secret.", valueName: "name"))
+    var passwordSecret: String?
+    @Flag(help: "Connect directly to a database member as MariaDB's root.") var root = false
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
     func validate() throws {
-        if file != nil, from != nil { throw ValidationError("name a file, or say --from") }
-        if passwordSecret != nil, from == nil { throw ValidationError("--password-secret belongs to --from") }
+        if file != nil, from != nil { throw ValidationError("give either a file or --from") }
+        if passwordSecret != nil, from == nil { throw ValidationError("--password-secret requires --from") }
     }
 
     func run() async throws {
         let client = try DatabaseClient(estate.context(assumeYes: yes))
         try client.database(database)
         let source = try await source(client)
-        // SQL that is piped in was meant to be loaded.
+        // Piping SQL into the command counts as confirmation.
         let isPiped = file == nil && from == nil && !Terminal.isInteractive
         try await client.load(source, into: database, asRoot: root, isAgreed: isPiped)
     }

@@ -2,15 +2,16 @@ import ArgumentParser
 import DataStores
 import Operations
 
-/// `trivet db replace`
 struct DbReplaceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "replace",
-        abstract: "Put the tables of another database in the place of one's, in one step.",
+        abstract: "Atomically replace a database's tables with those of another database.",
         discussion: """
-            Such as those that `trivet restore` made. What was there gets a database of its own, with the time in its name: the
-            same command with that name undoes it. Who uses the database sees the other tables from one statement to the next.
-            Views, routines and events stay as they are. A copy that was restored goes when all its tables have.
+            Use this command to switch to a copy that `trivet restore` made. The previous tables move to a new database
+            with a timestamped name. To undo the change, run the command again with that name.
+
+            Clients see the new tables from their next statement on. Views, routines and events do not change. A
+            restored copy is deleted once all its tables have moved.
 
             EXAMPLES
               trivet db replace forum forum_2026_12_15
@@ -20,9 +21,9 @@ struct DbReplaceCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "The database.", completion: .estate(.databases)) var database: String
-    @Argument(help: "Whose tables take the place of its own.") var other: String
-    @Option(help: ArgumentHelp("This table alone.", valueName: "name")) var table: String?
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+    @Argument(help: "The database that has the replacement tables.") var other: String
+    @Option(help: ArgumentHelp("Replace only this table.", valueName: "name")) var table: String?
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
     func run() async throws {
         try await DataReplacer(

@@ -6,14 +6,13 @@ import Planning
 import Systems
 import Workspace
 
-/// `trivet db shell`
 struct DbShellCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "shell",
-        abstract: "Open MariaDB's own client, through the router.",
+        abstract: "Open the MariaDB client for a database.",
         discussion: """
-            Logs in as the database's own user. With --root as MariaDB's root on a member, past the router. Statements may
-            come by standard input.
+            The client connects through the router as the database's own user. With --root it connects directly to a
+            member as MariaDB's root. You can pipe statements to standard input.
 
             EXAMPLES
               trivet db shell forum
@@ -24,11 +23,13 @@ struct DbShellCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "The database; needed without --root.", completion: .estate(.databases)) var database: String?
+    @Argument(help: "The database. Required unless you use --root.", completion: .estate(.databases)) var database:
+        String?
     @Option(help: ArgumentHelp("Log in as this user of the estate.", valueName: "name"), completion: .estate(.users))
     var user: String?
-    @Flag(help: "As MariaDB's root, on a member.") var root = false
-    @Option(help: ArgumentHelp("From this host.", valueName: "name"), completion: .estate(.hosts)) var host: String?
+    @Flag(help: "Connect directly to a database member as MariaDB's root.") var root = false
+    @Option(help: ArgumentHelp("Run the client on this host.", valueName: "name"), completion: .estate(.hosts))
+    var host: String?
 
     func run() async throws {
         let client = try DatabaseClient(estate.context(), looks: true)
@@ -46,7 +47,9 @@ struct DbShellCommand: AsyncParsableCommand {
     }
 
     private func login(_ client: DatabaseClient) throws -> [String] {
-        guard let database else { throw Failure(.invalid, "which database?", next: "trivet db shell NAME, or --root") }
+        guard let database else {
+            throw Failure(.invalid, "no database was named", next: "run `trivet db shell NAME`, or add --root")
+        }
         try client.database(database)
         guard let user else { return client.login(owning: database) }
         guard client.spec.allUsers.contains(where: { $0.name == user }) else {
@@ -56,14 +59,13 @@ struct DbShellCommand: AsyncParsableCommand {
     }
 }
 
-/// `trivet db dump`
 struct DbDumpCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "dump",
-        abstract: "Write a database as SQL to standard output, as it was at one moment.",
+        abstract: "Write a consistent SQL dump of a database to standard output.",
         discussion: """
-            Comes from a member that is not written to where there is one; nobody waits for it. A view that no longer
-            works is left out, and a warning names it.
+            If possible, the dump comes from a member other than the writer. It does not block applications. Broken
+            views are skipped with a warning.
 
             EXAMPLES
               trivet db dump forum > forum.sql
@@ -78,7 +80,7 @@ struct DbDumpCommand: AsyncParsableCommand {
         let client = try DatabaseClient(estate.context(), looks: true)
         let host = try client.server(try await client.status(), isReader: true)
         if !client.spec.databases.contains(where: { $0.name == database }) {
-            // A server has more than the estate names, such as what was restored.
+            // The server can have databases that the estate file does not list, such as restored copies.
             if let refusal = Self.refusal(of: database, among: try await client.contents(on: host)) { throw refusal }
         }
         let script = DatabaseDump.command(database).description
@@ -93,11 +95,10 @@ extension DbDumpCommand {
     }
 }
 
-/// `trivet db users`
 struct DbUsersCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "users",
-        abstract: "Who may use the databases, and what they may do.",
+        abstract: "List database users and their privileges.",
         discussion: """
             EXAMPLES
               trivet db users
@@ -106,7 +107,7 @@ struct DbUsersCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let client = try DatabaseClient(estate.context(), looks: true)
@@ -131,7 +132,7 @@ struct DbUsersCommand: AsyncParsableCommand {
 struct DatabaseUserRow: Listable, Decodable, Sendable {
     var name: String
     var place: String
-    /// Not in the estate file.
+    /// Whether the user exists on the server although the estate file does not list it.
     var isKept: Bool
     var routing: String?
     var rights: [String]

@@ -3,14 +3,13 @@ import Estate
 import Operations
 import Systems
 
-/// `trivet db status`
 struct DbStatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Can the databases be written to, and can a host fail? Then each member, and what there is.",
+        abstract: "Show the health of the database cluster, its members and its databases.",
         discussion: """
-            Any host answers for all. Where quorum is lost it says what is known of each member and what may be done. Ends
-            with code 1 when something is not well.
+            Any host can report on the whole cluster. If quorum is lost, the output shows the known state of each member
+            and how to recover. Exits with code 1 if there is a problem.
 
             EXAMPLES
               trivet db status
@@ -19,7 +18,7 @@ struct DbStatusCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let client = try DatabaseClient(estate.context(), looks: true)
@@ -32,7 +31,7 @@ struct DbStatusCommand: AsyncParsableCommand {
     }
 }
 
-/// The state of the databases as people read it.
+/// Formats the text output of `trivet db status`.
 enum DatabaseText {
     static func render(_ report: DatabaseReport) -> String {
         let status = report.status
@@ -61,7 +60,7 @@ enum DatabaseText {
         if !report.alone.isEmpty {
             parts += [
                 "",
-                "Not replicated, so that other members find them empty; `ALTER TABLE … ENGINE=InnoDB` changes that:",
+                "These tables are not replicated, so they are empty on other members. Convert them with `ALTER TABLE … ENGINE=InnoDB`:",
             ]
             parts += report.alone.map { "  \(Paint.yellow("!")) \($0)" }
         }
@@ -89,17 +88,19 @@ enum DatabaseText {
             let name = account.split(separator: "@").first.map(String.init) ?? account
             return "  \(Paint.yellow("!")) the user \(account): `trivet db drop --user \(name)`"
         }
-        return databases.isEmpty && users.isEmpty ? [] : ["", "Not in the estate file, and kept:"] + databases + users
+        return databases.isEmpty && users.isEmpty
+            ? [] : ["", "On the server, but not in the estate file:"] + databases + users
     }
 
     static func line(_ status: DatabaseStatus) -> String {
         let canWrite = status.members.contains { $0.state?.isPrimary == true }
-        let state = canWrite ? "the databases can be used" : "the databases are unavailable"
-        return "\(state); \(status.refusal.map { "no host can fail right now: \($0)" } ?? "any one host can fail")"
+        let state = canWrite ? "the databases are available" : "the databases are unavailable"
+        let tolerance = status.refusal.map { "not fault-tolerant: \($0)" }
+        return "\(state); \(tolerance ?? "the estate can survive the loss of any one host")"
     }
 }
 
-/// One member as a row.
+/// A row of the member table in `trivet db status`.
 struct DatabaseRow: Listable {
     var member: DatabaseStatus.Member
     var engine: DatabaseEngine
@@ -109,7 +110,7 @@ struct DatabaseRow: Listable {
     func encode(to encoder: any Encoder) throws { try member.encode(to: encoder) }
 
     var cells: [String] {
-        guard let state = member.state else { return [member.host, "no answer", "", "", "", "", ""] }
+        guard let state = member.state else { return [member.host, "no response", "", "", "", "", ""] }
         let live = state.live
         let change = state.reached.map { "\($0.change)" } ?? "-"
         return [

@@ -4,14 +4,13 @@ import Operations
 import Planning
 import Systems
 
-/// `trivet db top`
 struct DbTopCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "top",
-        abstract: "Who runs what on the databases, where, and for how long.",
+        abstract: "Show active database sessions and their statements.",
         discussion: """
-            All hosts' routers are asked; the longest statement stands first, values are left out. On a terminal the table is
-            redrawn until it is interrupted.
+            The command queries the routers of all hosts. It lists the longest-running statement first, and hides
+            literal values. On a terminal the table refreshes until you press Ctrl-C.
 
             EXAMPLES
               trivet db top
@@ -21,10 +20,10 @@ struct DbTopCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Flag(name: [.customShort("a"), .long], help: "Sessions that do nothing too.") var all = false
-    @Flag(help: "Print it once.") var once = false
-    @Option(help: ArgumentHelp("Redraw it so often.", valueName: "seconds")) var every = 1.0
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Flag(name: [.customShort("a"), .long], help: "Include idle sessions.") var all = false
+    @Flag(help: "Print the table once and exit.") var once = false
+    @Option(help: ArgumentHelp("Set the refresh interval.", valueName: "seconds")) var every = 1.0
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func validate() throws {
         if !(0.1...3600).contains(every) { throw ValidationError("--every takes 0.1 to 3600 seconds") }
@@ -45,7 +44,7 @@ struct DbTopCommand: AsyncParsableCommand {
         let all = all
         let table = LiveTable()
         while true {
-            // When its host goes, another one is asked.
+            // If the host is lost, the next iteration connects to another one.
             do {
                 try await hosts.watch(DatabaseAPI.estateSessions, every: .seconds(every)) { found in
                     table.show(SessionsText.render(found, of: name, all: all))
@@ -58,7 +57,7 @@ struct DbTopCommand: AsyncParsableCommand {
     }
 }
 
-/// The sessions as people read them.
+/// Formats the text output of `trivet db top`.
 enum SessionsText {
     static func shown(_ found: EstateSessions, all: Bool) -> EstateSessions {
         var found = found
@@ -90,13 +89,13 @@ extension DatabaseSession: Listable {
         ]
     }
 
-    /// What one that runs nothing is tied by.
+    /// Describes the state that an idle session holds, such as an open transaction.
     private var note: String {
         let ties = (isInTransaction ? ["an open transaction"] : []) + holds
         return ties.isEmpty ? "" : "(holds \(ties.joined(separator: ", ")))"
     }
 
-    /// `0.25 s`, `12.5 s`, then as ages are.
+    /// Formats a duration with two decimals, such as `0.25 s`. From two minutes on, it uses larger units.
     static func time(_ milliseconds: Int) -> String {
         guard milliseconds < 120_000 else { return Age.text(milliseconds / 1000) }
         let hundredths = milliseconds / 10 % 100

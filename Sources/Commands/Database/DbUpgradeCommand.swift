@@ -1,11 +1,11 @@
 import ArgumentParser
 import Planning
 
-/// `trivet db upgrade`, which the first versions had.
+/// A hidden command that directs users of the former `trivet db upgrade` to `trivet host upgrade`.
 struct DbUpgradeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "upgrade",
-        abstract: "MariaDB is upgraded with its host: trivet host upgrade.",
+        abstract: "Use `trivet host upgrade`, which upgrades MariaDB with its host.",
         discussion: """
             EXAMPLES
               trivet host upgrade --all
@@ -14,7 +14,7 @@ struct DbUpgradeCommand: ParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
     func run() throws {
         throw Failure(

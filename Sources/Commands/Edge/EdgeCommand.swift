@@ -1,20 +1,20 @@
 import ArgumentParser
 import Operations
 
-/// `trivet edge`
 struct EdgeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "edge",
-        abstract: "The way in from the Internet.",
+        abstract: "Manage ingress from the Internet.",
         subcommands: [Rotate.self]
     )
 
     struct Rotate: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Give the tunnel a new secret and send every old connector away.",
+            abstract: "Rotate the Cloudflare Tunnel's secret, and disconnect all old connectors.",
             discussion: """
-                After a host was lost or stolen: whoever has the tunnel's secret can receive visitors' requests. Visitors may
-                wait some seconds, until the first host has connected with the new one.
+                Run this command after a host is lost or stolen, because anyone with the tunnel's secret can receive
+                your visitors' requests. Requests may be delayed for a few seconds, until the first host connects with
+                the new secret.
 
                 EXAMPLES
                   trivet edge rotate
@@ -22,7 +22,7 @@ struct EdgeCommand: AsyncParsableCommand {
         )
 
         @OptionGroup var estate: EstateOption
-        @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+        @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
         func run() async throws {
             try await TunnelRotation(estate.context(assumeYes: yes)).run()

@@ -6,7 +6,9 @@ import Planning
 import Workspace
 
 extension RouteVisitor {
-    /// - Throws: ``Failure`` for a file without a certificate.
+    /// Creates the client that probes routes. In a lab it uses the lab's addresses and certificate authority.
+    ///
+    /// - Throws: ``Failure`` if the file `root` contains no certificate.
     static func make(for estate: Estate, in workspace: Workspace, root: String?) async throws -> RouteVisitor {
         if let root { return RouteVisitor(web: try visitor(trusting: root), addresses: nil) }
         guard let lab = LabStore().around(workspace.directory), estate.edge.acme?.directory == lab.network.authority,
@@ -17,7 +19,12 @@ extension RouteVisitor {
             let roots = try await office.read("/roots/0", at: lab.network.authorityOffice)
             return RouteVisitor(web: try Web.Visitor(trusting: roots), addresses: lab.visitedAddresses)
         } catch {
-            throw Failure(.failed, "the lab's authority does not answer", words: "\(error)", next: "trivet lab up")
+            throw Failure(
+                .failed,
+                "the lab's certificate authority does not respond",
+                words: "\(error)",
+                next: "trivet lab up"
+            )
         }
     }
 }

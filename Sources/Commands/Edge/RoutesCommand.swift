@@ -8,29 +8,33 @@ import Platform
 import Systems
 import Workspace
 
-/// `trivet routes`
 struct RoutesCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "routes",
-        abstract: "Each name's way from the Internet to its tasks, and what is broken on it.",
+        abstract: "Check each route from DNS to its tasks, and show what is broken.",
         discussion: """
-            This machine asks the DNS and then each address, as a browser would; the
-            hosts tell of certificates, edges and tasks. Ends with code 1 when a way
-            is broken. A lab has a DNS and an authority of its own, which are asked.
+            This machine resolves each name and requests it from every address, as a browser would. The hosts report the
+            state of certificates, Caddy and tasks. In a lab, the command uses the lab's own DNS and certificate
+            authority.
+
+            Exits with code 1 if a route is broken.
 
             EXAMPLES
               trivet routes
               trivet routes www.weather.example
-              trivet routes --root ca.pem     trusts an authority of your own
+              trivet routes --root ca.pem     trust a private certificate authority
               trivet routes --format json | jq '.[].problems'
             """
     )
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "A name; all when none is given.", completion: .estate(.routes)) var name: String?
-    @Option(help: ArgumentHelp("Trust the authorities of this PEM file alone.", valueName: "file"), completion: .file())
+    @Argument(help: "The host name to check. Defaults to all routes.", completion: .estate(.routes)) var name: String?
+    @Option(
+        help: ArgumentHelp("Trust only the certificate authorities in this PEM file.", valueName: "file"),
+        completion: .file()
+    )
     var root: String?
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let context = try estate.context()
@@ -55,19 +59,19 @@ struct RoutesCommand: AsyncParsableCommand {
         if reports.contains(where: { !$0.problems.isEmpty }) { throw EndedWith(status: ExitCode.failed.rawValue) }
     }
 
-    /// The first agents did not tell of their edges.
+    /// Fetches the state of Caddy on every host. Returns an empty list if the agents are too old to report it.
     private static func edges(_ client: EstateClient) async throws -> [EdgeStatus] {
         do {
             return try await client.get(EdgeAPI.estate)
         } catch let failure as Failure where failure.kind == .refused {
-            Terminal.say("the hosts do not tell of certificates: `trivet apply` brings them this version of Trivet")
+            Terminal.say("the agents are too old to report certificates: run `trivet apply` to upgrade them")
             return []
         }
     }
 
     static func text(_ reports: [RouteReport]) -> String {
         guard !reports.isEmpty else {
-            return "No stack has a route yet: write `routes: { weather.example: web:80 }` below it."
+            return "No stack has a route yet. Add `routes: { weather.example: web:80 }` to a stack in the estate file."
         }
         let problems = reports.flatMap { report in
             report.problems.map { "  \(Paint.red("✗")) \(report.name): \($0)" }
@@ -79,9 +83,9 @@ struct RoutesCommand: AsyncParsableCommand {
 }
 
 extension RouteReport: Listable {
-    static let columns = ["NAME", "WAY", "CERTIFICATE", "LEADS TO", "ANSWER", "TASKS"]
+    static let columns = ["NAME", "INGRESS", "CERTIFICATE", "ADDRESS", "STATUS", "TASKS"]
 
-    /// All addresses and the service stand in the JSON.
+    /// The table shows only the first address. The JSON output has all addresses and the service.
     var cells: [String] {
         let others = addresses.count > 1 ? " +\(addresses.count - 1)" : ""
         return [

@@ -1,13 +1,12 @@
 import ArgumentParser
 import Operations
 
-/// `trivet init`
 struct InitCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "init",
-        abstract: "Make what an estate needs beside its file: key, authority, known_hosts, a first trivet.yaml.",
+        abstract: "Create an estate: trivet.yaml, your key, a certificate authority and known_hosts.",
         discussion: """
-            What is there already is left as it is, so it may be run again.
+            Existing files are not changed, so the command is safe to run again.
 
             EXAMPLES
               mkdir my-estate && cd my-estate && trivet init
@@ -16,8 +15,7 @@ struct InitCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Option(help: ArgumentHelp("The estate's name, when there is no trivet.yaml yet.", valueName: "name")) var name:
-        String?
+    @Option(help: ArgumentHelp("Set the estate's name in a new trivet.yaml.", valueName: "name")) var name: String?
 
     func run() async throws {
         try await EstateSetup(namedFile: estate.file, name: name, dialogue: TerminalDialogue()).run()

@@ -4,11 +4,10 @@ import Hosts
 import Operations
 import Workspace
 
-/// `trivet host`
 struct HostCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "host",
-        abstract: "One host: a shell on it, its services, its reboot, its updates, its successor, and its disks.",
+        abstract: "Access, drain, reboot, upgrade, install and replace hosts.",
         subcommands: [
             Shell.self, HostDrainCommand.self, HostResumeCommand.self, HostRebootCommand.self, HostUpgradeCommand.self,
             HostReplaceCommand.self, HostInstallCommand.self, HostWipeCommand.self,
@@ -17,9 +16,9 @@ struct HostCommand: AsyncParsableCommand {
 
     struct Shell: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "A shell as root on a host, or one command there.",
+            abstract: "Open a root shell on a host, or run one command there.",
             discussion: """
-                Input is passed through, and the exit code is the command's own.
+                Standard input is passed to the program, and Trivet exits with the program's exit code.
 
                 EXAMPLES
                   trivet host shell kestrel

@@ -1,15 +1,16 @@
 import ArgumentParser
 import Operations
 
-/// `trivet host drain`
 struct HostDrainCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "drain",
-        abstract: "Move what a host runs to the other hosts, and start nothing there any more.",
+        abstract: "Move a host's services to the other hosts, and stop scheduling tasks on it.",
         discussion: """
-            Waits until nothing of the Swarm runs there and what ran there runs elsewhere; volumes follow. It refuses, and
-            says why, when the estate cannot do without a host now. It may be interrupted at any moment: running it again
-            goes on. `trivet host resume` ends it.
+            The command waits until the host's Swarm tasks run elsewhere. Volumes follow their services. If you
+            interrupt the command, run it again to continue. Use `trivet host resume` to end the drain.
+
+            The drain is refused if the estate is not fault-tolerant, if another host is drained, or if volumes in use
+            exist only on this host. With --force the command prints the reason and continues.
 
             EXAMPLES
               trivet host drain merlin
@@ -18,8 +19,8 @@ struct HostDrainCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var choice: HostChoice
-    @Flag(help: "Drain it even when the estate cannot do without a host now.") var force = false
-    @Option(help: ArgumentHelp("Timeout until all has moved.", valueName: "seconds")) var timeout = 300
+    @Flag(help: "Drain the host even if that may cause an outage.") var force = false
+    @Option(help: ArgumentHelp("Wait at most this long for all tasks to move.", valueName: "seconds")) var timeout = 300
 
     func run() async throws {
         try await HostAvailability(choice.estate.context(), name: choice.name).drain(force: force, timeout: timeout)

@@ -5,14 +5,16 @@ import Operations
 import Planning
 import Systems
 
-/// `trivet host install`
 struct HostInstallCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "install",
         abstract: "Install Debian on a machine that runs a rescue system.",
         discussion: """
-            Debian gets the first disk that is not among the host's `disks`; all on it is lost, and no other disk is touched. The command
-            shows the disks, asks for the host's name, installs, reboots, and waits for the new system.
+            By default Debian is installed on the first disk that is not listed in the host's `disks`. All data on that
+            disk is erased, and no other disk is touched.
+
+            The command shows the disks, and asks you to type the host's name. It then installs Debian, reboots the
+            machine and waits for the new system.
 
             EXAMPLES
               trivet host install merlin --vlan 4000
@@ -21,15 +23,20 @@ struct HostInstallCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var choice: HostChoice
-    @Option(help: ArgumentHelp("The VLAN of the private network, on the card of the public one.", valueName: "id"))
-    var vlan: Int?
-    @Option(help: ArgumentHelp("The VLAN's longest packet.", valueName: "bytes")) var mtu = 1400
-    @Option(help: ArgumentHelp("The disk for Debian.", valueName: "device")) var disk: String?
-    @Option(help: ArgumentHelp("13 or 12.", valueName: "version")) var debian = 13
     @Option(
-        help: ArgumentHelp("Of an SSH host key of the rescue system, as its hoster tells it.", valueName: "SHA256:…")
+        help: ArgumentHelp("Use this VLAN on the public network interface as the private network.", valueName: "id")
+    )
+    var vlan: Int?
+    @Option(help: ArgumentHelp("Set the VLAN's MTU.", valueName: "bytes")) var mtu = 1400
+    @Option(help: ArgumentHelp("Install Debian on this disk.", valueName: "device")) var disk: String?
+    @Option(help: ArgumentHelp("Choose the Debian version: 13 or 12.", valueName: "version")) var debian = 13
+    @Option(
+        help: ArgumentHelp(
+            "Expect this SSH host key fingerprint from the rescue system. Your provider shows it.",
+            valueName: "SHA256:…"
+        )
     ) var fingerprint: String?
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
     func validate() throws {
         guard (1...4094).contains(vlan ?? 1), (1280...9000).contains(mtu), [12, 13].contains(debian) else {

@@ -1,16 +1,18 @@
 import ArgumentParser
 import Operations
 
-/// `trivet host reboot`
 struct HostRebootCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "reboot",
-        abstract: "Reboot hosts, one after the other, with their services elsewhere meanwhile.",
+        abstract: "Drain and reboot hosts, one at a time.",
         discussion: """
-            Drains a host, tells Ceph that its disks come back, reboots it, waits until it, its disks and its part in the
-            cluster are back, and lets it run services again. The first host that does not come back well is the last. It
-            refuses, and says why, when the estate cannot do without a host now. It may be interrupted at any moment:
-            running it again goes on; `trivet host resume` gives it up.
+            Trivet drains a host, sets Ceph's `noout` flag for that host only, and reboots it. It continues with the
+            next host once the disks, the Ceph monitor, the Swarm node and all replicas are back. If a host does not
+            come back healthy, the remaining hosts are not rebooted. The command ends when the services that ran before
+            respond again.
+
+            A reboot is refused for the same reasons as `trivet host drain`. If you interrupt the command, run it again
+            from any machine to continue, or cancel the reboot with `trivet host resume`.
 
             EXAMPLES
               trivet host reboot merlin
@@ -21,13 +23,13 @@ struct HostRebootCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "The hosts' names in the estate file.", completion: .estate(.hosts)) var names: [String] = []
-    @Flag(help: "All hosts, one after the other.") var all = false
-    @Flag(help: "Reboot even when the estate cannot do without a host now.") var force = false
-    @Option(help: ArgumentHelp("Timeout for each step of a reboot.", valueName: "seconds")) var timeout =
+    @Flag(help: "Reboot all hosts, one at a time.") var all = false
+    @Flag(help: "Reboot even if that may cause an outage.") var force = false
+    @Option(help: ArgumentHelp("Wait at most this long for each step.", valueName: "seconds")) var timeout =
         600
 
     func validate() throws {
-        if all != names.isEmpty { throw ValidationError("name the hosts, or say --all") }
+        if all != names.isEmpty { throw ValidationError("either name the hosts, or use --all") }
     }
 
     func run() async throws {

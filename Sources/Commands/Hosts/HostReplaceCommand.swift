@@ -1,16 +1,20 @@
 import ArgumentParser
 import Operations
 
-/// `trivet host replace`
 struct HostReplaceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "replace",
-        abstract: "Put a new machine in the place of a dead one, under the same name.",
+        abstract: "Replace a dead host with a new machine of the same name.",
         discussion: """
-            The new machine is a plain Debian with empty disks; another address or other disks of it stand in the estate
-            file. The command shows its SSH fingerprints and asks, says what of the dead machine will be removed, shows
-            the plan, asks for the host's name, and applies the plan. It refuses while the old machine is alive, without a
-            quorum, and while Ceph needs the old disks. It may be interrupted at any moment: running it again goes on.
+            The new machine must run plain Debian and have empty data disks. If its address or disks differ, update the
+            estate file first.
+
+            The command asks you to confirm the new SSH fingerprints, and shows the plan and what it will remove of the
+            dead host. It applies the plan after you type the host's name. If you interrupt it, run it again to
+            continue.
+
+            The replacement is refused while the old machine is alive, while the Swarm or Ceph has no quorum, and while
+            Ceph needs data from the old disks.
 
             EXAMPLES
               trivet host replace merlin
@@ -21,17 +25,22 @@ struct HostReplaceCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "The host's name in the estate file.", completion: .estate(.hosts)) var name: String
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask; the new machine is then known by its --fingerprint.")
+    @Flag(
+        name: [.customShort("y"), .long],
+        help: "Skip the confirmation prompts. Identify the new machine with --fingerprint instead."
+    )
     var yes = false
     @Option(
         help: ArgumentHelp(
-            "Of an SSH host key of the new machine, as its console or its hoster tells it.",
+            "Expect this SSH host key fingerprint from the new machine. Its console or your provider shows it.",
             valueName: "SHA256:…"
         )
     )
     var fingerprint: String?
-    @Flag(help: "Order the new machine at the estate's cloud, with the addresses of the dead one.") var new = false
-    @Option(help: ArgumentHelp("Timeout until the stack is healthy.", valueName: "seconds")) var timeout = 300
+    @Flag(help: "Provision the new machine at the estate's cloud provider, with the dead host's addresses.") var new =
+        false
+    @Option(help: ArgumentHelp("Wait at most this long for a stack to become healthy.", valueName: "seconds"))
+    var timeout = 300
 
     func run() async throws {
         try await HostSuccession(

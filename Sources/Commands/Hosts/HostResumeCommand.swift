@@ -1,14 +1,15 @@
 import ArgumentParser
 import Operations
 
-/// `trivet host resume`
 struct HostResumeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "resume",
         abstract: "Let a drained host run services again.",
         discussion: """
-            Services that run elsewhere stay where they are; the host gets what is started or updated from now on. A reboot
-            that was begun is given up.
+            The command ends a drain or cancels an unfinished reboot, and clears the host's `noout` flag in Ceph.
+
+            New and updated tasks can run on the host immediately. Running services move back later, when the estate is
+            rebalanced. See `trivet rebalance`.
 
             EXAMPLES
               trivet host resume merlin

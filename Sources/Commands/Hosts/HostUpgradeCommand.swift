@@ -3,17 +3,21 @@ import Operations
 import Planning
 import Platform
 
-/// `trivet host upgrade`
 struct HostUpgradeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "upgrade",
-        abstract: "Install Debian's newest packages on hosts, one after the other, engines included.",
+        abstract: "Upgrade Debian packages on one host at a time, including Docker, Ceph and MariaDB.",
         discussion: """
-            Shows what waits and asks. Then host by host: downloads its packages, drains it, upgrades it, reboots it if something
-            still runs what was replaced, and waits until the services respond. A single server is drained only for a reboot and
-            for a new Docker or MariaDB. The next host goes only when the estate is as well as before; the Swarm's leader and the
-            database's writer go last. It may be interrupted at any moment: running it again goes on. Packages that you put on
-            hold yourself stay as they are.
+            The command lists the pending updates and asks for confirmation. For each host it downloads the packages,
+            drains the host and installs them. It reboots the host if outdated code is still running, and waits until
+            the services respond. A single server is drained only for a reboot, or for a new Docker or MariaDB.
+
+            The next host starts only when the estate is as healthy as before. The database writer and the Swarm leader
+            go last. An upgrade is refused for the same reasons as `trivet host drain`. If you interrupt the command,
+            run it again from any machine to continue.
+
+            The upgrade includes the packages that Trivet holds: Docker, Caddy, the registry, Ceph, MariaDB and
+            cloudflared. Packages that you hold with `apt-mark hold` are not upgraded.
 
             EXAMPLES
               trivet host upgrade --all
@@ -23,14 +27,14 @@ struct HostUpgradeCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "The hosts' names in the estate file.", completion: .estate(.hosts)) var names: [String] = []
-    @Flag(help: "All hosts, one after the other.") var all = false
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
-    @Flag(help: "Upgrade even when the estate cannot do without a host now.") var force = false
-    @Option(help: ArgumentHelp("Timeout for each step of an upgrade.", valueName: "seconds")) var timeout =
+    @Flag(help: "Upgrade all hosts, one at a time.") var all = false
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
+    @Flag(help: "Upgrade even if that may cause an outage.") var force = false
+    @Option(help: ArgumentHelp("Wait at most this long for each step.", valueName: "seconds")) var timeout =
         600
 
     func validate() throws {
-        if all != names.isEmpty { throw ValidationError("name the hosts, or say --all") }
+        if all != names.isEmpty { throw ValidationError("either name the hosts, or use --all") }
     }
 
     func run() async throws {
@@ -38,7 +42,7 @@ struct HostUpgradeCommand: AsyncParsableCommand {
             .upgrade(names, describe: Self.table)
     }
 
-    /// A row for each new version, with the hosts that lack it.
+    /// Formats the pending updates, with a row for each new package version and the hosts that need it.
     static func table(_ hosts: [String], _ waiting: [String: PackageUpdates]) -> String {
         var places: [PackageUpdates.Package: [String]] = [:]
         for host in hosts { for package in waiting[host]?.packages ?? [] { places[package, default: []].append(host) } }
@@ -51,7 +55,9 @@ struct HostUpgradeCommand: AsyncParsableCommand {
             ]
         }
         let reboots = hosts.filter { waiting[$0]?.needsReboot == true }
-            .map { "\($0) reboots: \(waiting[$0]?.outdated.joined(separator: ", ") ?? "") still run what was replaced" }
+            .map {
+                "\($0) will reboot, because outdated code is still running: \(waiting[$0]?.outdated.joined(separator: ", ") ?? "")"
+            }
         let table = rows.isEmpty ? [] : [Listing.table([["PACKAGE", "INSTALLED", "NEW", "", "HOSTS"]] + rows)]
         return (table + reboots).joined(separator: "\n")
     }

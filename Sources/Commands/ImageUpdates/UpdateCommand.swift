@@ -6,13 +6,12 @@ import Planning
 import Systems
 import Workspace
 
-/// `trivet update`
 struct UpdateCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "update",
-        abstract: "New images: what waits and why; take, skip or undo one.",
+        abstract: "List, apply, skip or roll back image updates.",
         discussion: """
-            For stacks with `update: auto` or `update: notify`.
+            These commands apply to stacks with `update: auto` or `update: notify`.
 
             EXAMPLES
               trivet update
@@ -26,10 +25,10 @@ struct UpdateCommand: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "What is new, since when, and why it waits. With --now, take it.",
+            abstract: "List pending image updates and why they are waiting, or apply them with --now.",
             discussion: """
-                --now does not wait for the window, the waiting time or a healthy estate. It asks before an image that was refused, or
-                that may harm data. The update goes on if you stop waiting.
+                --now ignores the update window, the waiting period and the estate's health. It asks for confirmation if
+                the image was refused before or may harm data. The update continues if you interrupt the command.
 
                 EXAMPLES
                   trivet update list --check
@@ -38,11 +37,12 @@ struct UpdateCommand: AsyncParsableCommand {
         )
 
         @OptionGroup var estate: EstateOption
-        @Argument(help: "Only this stack or service.", completion: .estate(.stacks, .services)) var name: String?
-        @Flag(help: "Ask the registries first.") var check = false
-        @Flag(help: "Update it now, and wait for the result.") var now = false
-        @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
-        @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+        @Argument(help: "Include only this stack or service.", completion: .estate(.stacks, .services)) var name:
+            String?
+        @Flag(help: "Check the registries for new images first.") var check = false
+        @Flag(help: "Update the stack or service now, and wait for the result.") var now = false
+        @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
+        @Option(help: "Choose the output format.") var format = OutputFormat.text
 
         func validate() throws {
             if now, name == nil { throw ValidationError("--now needs the name of a stack or a service") }
@@ -56,7 +56,7 @@ struct UpdateCommand: AsyncParsableCommand {
             }
             guard !units.isEmpty || format == .json else {
                 return Terminal.say(
-                    "No stack looks for new images: write `update: auto` or `update: notify` for one, then `trivet apply`."
+                    "No stack has image updates enabled. Add `update: auto` or `update: notify` to a stack, then run `trivet apply`."
                 )
             }
             try Listing.print(units, as: format)
@@ -67,7 +67,7 @@ struct UpdateCommand: AsyncParsableCommand {
 
     struct Skip: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Never take the image that waits. A newer one is taken.",
+            abstract: "Skip the pending image permanently. Later images are still used.",
             discussion: "EXAMPLES\n  trivet update skip site_web"
         )
 
@@ -81,10 +81,11 @@ struct UpdateCommand: AsyncParsableCommand {
 
     struct Back: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Run the image before the last update again, and skip the newer one.",
+            abstract: "Roll back to the previous image, and skip the newer one.",
             discussion: """
-                With --with-data the stack's volumes and databases go back to the moment before that update too. It shows what was written
-                since, and asks. The newer data stays under a name of its own.
+                With --with-data, Trivet also restores the stack's volumes and databases to their state before the
+                update. It shows what was written since then, and asks for confirmation. The newer data is kept under
+                another name.
 
                 EXAMPLES
                   trivet update back site_web
@@ -94,8 +95,8 @@ struct UpdateCommand: AsyncParsableCommand {
 
         @OptionGroup var estate: EstateOption
         @Argument(help: "The service, such as site_web.", completion: .estate(.services)) var name: String
-        @Flag(help: "Put its stack's volumes and databases back too.") var withData = false
-        @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+        @Flag(help: "Also roll back the stack's volumes and databases.") var withData = false
+        @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
         func run() async throws {
             try await UpdateClient.with(estate.context(assumeYes: yes)) {
@@ -106,9 +107,10 @@ struct UpdateCommand: AsyncParsableCommand {
 
     struct Hook: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Print the address by which a CI job or a registry says that there is a new image.",
+            abstract: "Print the webhook URL that a CI job or registry calls to announce a new image.",
             discussion: """
-                A POST to it has the registries asked at once; its body is not read. Every name of the estate serves the path.
+                A POST request to this URL makes Trivet check the registries immediately. The request body is ignored.
+                The path works under every host name of the estate.
 
                 EXAMPLES
                   trivet update hook
@@ -124,8 +126,8 @@ struct UpdateCommand: AsyncParsableCommand {
             else {
                 throw Failure(
                     .invalid,
-                    "the estate has no hook",
-                    next: "it needs a route, and a stack with `update: auto` or `update: notify`"
+                    "the estate has no update webhook",
+                    next: "add a route, and a stack with `update: auto` or `update: notify`"
                 )
             }
             print("https://\(name)\(EdgeSystem.hooks(ImageUpdatesSystem.token(in: design)).outside)")

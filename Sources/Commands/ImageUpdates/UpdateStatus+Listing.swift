@@ -14,7 +14,7 @@ extension UpdateStatus: Listable {
         ]
     }
 
-    /// What stands below the table.
+    /// The lines printed below the table: a link to the image's changes, and the result of the last update.
     var remarks: [String] {
         [
             new?.link.map { "what changed: \($0)" },

@@ -4,26 +4,25 @@ import Operations
 import Systems
 import Workspace
 
-/// `trivet image`
 struct ImageCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "image",
-        abstract: "Images of your own: build them, push them to the estate's registry, list what it has.",
+        abstract: "Build, push and list images in the estate's registry.",
         subcommands: [ImageBuildCommand.self, ImagePushCommand.self, ListCommand.self]
     )
 
     struct ListCommand: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "list",
-            abstract: "What the estate's registry has, with sizes as they are stored."
+            abstract: "List the images in the estate's registry, with their stored sizes."
         )
         @OptionGroup var estate: EstateOption
-        @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+        @Option(help: "Choose the output format.") var format = OutputFormat.text
 
         func run() async throws {
             let images = try await EstateRegistry(estate.context()).images()
             if images.isEmpty {
-                Terminal.say("the registry is empty; `trivet image build DIRECTORY` brings an image there")
+                Terminal.say("the registry is empty; add an image with `trivet image build DIRECTORY`")
             }
             try Listing.print(images, as: format)
         }

@@ -5,16 +5,17 @@ import Import
 import Operations
 import Workspace
 
-/// `trivet add`
 struct AddCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "add",
-        abstract: "Make a stack of a Compose file, a directory, or the address of one.",
+        abstract: "Add a stack from a Compose file, a directory or a URL.",
         discussion: """
-            Copies the files to stacks/NAME, makes passwords, asks for other values and for routes, and writes the stack into the
-            estate file. It knows the catalogues of Coolify, Dokploy and Umbrel. No host is changed before `trivet apply`.
+            The command copies the files to stacks/NAME, generates passwords, and prompts for routes and other values.
+            It then adds the stack to the estate file. It understands the templates of Coolify, Dokploy and Umbrel. No
+            host changes until you run `trivet apply`.
 
-            It reads only the directory of the Compose file, and asks before it adds a stack with privileges, such as the Docker socket.
+            It reads only the directory of the Compose file, and asks before it adds a stack with privileges, such as
+            access to the Docker socket.
 
             EXAMPLES
               trivet add ~/wiki
@@ -25,22 +26,26 @@ struct AddCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "A Compose file, its directory, or an address of either.", completion: .file()) var source: String
-    @Option(help: "The stack's name; else that of the file or its directory.") var name: String?
+    @Argument(help: "A Compose file, its directory, or the URL of either.", completion: .file()) var source: String
+    @Option(help: "Name the stack. Defaults to the name of the file or its directory.") var name: String?
     @Option(
         name: .customLong("route"),
-        help: ArgumentHelp("A host name for its site, or NAME=SERVICE:PORT.", valueName: "name")
+        help: ArgumentHelp(
+            "Route this host name to the stack. Use NAME=SERVICE:PORT to choose the target.",
+            valueName: "name"
+        )
     ) var routes: [String] = []
-    @Option(name: .customLong("set"), help: ArgumentHelp("The value of a variable.", valueName: "name=value"))
+    @Option(name: .customLong("set"), help: ArgumentHelp("Set a variable. Can be repeated.", valueName: "name=value"))
     var values: [String] = []
     @Option(
         name: .customLong("allow-path"),
-        help: ArgumentHelp("Let it read this file or directory outside its own directory.", valueName: "path"),
+        help: ArgumentHelp("Let the stack read this file or directory outside its own directory.", valueName: "path"),
         completion: .file()
     ) var allowedPaths: [String] = []
-    @Flag(name: .shortAndLong, help: "Ask nothing: other values stay empty, and privileges are granted.") var yes =
+    @Flag(name: .shortAndLong, help: "Skip all prompts. Unset variables stay empty, and privileges are granted.")
+    var yes =
         false
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     struct Report: Codable {
         var stack: String

@@ -7,15 +7,16 @@ import Operations
 import Planning
 import Trust
 
-/// `trivet adopt`
 struct AdoptCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "adopt",
-        abstract: "Read an old server, and make stacks of what runs there.",
+        abstract: "Inspect an old server, and create stacks from its applications.",
         discussion: """
-            Reads containers, Compose projects, a Swarm's stacks, sites of Apache and nginx, databases and cron, and changes nothing there.
-            Writes stacks, databases, jobs and secrets into the estate, and MOVING.md with what you must decide. Stacks that it has made
-            before stay as they are.
+            The command reads containers, Compose projects, Swarm stacks, Apache and nginx sites, databases and cron
+            jobs. It changes nothing on the old server.
+
+            It adds stacks, databases, jobs and secrets to the estate, and lists the decisions that you must make in
+            MOVING.md. Stacks from an earlier run are not changed.
 
             EXAMPLES
               trivet adopt root@old.example
@@ -23,13 +24,13 @@ struct AdoptCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "The old server, as USER@HOST[:PORT]: root, or a user with sudo.") var login: String
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Argument(help: "The old server, as USER@HOST[:PORT]. The user must be root or have sudo.") var login: String
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let adoption = try await ServerAdopter(estate.context()).adopt(login)
         try Listing.print(adoption.entries, as: format)
-        Terminal.say("next: read MOVING.md, `trivet apply`, then `trivet move NAME` for each")
+        Terminal.say("next: read MOVING.md, run `trivet apply`, then run `trivet move NAME` for each application")
     }
 }
 

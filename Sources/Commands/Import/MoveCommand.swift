@@ -9,16 +9,19 @@ import Planning
 import Systems
 import Trust
 
-/// `trivet move`
 struct MoveCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "move",
-        abstract: "Bring an adopted application over from its old server, or back.",
+        abstract: "Migrate an adopted application from its old server, or back to it.",
         discussion: """
-            Copies while it runs, shows how long the rest will take, and asks. Then it stops the application, copies and compares the rest,
-            starts it here, and has the old web server forward. What fails before that is undone. The cut-over goes on if you stop waiting.
+            The command copies the data while the application runs, estimates the outage, and asks for confirmation. It
+            then stops the application, copies and verifies the remaining changes, and starts it in the estate. Finally
+            it makes the old web server forward requests.
 
-            Moving is experimental, and can make a protected directory public. Follow the checklists in docs/guides/migrate-server.md.
+            If an earlier step fails, the move is undone. The cut-over continues if you interrupt the command.
+
+            Moving is experimental, and can make a protected directory public. Follow the checklists in
+            docs/guides/migrate-server.md.
 
             EXAMPLES
               trivet move forum
@@ -29,16 +32,18 @@ struct MoveCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "The stack that `trivet adopt` made.", completion: .estate(.stacks)) var app: String?
-    @Option(help: ArgumentHelp("The old server; else the stack's `from`.", valueName: "login")) var from: String?
-    @Flag(help: "Back to the old server, with all that was written here.") var back = false
-    @Flag(help: "Only copy, and show the times.") var warm = false
-    @Flag(help: "End the link to the old server, and with it all forwarding.") var finish = false
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
-    @Option(help: ArgumentHelp("Timeout until its pages answer here.", valueName: "seconds")) var timeout = 120
+    @Option(help: ArgumentHelp("Connect to this old server. Defaults to the stack's `from`.", valueName: "login"))
+    var from: String?
+    @Flag(help: "Move back to the old server, with all data written since the move.") var back = false
+    @Flag(help: "Copy the data and show the timings, but do not cut over.") var warm = false
+    @Flag(help: "Remove the link to the old server, which stops all forwarding.") var finish = false
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
+    @Option(help: ArgumentHelp("Wait at most this long for the moved application to respond.", valueName: "seconds"))
+    var timeout = 120
 
     func validate() throws {
         guard finish ? app == nil && from != nil : app != nil else {
-            throw ValidationError("name a stack, or say --finish --from LOGIN")
+            throw ValidationError("name a stack, or use --finish --from LOGIN")
         }
     }
 

@@ -6,25 +6,24 @@ import Operations
 import Planning
 import Systems
 
-/// `trivet jobs`
 struct JobsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "jobs",
-        abstract: "Jobs by the clock: their last runs and logs.",
+        abstract: "Show scheduled jobs with their recent runs and logs, or run one now.",
         discussion: """
-            `jobs:` in the estate file names them. Exit code 1 when the last run of one has failed.
+            Jobs are defined under `jobs:` in the estate file. Exits with code 1 if the last run of a job has failed.
 
             EXAMPLES
               trivet jobs
-              trivet jobs clean          its last runs with their logs
-              trivet jobs clean --run    run it now
+              trivet jobs clean          show the job's recent runs and logs
+              trivet jobs clean --run    run the job now
             """
     )
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "Show the runs of this job.", completion: .estate(.jobs)) var name: String?
-    @Flag(name: .customLong("run"), help: "Run it now, and wait for its end.") var runs = false
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Flag(name: .customLong("run"), help: "Run the job now, and wait for it to finish.") var runs = false
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func validate() throws {
         if runs, name == nil { throw ValidationError("--run needs the name of a job") }
@@ -39,14 +38,14 @@ struct JobsCommand: AsyncParsableCommand {
                     "the hosts have no job",
                     [name],
                     among: jobs.map(\.name),
-                    listing: "write it below `jobs:`, then `trivet apply`"
+                    listing: "add it under `jobs:`, then run `trivet apply`"
                 )
             }
             if runs { job.runs = [try await JobStarter(client.context).run(name)] }
             if format == .json { try Listing.json(job) } else { print(job.story) }
             jobs = [job]
         } else if jobs.isEmpty, format == .text {
-            Terminal.say("There are no jobs: write them below `jobs:` in the estate file, then `trivet apply`.")
+            Terminal.say("There are no jobs. Add them under `jobs:` in the estate file, then run `trivet apply`.")
         } else {
             try Listing.print(jobs, as: format)
         }
@@ -64,7 +63,7 @@ extension JobStatus: Listable {
         ]
     }
 
-    /// The newest run is the last.
+    /// The job's recent runs with their logs, oldest first, followed by the time of the next run.
     var story: String {
         let told = runs.reversed().flatMap { run in
             ["\(LocalTime.text(run.start))\(run.host.map { " on \($0)" } ?? ""): \(run.result)"]

@@ -1,25 +1,24 @@
 package import ArgumentParser
 
-/// `trivet lab`: real Debian hosts inside this machine, to try, rehearse and test on.
+/// The parent of the `trivet lab` commands, which run Debian test hosts inside this machine.
 package struct LabCommand: AsyncParsableCommand {
     package static let configuration = CommandConfiguration(
         commandName: "lab",
-        abstract: "Hosts inside this machine, to try, rehearse and test on.",
+        abstract: "Run test hosts inside this machine, to try Trivet and rehearse failures.",
         discussion: """
-            Every host is a Debian system of its own, booted by systemd, with its own
-            addresses, SSH and disk. It can be powered off and cut off from its
-            networks. All of it needs root.
+            Each host is a separate Debian system with its own systemd, addresses, SSH server and disk. You can power it
+            off and disconnect it from its networks. All lab commands need root.
 
             EXAMPLES
-              trivet lab up                      the hosts of the estate at hand
-              trivet lab up --hosts 1 --plain    one host as a hoster delivers it
+              trivet lab up                      start the hosts of the current estate
+              trivet lab up --hosts 1 --plain    start one host with plain Debian
               trivet lab status
-              trivet lab shell kestrel           a shell on a host
-              trivet lab kill merlin             its power fails
+              trivet lab shell kestrel           open a shell on a host
+              trivet lab kill merlin             simulate a power failure
               trivet lab start merlin
-              trivet lab cut osprey              it loses the private network
+              trivet lab cut osprey              disconnect the private network
               trivet lab heal osprey
-              trivet lab down                    nothing is left
+              trivet lab down                    delete the lab
             """,
         subcommands: [
             LabUpCommand.self, LabDownCommand.self, LabStatusCommand.self, LabKillCommand.self, LabStartCommand.self,

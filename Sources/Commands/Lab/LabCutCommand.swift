@@ -1,14 +1,12 @@
 import ArgumentParser
 import Lab
 
-/// `trivet lab cut`
 struct LabCutCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "cut",
-        abstract: "Pull cables of hosts; by default the private network's.",
+        abstract: "Disconnect hosts from a network, by default the private one.",
         discussion: """
-            The host runs on and knows nothing. `trivet lab heal` plugs the cables in
-            again.
+            The host keeps running, as if its cable had been pulled. Use `trivet lab heal` to reconnect it.
 
             EXAMPLES
               trivet lab cut osprey
@@ -22,12 +20,14 @@ struct LabCutCommand: AsyncParsableCommand {
     @OptionGroup var cables: LabCableChoice
     @Option(
         help:
-            "Only what the hosts and this one say to each other over the private network is lost; all others see both."
+            "Drop only the private traffic between the named hosts and this one. Other hosts still reach both sides."
     )
     var from: String?
 
     func validate() throws {
-        if from != nil, cables.cable != nil { throw ValidationError("--from is about the private network alone") }
+        if from != nil, cables.cable != nil {
+            throw ValidationError("--from applies only to the private network: remove --private, --outside or --both")
+        }
     }
 
     func run() async throws {

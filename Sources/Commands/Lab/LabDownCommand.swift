@@ -1,18 +1,17 @@
 import ArgumentParser
 import Lab
 
-/// `trivet lab down`
 struct LabDownCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "down",
-        abstract: "Take a lab away with all that is on its hosts; nothing of it is left.",
+        abstract: "Delete a lab and all data on its hosts.",
         discussion: """
-            The base systems that labs are made from are kept for the next one.
+            The base systems that labs are created from are kept for the next lab.
 
             EXAMPLES
               trivet lab down
               trivet lab down --name try
-              trivet lab down --bases        the base systems too
+              trivet lab down --bases        also delete the base systems
             """
     )
 

@@ -1,11 +1,10 @@
 import ArgumentParser
 import Lab
 
-/// `trivet lab heal`
 struct LabHealCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "heal",
-        abstract: "Plug the cables of hosts in again; by default all of them.",
+        abstract: "Reconnect hosts to their networks, by default to both.",
         discussion: """
             EXAMPLES
               trivet lab heal osprey

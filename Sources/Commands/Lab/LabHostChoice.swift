@@ -1,30 +1,30 @@
 import ArgumentParser
 import Lab
 
-/// Hosts of a lab: by name, or all of them.
+/// The arguments that select lab hosts, by name or with `--all`.
 struct LabHostChoice: ParsableArguments {
-    @Argument(help: "The hosts.")
+    @Argument(help: "The names of the lab hosts.")
     var hosts: [String] = []
-    @Flag(help: "All hosts of the lab.")
+    @Flag(help: "Select all hosts of the lab.")
     var all = false
 
     func validate() throws {
-        if all != hosts.isEmpty { throw ValidationError("name the hosts, or say --all") }
+        if all != hosts.isEmpty { throw ValidationError("either name the hosts, or use --all") }
     }
 
     func hosts(of lab: Lab) throws -> [LabHost] { all ? lab.members : try lab.hosts(named: hosts) }
 }
 
-/// The cables of hosts: the private network's unless said otherwise.
+/// The flags that select the networks for `trivet lab cut` and `trivet lab heal`.
 struct LabCableChoice: ParsableArguments {
     enum Cable: String, EnumerableFlag {
         case `private`, outside, both
 
         static func help(for value: Cable) -> ArgumentHelp? {
             switch value {
-            case .private: "The network of the hosts among themselves."
-            case .outside: "The network where the Internet would be; SSH comes in there."
-            case .both: "Both networks."
+            case .private: "Select the private network between the hosts."
+            case .outside: "Select the network that simulates the Internet and carries SSH."
+            case .both: "Select both networks."
             }
         }
 

@@ -1,18 +1,16 @@
 import ArgumentParser
 import Lab
 
-/// `trivet lab kill`
 struct LabKillCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "kill",
         abstract: "Power hosts off without warning.",
         discussion: """
-            Nothing on the host is told, and none of its connections says goodbye.
-            Its disk stays as it was.
+            Processes get no chance to shut down or close their connections. The host's disk is kept.
 
             EXAMPLES
               trivet lab kill merlin
-              trivet lab kill --all        the whole rack loses power
+              trivet lab kill --all        simulate a power failure of all hosts
             """
     )
 

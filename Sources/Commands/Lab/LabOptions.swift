@@ -2,9 +2,9 @@ import ArgumentParser
 import FoundationEssentials
 import Lab
 
-/// Which lab a command means.
+/// The `--name` option, which selects a lab.
 struct LabOptions: ParsableArguments {
-    @Option(help: "The lab; else that of the estate at hand, or the only one.")
+    @Option(help: "Select the lab. Defaults to the current estate's lab, or to the only lab.")
     var name: String?
 
     func lab() throws -> Lab {
@@ -15,6 +15,6 @@ struct LabOptions: ParsableArguments {
 }
 
 extension LabOutput {
-    /// Lines for the person at the terminal; standard output is for data.
+    /// Prints progress messages to standard error, which keeps standard output free for data.
     static let standardError = LabOutput { Terminal.say($0) }
 }

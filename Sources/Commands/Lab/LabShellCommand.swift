@@ -1,13 +1,12 @@
 import ArgumentParser
 import Lab
 
-/// `trivet lab shell`
 struct LabShellCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "shell",
-        abstract: "A root shell on a host, or one command; its exit code is passed on.",
+        abstract: "Open a root shell on a lab host, or run one command there.",
         discussion: """
-            It needs neither the host's network nor its SSH.
+            This works without the host's network or SSH server. Trivet exits with the program's exit code.
 
             EXAMPLES
               trivet lab shell kestrel

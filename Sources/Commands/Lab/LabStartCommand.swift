@@ -1,15 +1,14 @@
 import ArgumentParser
 import Lab
 
-/// `trivet lab start`
 struct LabStartCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "start",
-        abstract: "Give hosts their power back; all cables are plugged in.",
+        abstract: "Power hosts on, with all networks connected.",
         discussion: """
-            With --fresh a new machine stands in the host's place: a plain system with another SSH key and an empty disk.
-            With --new-disk it is the same machine, and an empty disk stands in the place of its own. Both want hosts
-            that are off, and what they take away is lost.
+            --fresh replaces the host with a new machine, which has plain Debian, a new SSH key and an empty disk.
+            --new-disk keeps the machine and replaces only its data disk. Both options require the host to be off, and
+            the replaced data is lost.
 
             EXAMPLES
               trivet lab start merlin
@@ -20,11 +19,11 @@ struct LabStartCommand: AsyncParsableCommand {
 
     @OptionGroup var options: LabOptions
     @OptionGroup var choice: LabHostChoice
-    @Flag(help: "As new machines.") var fresh = false
-    @Flag(help: "With empty disks.") var newDisk = false
+    @Flag(help: "Replace the hosts with new machines.") var fresh = false
+    @Flag(help: "Replace the hosts' data disks with empty ones.") var newDisk = false
 
     func validate() throws {
-        if fresh, newDisk { throw ValidationError("a new machine has a new disk: say --fresh alone") }
+        if fresh, newDisk { throw ValidationError("--fresh already includes a new disk: remove --new-disk") }
     }
 
     func run() async throws {

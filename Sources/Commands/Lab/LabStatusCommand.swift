@@ -1,11 +1,10 @@
 import ArgumentParser
 import Lab
 
-/// `trivet lab status`
 struct LabStatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "The hosts of all labs, or of one: running, off or cut, and their addresses.",
+        abstract: "Show the state and addresses of lab hosts.",
         discussion: """
             EXAMPLES
               trivet lab status
@@ -13,9 +12,9 @@ struct LabStatusCommand: AsyncParsableCommand {
             """
     )
 
-    @Option(help: "Only this lab.")
+    @Option(help: "Show only this lab.")
     var name: String?
-    @Option(help: "How to print it: text or json.")
+    @Option(help: "Choose the output format.")
     var format = OutputFormat.text
 
     func run() async throws {

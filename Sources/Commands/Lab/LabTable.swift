@@ -2,7 +2,7 @@ import Estate
 import FoundationEssentials
 import Lab
 
-/// How the hosts of labs are shown.
+/// The table that `trivet lab status` prints.
 extension LabHostStatus: Listable {
     static let columns = ["LAB", "HOST", "STATE", "OUTSIDE", "PRIVATE", "RELEASE", "SINCE", "MACHINE"]
 

@@ -4,42 +4,40 @@ import Lab
 
 extension Release: ExpressibleByArgument {}
 
-/// `trivet lab up`
 struct LabUpCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "up",
-        abstract: "Make a lab, or start what is not running of it.",
+        abstract: "Create a lab, or start its stopped hosts.",
         discussion: """
-            With an estate, the lab has the estate's hosts, and a working copy of it
-            with the lab's addresses lies in /var/lib/trivet/lab/NAME/estate: apply
-            that one. Without, the hosts are kestrel, merlin, osprey, heron, plover.
+            With an estate, the lab gets the estate's hosts. Trivet writes a working copy of the estate with the lab's
+            addresses to /var/lib/trivet/lab/NAME/estate. Run `trivet apply` in that copy. Without an estate, the hosts
+            are named kestrel, merlin, osprey, heron and plover.
 
-            Hosts share this machine's kernel. A host named by --vm is a virtual
-            machine with Debian's own kernel instead. It uses KVM where that works,
-            and slow emulation elsewhere.
+            Hosts share this machine's kernel. A host named by --vm is a virtual machine with Debian's own kernel
+            instead. It uses KVM where that works, and slow emulation elsewhere.
 
             EXAMPLES
-              trivet lab up                                      the estate in this directory, or three hosts
+              trivet lab up                                      use the estate in this directory, or create three hosts
               trivet lab up --estate examples/weather
               trivet lab up --name try --hosts 1 --release bookworm
               trivet lab up --hosts 1 --vm kestrel               rehearse a kernel upgrade
             """
     )
 
-    @Option(help: "The lab's name; else the estate's.")
+    @Option(help: "Name the lab. Defaults to the estate's name.")
     var name: String?
-    @Option(help: "How many hosts, one to five, for a lab without an estate.")
+    @Option(help: "Create this many hosts, from 1 to 5, without an estate.")
     var hosts: Int?
-    @Option(help: "An estate's directory or its trivet.yaml.", completion: .file())
+    @Option(help: "Create the hosts of this estate, given as its directory or its trivet.yaml.", completion: .file())
     var estate: String?
-    @Option(help: "The Debian release: \(Release.allCases.map(\.rawValue).joined(separator: " or ")).")
+    @Option(help: "Choose the Debian release: \(Release.allCases.map(\.rawValue).joined(separator: " or ")).")
     var release = Release.trixie
-    @Flag(help: "Hosts without the engines' packages, as a hoster delivers them.")
+    @Flag(help: "Start from plain Debian, without Docker and the other engines preinstalled.")
     var plain = false
-    @Option(help: "The size of each host's spare disk, /dev/vdb; it takes space only as it is written.")
+    @Option(help: "Set the size of each host's spare disk, /dev/vdb. Only written data takes up space.")
     var disk = "8G"
     @Option(
-        help: ArgumentHelp("The longest packet of the private network, as 1450 in some clouds.", valueName: "bytes")
+        help: ArgumentHelp("Set the MTU of the private network. Some clouds use 1450.", valueName: "bytes")
     )
     var mtu: Int?
     @Option(help: ArgumentHelp("Run this host as a virtual machine. Repeat it for more hosts.", valueName: "host"))

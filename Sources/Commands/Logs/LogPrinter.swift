@@ -3,7 +3,7 @@ import Operations
 import Platform
 import Systems
 
-/// Prints lines, each behind the name of who said it.
+/// Prints log lines, each prefixed with the name of its container.
 actor LogPrinter {
     private let format: OutputFormat
     private let hasTimes: Bool
@@ -32,7 +32,7 @@ actor LogPrinter {
         return "\(Self.paint(source))\(space) | \(time)\(Terminal.visible(line.text))"
     }
 
-    /// The same name gets the same colour each time.
+    /// Colours a container's name. The same name always gets the same colour.
     private static func paint(_ name: String) -> String {
         let colours = [Paint.cyan, .green, .yellow, .magenta, .blue]
         let sum = name.utf8.reduce(0) { $0 &* 31 &+ Int($1) }

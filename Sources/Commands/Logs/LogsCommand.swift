@@ -2,22 +2,22 @@ import AgentAPI
 import ArgumentParser
 import Operations
 
-/// `trivet logs`
 struct LogsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "logs",
-        abstract: "What services and containers say, wherever they run.",
+        abstract: "Show service and container logs from all hosts.",
         discussion: """
-            Lines are in the order of time, the newest last, each behind the name
-            of who said it. Times are lengths such as 90s, 10m, 2h or 1d, or as in
-            14:30, 2026-01-31, "2026-01-31 14:30" and 2026-01-31T13:30:00Z; without
-            a zone they are this machine's.
+            Lines are sorted by time, oldest first, and prefixed with the container's name. --follow continues while
+            agents restart or a host fails. Exits with code 1 if there are no logs because the tasks cannot start.
+
+            A time is either a duration before now (90s, 10m, 2h, 1d) or a timestamp (14:30, 2026-01-31, "2026-01-31
+            14:30", 2026-01-31T13:30:00Z). Timestamps without a zone use this machine's time zone.
 
             EXAMPLES
               trivet logs site_web
               trivet logs site_web --follow
-              trivet logs site blog_web          all of a stack, and a service
-              trivet logs kestrel --since 10m    all that runs on a host
+              trivet logs site blog_web          a whole stack and one service
+              trivet logs kestrel --since 10m    all containers on a host
               trivet logs site_web.1 -n 20       one replica
               trivet logs site_web --since 14:00 --until 14:30 --timestamps
             """
@@ -25,26 +25,26 @@ struct LogsCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(
-        help: "Services such as site_web, stacks, hosts, replicas, or containers by name or id.",
+        help: "Services, replicas, stacks, hosts, container names, or container IDs of at least six characters.",
         completion: .estate(.services, .stacks, .hosts)
     )
     var names: [String]
-    @Flag(name: [.customShort("f"), .long], help: "Go on as lines come, until Ctrl-C.") var follow = false
+    @Flag(name: [.customShort("f"), .long], help: "Keep printing new lines until you press Ctrl-C.") var follow = false
     @Option(
         name: [.customShort("n"), .long],
         help: ArgumentHelp(
-            "So many of the last lines of each service, or all; else 100, and all with --since.",
+            "Show this many of each service's last lines, or `all`. Defaults to 100, or to all with --since.",
             valueName: "lines"
         )
     )
     var tail: LineCount?
-    @Option(help: ArgumentHelp("Lines since then.", valueName: "time")) var since: String?
-    @Option(help: ArgumentHelp("Lines until then.", valueName: "time")) var until: String?
-    @Flag(name: [.customShort("t"), .long], help: "Each line's time, in UTC.") var timestamps = false
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Option(help: ArgumentHelp("Show lines from this time on.", valueName: "time")) var since: String?
+    @Option(help: ArgumentHelp("Show lines up to this time.", valueName: "time")) var until: String?
+    @Flag(name: [.customShort("t"), .long], help: "Show each line's timestamp, in UTC.") var timestamps = false
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func validate() throws {
-        if follow, until != nil { throw ValidationError("--follow has no end: leave out --until") }
+        if follow, until != nil { throw ValidationError("--follow cannot be combined with --until") }
     }
 
     func run() async throws {
@@ -58,7 +58,7 @@ struct LogsCommand: AsyncParsableCommand {
     }
 }
 
-/// `20`, or `all`.
+/// The value of `--tail`: a number of lines, or `all`.
 enum LineCount: ExpressibleByArgument, Equatable {
     case all, last(Int)
 

@@ -4,9 +4,9 @@ import Operations
 import Planning
 import Platform
 
-/// Times as people write them on a command line.
+/// Parses the times given to `--since` and `--until`.
 enum WrittenTime {
-    /// - Throws: the one ``Failure`` with all that is no time.
+    /// - Throws: a single ``Failure`` that names every invalid time.
     static func range(tail: LineCount?, since: String?, until: String?, now: Date = .now) throws -> LogRange {
         let begin = since.flatMap { read($0, now: now) }
         let end = until.flatMap { read($0, endsDay: true, now: now) }
@@ -14,21 +14,22 @@ enum WrittenTime {
         guard wrong.isEmpty else {
             throw Failure(
                 .invalid,
-                wrong.map { "`\($0)` is no time" }.joined(separator: ", "),
-                next: "10m, 2h, 1d, 14:30, 2026-01-31, \"2026-01-31 14:30\" or 2026-01-31T13:30:00Z"
+                wrong.map { "`\($0)` is not a valid time" }.joined(separator: ", "),
+                next: "use a form such as 10m, 2h, 1d, 14:30, 2026-01-31, \"2026-01-31 14:30\" or 2026-01-31T13:30:00Z"
             )
         }
         if let begin, let end, begin > end {
-            throw Failure(.invalid, "--since is later than --until", next: "the earlier of the two is --since")
+            throw Failure(.invalid, "--since is later than --until", next: "give the earlier time to --since")
         }
-        // Who says since when wants all of it.
+        // With `--since`, the default is all lines instead of the last 100.
         let count: Int? = if let tail { tail.number } else if since == nil { 100 } else { nil }
         return LogRange(tail: count, since: begin, until: end)
     }
 
-    /// A length of time before now, a time of the last 24 hours, a day, or a day and a time; by this machine's clock where no zone stands.
+    /// Parses a duration before now, a time within the last 24 hours, a date, or a date with a time. Text without a
+    /// zone is in this machine's time zone.
     ///
-    /// - Parameter endsDay: whether a day means its end.
+    /// - Parameter endsDay: whether a date without a time means the end of that day.
     static func read(_ text: String, endsDay: Bool = false, now: Date) -> LogTime? {
         if let time = LogTime(asked: text, now: now) { return time }
         if let time = LogTime(text, endsDay: endsDay, local: seconds) { return time }
@@ -36,7 +37,7 @@ enum WrittenTime {
         return time > LogTime(now) ? time.moved(by: -86_400) : time
     }
 
-    /// Seconds since 1970 of what this machine's clock shows, given as if that were UTC.
+    /// Converts a local time to Unix time. `wall` is the local time counted in seconds as if it were UTC.
     private static func seconds(of wall: Int) -> Int? {
         var seconds = time_t(wall)
         var parts = unsafe tm()

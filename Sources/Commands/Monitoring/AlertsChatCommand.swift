@@ -5,28 +5,28 @@ import Operations
 struct AlertsChatCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "chat",
-        abstract: "The number of your chat with a Telegram bot.",
+        abstract: "Find the ID of your chat with a Telegram bot.",
         discussion: """
-            Asks Telegram who wrote to the bot during the last day, and waits two minutes for the first message. A group is found as soon
-            as the bot is a member of it.
+            The command lists the chats that wrote to the bot during the last day. If there are none, it waits up to two
+            minutes for a message. A group appears as soon as the bot joins it.
 
             EXAMPLES
-              trivet secret set telegram     the token that @BotFather gave you
+              trivet secret set telegram     store the token from @BotFather
               trivet alerts chat
             """
     )
 
     @OptionGroup var estate: EstateOption
-    @Option(help: ArgumentHelp("The secret that holds the bot's token.", valueName: "name")) var secret = "telegram"
-    @Option(help: ArgumentHelp("A Bot API server of your own.", valueName: "address")) var api = Telegram.address
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Option(help: ArgumentHelp("Read the bot's token from this secret.", valueName: "name")) var secret = "telegram"
+    @Option(help: ArgumentHelp("Use this Bot API server.", valueName: "address")) var api = Telegram.address
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let chats = try await AlertsClient(estate.context()).chats(ofBot: secret, at: api)
         try Listing.print(chats, as: format)
         guard let newest = chats.last else { return }
         Terminal.say(
-            "write into the estate file: notify: { telegram: { chat: \(newest.id), token: !secret \(secret) } }"
+            "add to the estate file: notify: { telegram: { chat: \(newest.id), token: !secret \(secret) } }"
         )
     }
 }

@@ -7,17 +7,16 @@ import Operations
 import Planning
 import Systems
 
-/// `trivet alerts`
 struct AlertsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "alerts",
-        abstract: "What is wrong now, who is told of it, and what is silenced.",
+        abstract: "List, silence and test alerts.",
         discussion: """
             EXAMPLES
-              trivet alerts                                                what fires now
-              trivet alerts test                                           a message to everybody who is told
-              trivet alerts silence merlin --for 2h --because "new disk"   a host, an alert or a watch
-              trivet alerts chat                                           the number of your chat with a Telegram bot
+              trivet alerts                                                list the firing alerts
+              trivet alerts test                                           send a test message to all receivers
+              trivet alerts silence merlin --for 2h --because "new disk"   silence a host, alert or watch
+              trivet alerts chat                                           find the ID of a Telegram chat
             """,
         subcommands: [
             AlertsListCommand.self, AlertsSilenceCommand.self, AlertsUnsilenceCommand.self, AlertsTestCommand.self,
@@ -30,9 +29,9 @@ struct AlertsCommand: AsyncParsableCommand {
 struct AlertsListCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "list",
-        abstract: "What fires now, how each watch is, and the silences.",
+        abstract: "List firing alerts, watches and silences.",
         discussion: """
-            Ends with code 1 while a critical alert fires. What was, `trivet events` tells.
+            Exits with code 1 while a critical alert is firing. Use `trivet events` to see past alerts.
 
             EXAMPLES
               trivet alerts
@@ -41,7 +40,7 @@ struct AlertsListCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let client = EstateClient(try estate.context())
@@ -56,10 +55,10 @@ struct AlertsListCommand: AsyncParsableCommand {
     }
 }
 
-/// Alerts as people read them.
+/// Formats the text output of `trivet alerts`.
 enum AlertsText {
     static func render(_ report: AlertsReport, now: Date) -> String {
-        var lines = report.alerts.isEmpty ? [Paint.green("no alert fires")] : []
+        var lines = report.alerts.isEmpty ? [Paint.green("no alerts are firing")] : []
         for alert in report.alerts {
             let sign =
                 alert.quiet != nil ? Paint.dim("·") : alert.severity == "critical" ? Paint.red("✗") : Paint.yellow("!")
@@ -77,7 +76,7 @@ enum AlertsText {
                     watch.address ?? "",
                 ]
             }
-            lines += ["", Listing.table([["WATCH", "NOW", "THE JOB CALLS"]] + rows)]
+            lines += ["", Listing.table([["WATCH", "STATE", "HEARTBEAT URL"]] + rows)]
         }
         if !report.silences.isEmpty {
             lines += ["", Listing.table([AlertsReport.Silence.columns] + report.silences.map(\.cells))]
@@ -94,9 +93,9 @@ extension AlertsReport.Silence: Listable {
 struct AlertsSilenceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "silence",
-        abstract: "Tell nobody of a host, an alert or a watch for a while.",
+        abstract: "Silence notifications for a host, alert or watch.",
         discussion: """
-            A silence always ends. Draining and rebooting a host silences it by itself.
+            Every silence expires. Trivet silences a host automatically while it is drained or rebooted.
 
             EXAMPLES
               trivet alerts silence merlin --for 2h --because "new disk"
@@ -106,13 +105,20 @@ struct AlertsSilenceCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "A host, an alert's name or a watch's name.", completion: .estate(.hosts)) var what: String
-    @Option(name: .customLong("for"), help: ArgumentHelp("How long, such as 2h or 3d.", valueName: "time"))
+    @Option(name: .customLong("for"), help: ArgumentHelp("Set the duration, such as 2h or 3d.", valueName: "time"))
     var length: String
-    @Option(name: .customLong("because"), help: ArgumentHelp("Why; others read it.", valueName: "text")) var why: String
+    @Option(
+        name: .customLong("because"),
+        help: ArgumentHelp("Give a reason, which other operators can see.", valueName: "text")
+    ) var why: String
 
     func run() async throws {
         guard let seconds = Periods.seconds(length), seconds >= 60 else {
-            throw Failure(.invalid, "`\(length)` is no time of a minute or more", next: "write it as in `--for 2h`")
+            throw Failure(
+                .invalid,
+                "`\(length)` is not a valid duration of at least one minute",
+                next: "use a form such as `--for 2h`"
+            )
         }
         try await AlertsClient(estate.context()).silence(what, for: seconds, because: why)
     }
@@ -129,7 +135,7 @@ struct AlertsUnsilenceCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "What was silenced, or the silence's ID.") var what: String
+    @Argument(help: "The silenced host, alert or watch, or the silence's ID.") var what: String
 
     func run() async throws {
         try await AlertsClient(estate.context()).unsilence(what)
@@ -139,10 +145,10 @@ struct AlertsUnsilenceCommand: AsyncParsableCommand {
 struct AlertsTestCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "test",
-        abstract: "Send a real message to everybody who is told of alerts.",
+        abstract: "Send a test notification to all alert receivers.",
         discussion: """
-            Telegram is asked from here too whether it takes messages for the chat. Ends with code 2 when the estate file names nobody
-            to tell, or a chat that has another number now.
+            For Telegram, this machine also checks that the chat accepts messages. Exits with code 2 if the estate file
+            has no receiver, or if a chat's ID has changed.
 
             EXAMPLES
               trivet alerts test

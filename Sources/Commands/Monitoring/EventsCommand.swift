@@ -4,13 +4,12 @@ import FoundationEssentials
 import Operations
 import Systems
 
-/// `trivet events`
 struct EventsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "events",
-        abstract: "What happened, on all hosts: applies, deployments, failovers, deaths of containers.",
+        abstract: "Show events from all hosts, such as deployments, failovers and container crashes.",
         discussion: """
-            The newest are the last; times are in UTC.
+            Events are listed oldest first, with times in UTC. The output names any host that does not respond.
 
             EXAMPLES
               trivet events
@@ -19,8 +18,8 @@ struct EventsCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Option(help: "So many of the newest.") var limit = 50
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Option(help: "Show this many of the newest events.") var limit = 50
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func validate() throws {
         if limit < 0 { throw ValidationError("--limit takes 0 or more") }
@@ -29,7 +28,7 @@ struct EventsCommand: AsyncParsableCommand {
     func run() async throws {
         let client = EstateClient(try estate.context())
         let found = try await client.get(JournalAPI.estateEvents.query("limit", limit))
-        // Agents of older versions give one where none is wanted.
+        // The limit is applied again here, because older agents return one event for a limit of 0.
         try Listing.print(Array(found.events.sorted { $0.time < $1.time }.suffix(limit)), as: format)
         TerminalDialogue().reportSilent(found.missing)
     }

@@ -2,7 +2,8 @@ import ArgumentParser
 import Estate
 import Workspace
 
-/// What the shell completes from the files of the estate at hand: no host is asked, so nobody waits for one that is away.
+/// The kinds of names that shell completion offers. They come from the estate's files, so an unreachable host cannot
+/// delay completion.
 enum EstateCompletion {
     case hosts, stacks, services, volumes, databases, users, routes, jobs
 
@@ -24,7 +25,7 @@ enum EstateCompletion {
         }
     }
 
-    /// - Parameter words: the command line as it is so far.
+    /// - Parameter words: the command line typed so far.
     static func workspace(of words: [String]) throws -> Workspace {
         let given = words.firstIndex(of: "--estate").flatMap { words.dropFirst($0 + 1).first }
         return try Workspace(named: given)
@@ -32,7 +33,7 @@ enum EstateCompletion {
 }
 
 extension CompletionKind {
-    /// Names of these kinds; none where the estate cannot be read.
+    /// Completes names of the given kinds. It offers nothing if the estate file cannot be read.
     static func estate(_ kinds: EstateCompletion...) -> CompletionKind {
         .custom { words, _, _ in
             guard let workspace = try? EstateCompletion.workspace(of: words) else { return [] }

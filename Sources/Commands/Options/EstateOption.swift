@@ -2,12 +2,12 @@ import ArgumentParser
 import Operations
 import Workspace
 
-/// `--estate`, on every command that is about one.
+/// The `--estate` option, shared by all commands that work on an estate.
 struct EstateOption: ParsableArguments {
     @Option(
         name: .customLong("estate"),
         help: ArgumentHelp(
-            "The estate file; else TRIVET_ESTATE, else trivet.yaml here or in a directory above.",
+            "Use this estate file. Defaults to TRIVET_ESTATE, then to the nearest trivet.yaml in this or a parent directory.",
             valueName: "file"
         ),
         completion: .file(extensions: ["yaml", "yml"])

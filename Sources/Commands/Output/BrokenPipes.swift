@@ -1,12 +1,11 @@
 import Glibc
 
-/// Writing to a pipe that nobody reads any more ends a process without a word. That is right for standard output
-/// (`trivet logs … | head`), and wrong for everything else, such as an SSH connection that has just ended: there the
-/// write fails, and that is told.
+/// Handles SIGPIPE. The process exits silently only if standard output was closed, as in `trivet logs … | head`. For
+/// any other pipe, such as a closed SSH connection, the write fails and the error is reported.
 enum BrokenPipes {
     static func watch() {
         signal(SIGPIPE) { _ in
-            // 128 and the signal's number, as a shell reports it.
+            // Shells report death by a signal as 128 plus the signal's number.
             if BrokenPipes.isUnheard(STDOUT_FILENO) { _exit(128 + SIGPIPE) }
         }
     }

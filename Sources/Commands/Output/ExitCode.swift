@@ -3,7 +3,7 @@ import Estate
 import Planning
 import Workspace
 
-/// The one table from errors to exit codes; `docs/reference/scripting.md` shows it.
+/// Trivet's exit codes, as documented in `docs/reference/scripting.md`.
 enum ExitCode: Int32 {
     case done = 0
     case failed = 1
@@ -11,12 +11,12 @@ enum ExitCode: Int32 {
     case usage = 2
     /// `plan --exit-code` found changes.
     case pending = 3
-    /// The operator said no.
+    /// The operator declined a confirmation prompt, or there was no terminal to show it.
     case declined = 4
 
-    /// Says on standard error what went wrong, and with which code to end.
+    /// Prints an error to standard error.
     ///
-    /// - Returns: nil for an error that is not Trivet's own.
+    /// - Returns: the exit code, or nil if the error is not one of Trivet's own types.
     static func report(_ error: any Error) -> Int32? {
         switch error {
         case let failure as Failure:
@@ -32,7 +32,7 @@ enum ExitCode: Int32 {
         case let invalid as InvalidEstate:
             for fault in invalid.faults { Terminal.say("\(fault)") }
             let count = invalid.faults.count
-            Terminal.say("\ntrivet: \(count) fault\(count == 1 ? "" : "s"); nothing was changed")
+            Terminal.say("\ntrivet: \(count) error\(count == 1 ? "" : "s"); nothing was changed")
             return ExitCode.usage.rawValue
         case let end as EndedWith:
             return end.status
@@ -50,7 +50,7 @@ enum ExitCode: Int32 {
     }
 }
 
-/// Ends with another program's status and says nothing.
+/// An error that makes Trivet exit with the given status without printing a message.
 struct EndedWith: Error {
     var status: Int32
 }

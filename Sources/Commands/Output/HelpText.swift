@@ -1,13 +1,14 @@
-/// What `--help` says, in the width of a terminal: prose is filled, an example stays one line that can be pasted.
+/// Wraps `--help` output to the terminal's width. Examples stay on one line so that they can be pasted.
 enum HelpText {
-    /// Wide enough that ArgumentParser breaks nothing.
+    /// A column count large enough that ArgumentParser wraps no lines.
     static let unbroken = 10_000
-    /// Longer lines are hard to read.
+    /// The maximum line width, because longer lines are hard to read.
     private static let widest = 100
-    /// Where ArgumentParser begins to say what an option means.
+    /// The column in which ArgumentParser starts an option's description.
     private static let column = 26
 
-    /// - Parameter text: as ArgumentParser writes it when it breaks nothing; other text, such as a script, stays as it is.
+    /// - Parameter text: unwrapped help from ArgumentParser. Other text, such as a completion script, is returned
+    ///   unchanged.
     static func fitted(_ text: String, to width: Int) -> String {
         guard text.hasPrefix("OVERVIEW: ") else { return text }
         let width = max(column * 2, min(width, widest))
@@ -23,14 +24,15 @@ enum HelpText {
         return blocks.joined(separator: "\n\n")
     }
 
-    /// Paragraphs, and below them indented examples.
+    /// Wraps a block's prose, and appends its indented examples.
     private static func discussion(_ lines: [String], to width: Int) -> String {
         let parts = lines.split { $0.hasPrefix(" ") }.map { filled($0.joined(separator: " "), to: width, hanging: 0) }
         let examples = examples(lines.filter { $0.hasPrefix(" ") }, to: width)
         return (parts + examples).joined(separator: "\n")
     }
 
-    /// What an example does becomes a comment, beside all of them or above each.
+    /// Turns the examples' descriptions into shell comments. They go next to the commands if all fit, and above them
+    /// otherwise.
     private static func examples(_ lines: [String], to width: Int) -> [String] {
         let pairs = lines.map { line -> (command: String, comment: String?) in
             guard let gap = line.drop(while: { $0 == " " }).firstRange(of: "  ") else { return (line, nil) }
@@ -45,12 +47,12 @@ enum HelpText {
         }
     }
 
-    /// Options or commands, each with what it means.
+    /// Wraps a list of options or subcommands, and keeps their descriptions aligned.
     private static func table(_ lines: [String], to width: Int) -> String {
         lines.map { $0.count > width ? filled($0, to: width, hanging: column) : $0 }.joined(separator: "\n")
     }
 
-    /// Breaks between words, never inside `code` or [an option and its value]. Spaces at the beginning stay.
+    /// Wraps text between words, but never inside backticks or square brackets. A table row keeps its indentation.
     private static func filled(_ text: String, to width: Int, hanging: Int) -> String {
         let head = text.count > column && hanging == column ? String(text.prefix(column)) : ""
         var lines = [head]

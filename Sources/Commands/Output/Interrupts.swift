@@ -2,24 +2,25 @@ import Glibc
 import Operations
 import Synchronization
 
-/// The first interrupt asks to stop after what is under way, the second ends at once.
+/// Handles Ctrl-C. The first interrupt requests a stop after the current step, and the second exits immediately.
 struct Interrupts: Interruption {
-    /// A signal handler can reach nothing but what is global, and may do little more than count.
+    /// The number of interrupts so far. It is a static atomic because a signal handler can only use global state.
     private static let count = Atomic(0)
 
     private static let watches = Atomic(false)
 
-    /// - Parameter isWatching: whether nothing ends but the watching, of which its command tells.
+    /// - Parameter isWatching: whether an interrupt only stops watching work that continues on the hosts. The command
+    ///   then prints its own message.
     init(isWatching: Bool = false) {
         Self.watches.store(isWatching, ordering: .relaxed)
         signal(SIGINT) { _ in
             guard Interrupts.count.wrappingAdd(1, ordering: .relaxed).newValue == 1 else { _exit(130) }
             let isWatching = Interrupts.watches.load(ordering: .relaxed)
-            Terminal.say(isWatching ? "" : "\nstopping after what is under way; once more to stop at once")
+            Terminal.say(isWatching ? "" : "\nstopping after the current step; press Ctrl-C again to stop immediately")
         }
     }
 
-    /// All is begun: from now on nothing ends but the watching.
+    /// Records that all work has started, so an interrupt now only stops the progress display.
     func watch() { Self.watches.store(true, ordering: .relaxed) }
 
     var stopping: Bool { Self.count.load(ordering: .relaxed) > 0 }

@@ -1,9 +1,9 @@
 import FoundationEssentials
 
-/// One row of a listing: how a value is tabulated.
+/// A value that can be printed as a table row or as JSON.
 protocol Listable: Encodable {
     static var columns: [String] { get }
-    /// Columns that a narrow terminal does without, the first of them first.
+    /// The columns to drop, in this order, if the terminal is too narrow.
     static var spare: [String] { get }
     var cells: [String] { get }
 }
@@ -12,7 +12,7 @@ extension Listable {
     static var spare: [String] { [] }
 }
 
-/// The one funnel for listings: a table for people, JSON for programs.
+/// Prints lists as a table or as JSON.
 enum Listing {
     static func print<Row: Listable>(_ rows: [Row], as format: OutputFormat) throws {
         switch format {
@@ -32,7 +32,7 @@ enum Listing {
         Commands.print(String(decoding: try encoder.encode(value), as: UTF8.self))
     }
 
-    /// - Parameter width: what it must fit into; nil where no terminal is.
+    /// - Parameter width: the maximum width of the table, or nil for no limit.
     static func table<Row: Listable>(
         _ rows: [Row],
         width: Int? = StandardOutput.isTerminal ? StandardOutput.size.columns : nil
@@ -47,7 +47,7 @@ enum Listing {
         return table(cells.map { row in zip(row, widths).map(shortened) })
     }
 
-    /// As wide as its cells.
+    /// Formats rows as aligned columns, without truncating any cell.
     static func table(_ rows: [[String]]) -> String {
         let widths = widths(rows)
         return rows.map { row in
@@ -62,7 +62,7 @@ enum Listing {
 
     private static func total(_ widths: [Int]) -> Int { widths.reduce(0, +) + 2 * (widths.count - 1) }
 
-    /// The widest column gives way first; what is left of each can still be recognised.
+    /// Shrinks the widest columns until the table fits, but not below eight characters.
     private static func fitted(_ widths: [Int], to width: Int) -> [Int] {
         var widths = widths
         while total(widths) > width, let widest = widths.indices.max(by: { widths[$0] < widths[$1] }),

@@ -2,7 +2,8 @@ import Operations
 import Planning
 import Synchronization
 
-/// How far long work is, for people: on a terminal one line that is redrawn, else a line every ten seconds.
+/// Shows the progress of a long operation. On a terminal it redraws one line. Otherwise it prints a line every ten
+/// seconds.
 final class LiveLine: ProgressLine {
     private struct State {
         var said = ContinuousClock.now
@@ -21,7 +22,7 @@ final class LiveLine: ProgressLine {
         if isDue { Terminal.write(Terminal.isTerminal ? "\r\u{1b}[K\(text().visible)" : "\(text())\n") }
     }
 
-    /// The line of a terminal goes.
+    /// Erases the progress line from the terminal.
     func finish() {
         let wasThere = state.withLock { state in
             defer { state.isThere = false }

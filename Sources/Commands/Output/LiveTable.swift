@@ -1,12 +1,13 @@
 import Synchronization
 
-/// Text on a terminal's standard output that is redrawn in its own place.
+/// Redraws a block of text in place on the terminal's standard output.
 final class LiveTable: Sendable {
     private let drawn = Mutex(0)
 
     static var isPossible: Bool { StandardOutput.isTerminal }
 
-    /// - Parameter lines: what does not fit is cut, since a line that wraps would not be found again.
+    /// Replaces the previous text. Lines are truncated to the terminal's size, because wrapped lines could not be
+    /// erased.
     func show(_ lines: [String]) {
         let size = StandardOutput.size
         let lines = lines.prefix(size.rows - 1).map { String($0.prefix(size.columns)) }

@@ -1,6 +1,6 @@
 import ArgumentParser
 
-/// How a listing is printed.
+/// The value of the `--format` option.
 enum OutputFormat: String, ExpressibleByArgument, CaseIterable {
     case text, json
 }

@@ -1,6 +1,6 @@
 import Planning
 
-/// A plan as people read it: host by host, system by system.
+/// Formats a plan as text, grouped by host and then by system.
 enum PlanText {
     static func render(_ plan: Plan, full: Bool) -> String {
         var text = ""
@@ -26,7 +26,7 @@ enum PlanText {
         for detail in step.change.details { text += "        \(detail)\n" }
         for privilege in step.change.privileges ?? [] { text += "        \(Paint.yellow("! \(privilege)"))\n" }
         if let caution = step.change.caution { text += "        \(Paint.yellow("! \(caution)"))\n" }
-        // A new file is shown in full only where asked for: its lines are the estate's words in an engine's.
+        // A new file's content appears only with `--full`, since it only restates the estate file's settings.
         if full || step.change.action != .create { text += diff(step.change.diff) }
         return text
     }

@@ -1,8 +1,8 @@
 import Operations
 import Planning
 
-/// What `apply` draws on standard error: a line for each thing done, with its duration, and on a terminal below them
-/// one live line a host.
+/// Shows the progress of `apply` on standard error. Each finished step gets a line with its duration. A terminal also
+/// shows one live line for each busy host.
 actor ProgressView {
     private struct Live {
         var what: String
@@ -37,7 +37,7 @@ actor ProgressView {
         }
     }
 
-    /// Counts on while something runs; ends with its task.
+    /// Updates the elapsed times every second, until the task is cancelled.
     func tick() async {
         guard Terminal.isTerminal else { return }
         while !Task.isCancelled {
@@ -65,7 +65,7 @@ actor ProgressView {
         if !text.isEmpty { Terminal.write(text) }
     }
 
-    /// What a cluster step does is said by its summary alone.
+    /// Describes a step. Cluster-wide steps omit the resource's name, because their summary is enough.
     private func words(_ step: Plan.Step) -> String {
         step.isOfCluster ? step.change.summary : "\(step.resource): \(step.change.summary)"
     }

@@ -1,6 +1,6 @@
 import Systems
 
-/// Amounts as people read them.
+/// Formats used and total bytes, such as `1.5/8.0 GiB`.
 enum Sizes {
     static func share(_ memory: Amount?) -> String {
         guard let memory, memory.total > 0 else { return "-" }

@@ -1,16 +1,16 @@
 import Glibc
 import Planning
 
-/// Standard error is for people; standard output is for data.
+/// Prints messages and prompts on standard error, which keeps standard output free for data.
 enum Terminal {
     static let isTerminal = isatty(2) == 1
     static let isInteractive = isatty(0) == 1 && isTerminal
 
     static func say(_ text: String) { write((isTerminal ? harmless(text) : text) + "\n") }
 
-    /// As it is; a terminal obeys what it says.
+    /// Writes text without escaping it, so a terminal interprets any control sequences.
     ///
-    /// - Returns: 0, or the system's number for why not all of it arrived.
+    /// - Returns: 0, or the `errno` of the failed write.
     @discardableResult
     static func write(_ text: String, to descriptor: Int32 = STDERR_FILENO) -> Int32 {
         var bytes = Array(text.utf8)[...]
@@ -19,7 +19,7 @@ enum Terminal {
             if count > 0 {
                 bytes = bytes.dropFirst(count)
             } else if errno == EAGAIN {
-                // Another program that shares the terminal, such as ssh, does not want to wait for it.
+                // Another program that shares the terminal, such as ssh, has made it non-blocking.
                 var room = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
                 unsafe poll(&room, 1, -1)
             } else if errno != EINTR {
@@ -29,12 +29,12 @@ enum Terminal {
         return 0
     }
 
-    /// What others wrote, where it goes to a terminal. Colours are lost with it.
+    /// Escapes the control characters of untrusted text, including colours, if the output is a terminal.
     static func visible(_ text: String, isTerminal: Bool = StandardOutput.isTerminal) -> String {
         isTerminal ? text.visible : text
     }
 
-    /// Text of ours, in which words of others may stand: of all that a terminal obeys our own colours alone are left.
+    /// Escapes all control sequences except Trivet's own colours, because messages may quote untrusted text.
     static func harmless(_ text: String) -> String {
         let parts = text.split(separator: "\u{1b}", omittingEmptySubsequences: false)
         return parts.dropFirst().reduce(into: parts.first?.visibleLines ?? "") { shown, part in
@@ -51,7 +51,7 @@ enum Terminal {
         return unsafe String(cString: typed)
     }
 
-    /// Asks until the answer is a yes or a no; without one it is a no.
+    /// Prompts until the operator types yes or no. The end of input counts as no.
     static func confirm(_ question: String) -> Bool {
         var question = "\(question) [yes/no]"
         while let answer = reply(to: question) {
@@ -61,7 +61,8 @@ enum Terminal {
         return false
     }
 
-    /// Nil for what is neither, such as a `y` that slipped in.
+    /// Parses the reply to a confirmation prompt. Returns nil for an unclear reply, including a lone `y`, which may be
+    /// accidental.
     static func isYes(_ answer: String) -> Bool? {
         switch answer.lowercased().filter({ !$0.isWhitespace }) {
         case "yes": true
@@ -78,7 +79,7 @@ enum Terminal {
     }
 }
 
-/// Colours where a terminal shows them and nobody asked for none (https://no-color.org).
+/// ANSI text styles. They apply only on a terminal, and only if `NO_COLOR` is unset (https://no-color.org).
 enum Paint: String, CaseIterable {
     case red = "31"
     case green = "32"
@@ -90,7 +91,7 @@ enum Paint: String, CaseIterable {
     case bold = "1"
 
     static let wanted = unsafe getenv("NO_COLOR") == nil
-    /// With the one that ends each.
+    /// All ANSI style codes that Trivet prints, including the reset code.
     static let codes = allCases.map(\.rawValue) + ["0"]
 
     func callAsFunction(_ text: String, on descriptor: Int32 = 1) -> String {

@@ -6,7 +6,7 @@ import Systems
 struct AgentCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "agent",
-        abstract: "What runs on a host: watches Docker, feeds Caddy, answers for the estate.",
+        abstract: "Run the host agent, which watches Docker, configures Caddy and reports status.",
         discussion: """
             systemd starts it as trivet-agent.service, which `trivet apply` writes.
 
@@ -16,7 +16,7 @@ struct AgentCommand: AsyncParsableCommand {
             """
     )
 
-    @Option(help: ArgumentHelp("Its settings.", valueName: "file"), completion: .file())
+    @Option(help: ArgumentHelp("Read the settings from this file.", valueName: "file"), completion: .file())
     var settings = HostPaths.agentSettings
 
     func run() async throws { try await AgentMain.run(settingsPath: settings, version: Version.current) }

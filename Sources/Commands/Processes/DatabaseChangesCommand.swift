@@ -4,24 +4,23 @@ import FoundationEssentials
 import Planning
 import Systems
 
-/// `trivet database-changes`
 struct DatabaseChangesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "database-changes",
-        abstract: "Where in MariaDB's logs the changes between a backup and a moment begin and end.",
-        discussion: "`trivet restore --at` has a host run it; there is no need to start it by hand."
+        abstract: "Find the range of MariaDB's binary logs between a backup and a point in time.",
+        discussion: "`trivet restore --at` runs this command on a host. You do not need to run it yourself."
     )
 
-    @Option(help: "Of the changes' numbers.") var domain: Int
-    @Option(help: "The last change that the backup holds.") var after: Int
-    @Option(help: "Seconds since 1970.") var until: Int
-    @Argument(help: "In their order.", completion: .file()) var logs: [String]
+    @Option(help: "Use this GTID domain.") var domain: Int
+    @Option(help: "Start after this sequence number, the last one in the backup.") var after: Int
+    @Option(help: "Stop at this Unix time, in seconds.") var until: Int
+    @Argument(help: "The binary log files, oldest first.", completion: .file()) var logs: [String]
 
     func run() throws {
         var span = ChangeSpan(domain: domain, after: after, until: until)
         for name in logs {
             guard let log = BinaryLog(try Data(contentsOf: URL(filePath: name), options: .mappedIfSafe)) else {
-                throw Failure(.invalid, "\(name) is no log of MariaDB's changes")
+                throw Failure(.invalid, "\(name) is not a valid MariaDB binary log")
             }
             span.add(log, named: name)
         }

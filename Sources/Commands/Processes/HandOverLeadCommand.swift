@@ -5,7 +5,7 @@ import ArgumentParser
 struct HandOverLeadCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "hand-over-lead",
-        abstract: "Hand the lead of the Swarm to another manager.",
+        abstract: "Transfer Swarm leadership to another manager.",
         discussion: "systemd runs it before Docker stops; there is no need to start it by hand.",
         shouldDisplay: false
     )

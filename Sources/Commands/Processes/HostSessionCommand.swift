@@ -3,24 +3,24 @@ import ArgumentParser
 import Hosts
 import Planning
 
-/// `trivet host-session`, the far end of a session; started by trivet itself.
+/// The process that Trivet starts on a host over SSH to handle its requests.
 struct HostSessionCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "host-session",
-        abstract: "The host's end of a session: length-prefixed JSON on standard input and output.",
+        abstract: "Serve Trivet's requests on a host, as length-prefixed JSON on standard input and output.",
         discussion: "trivet starts it over SSH; there is no need to start it by hand."
     )
 
     func run() async throws { try await HostEnd(agent: AgentBridge()).run() }
 }
 
-/// Hands requests on to this host's agent.
+/// Forwards requests to this host's agent.
 private struct AgentBridge: AgentGateway {
     func send(_ request: AgentRequest, onChunk: @Sendable (String) async throws -> Void) async throws {
         if let answer = try await HostLooks.answer(request) { return try await onChunk(answer) }
-        // Its client would wait for the socket longer than anybody waits for the answer.
+        // Fail early if no agent is installed. The client would wait for its socket beyond the caller's timeout.
         guard HostFile.exists("/etc/trivet/agent.json") else {
-            throw Failure(.refused, "nothing was applied to it yet", next: "`trivet plan`, then `trivet apply`")
+            throw Failure(.refused, "the host has not been set up yet", next: "run `trivet plan`, then `trivet apply`")
         }
         let client = AgentClient()
         do {
@@ -29,7 +29,7 @@ private struct AgentBridge: AgentGateway {
                 return try await onChunk(String(decoding: answer, as: UTF8.self))
             }
             var kept: [UInt8] = []
-            // Whole lines only, so that no character is cut in two.
+            // Forward only complete lines, so that no UTF-8 character is split.
             try await client.stream(request.path) { chunk in
                 kept += chunk
                 guard let end = kept.lastIndex(of: 0x0a) else { return }
@@ -40,9 +40,9 @@ private struct AgentBridge: AgentGateway {
         } catch let failure as AgentClient.Failure {
             throw Failure(
                 .refused,
-                "the agent could not answer",
+                "the request to the agent failed",
                 words: "\(failure)",
-                next: "`trivet apply` sets it up; `journalctl -u trivet-agent` on the host tells more"
+                next: "run `trivet apply` to set up the agent, or check `journalctl -u trivet-agent` on the host"
             )
         }
     }

@@ -1,11 +1,11 @@
 import ArgumentParser
 import Router
 
-/// `trivet router`, started by systemd on every host with a way to the database.
+/// Runs the database router. systemd starts it on every host that provides access to the database.
 struct RouterCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "router",
-        abstract: "The way to the database: one server to applications, whatever becomes of its members.",
+        abstract: "Run the database router, which presents the cluster to applications as one server.",
         discussion: """
             systemd starts it as trivet-router.service, which `trivet apply` writes. `trivet db status` and `trivet db top`
             show what it does.
@@ -16,7 +16,7 @@ struct RouterCommand: AsyncParsableCommand {
             """
     )
 
-    @Option(help: ArgumentHelp("Its settings.", valueName: "file"), completion: .file())
+    @Option(help: ArgumentHelp("Read the settings from this file.", valueName: "file"), completion: .file())
     var config = "/etc/trivet/router.json"
 
     func run() async throws { try await RouterMain.run(settingsPath: config) }

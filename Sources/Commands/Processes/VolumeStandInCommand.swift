@@ -5,7 +5,7 @@ import ArgumentParser
 struct VolumeStandInCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "volume-stand-in",
-        abstract: "Answers Docker for the volume driver while the agent is down; ends when the agent answers.",
+        abstract: "Respond to Docker's volume driver requests until the agent is up.",
         discussion:
             "systemd starts it as trivet-volume-stand-in.service before Docker; there is no need to start it by hand."
     )

@@ -2,23 +2,24 @@ import ArgumentParser
 import Estate
 import Planning
 
-/// The words of a command line, before ArgumentParser reads them.
+/// Reorders command-line arguments for ArgumentParser, and suggests corrections for misspelt commands.
 enum CommandWords {
-    /// `trivet --estate FILE db status` as `trivet db status --estate FILE`: ArgumentParser takes an option behind its command alone.
+    /// Rewrites `trivet --estate FILE db status` to `trivet db status --estate FILE`, because ArgumentParser accepts an
+    /// option only after its command.
     static func ordered(_ words: [String]) -> [String] {
         let parsed = read(words)
         return parsed.path.isEmpty
             ? Array(parsed.rest) : parsed.path.map { $0._commandName } + parsed.estate + parsed.rest
     }
 
-    /// Why ArgumentParser did not understand the words, where one that stands in a command's place is none.
+    /// Returns an error with suggestions if the arguments name an unknown command.
     static func misspelt(in words: [String]) -> Failure? {
         let parsed = read(words.first == "help" ? Array(words.dropFirst()) : words)
         let command = parsed.path.last ?? TrivetCommand.self
         let known = command.configuration.subcommands.map { $0._commandName }
         guard let word = parsed.rest.first, !word.hasPrefix("-"), !known.isEmpty else { return nil }
         let place = (["trivet"] + parsed.path.map { $0._commandName }).joined(separator: " ")
-        // `trivet restart`: the command is right, and the one above it is left out. It is no slip of the fingers for another.
+        // An exact match under a parent command, such as `service restart` for `restart`, beats a similar spelling.
         let whole = paths(to: word, below: command, place)
         let near = Spelling.nearest(to: word, among: known).map { ["\(place) \($0)"] }
         let meant = whole.isEmpty ? near ?? [] : whole
@@ -38,7 +39,7 @@ enum CommandWords {
         var rest: ArraySlice<String>
     }
 
-    /// Follows the names of commands as far as they go.
+    /// Splits the arguments into the subcommand path, the `--estate` option and the rest.
     private static func read(_ words: [String]) -> ParsedWords {
         var path: [Command] = []
         var estate: [String] = []

@@ -6,21 +6,24 @@ import Planning
 package struct TrivetCommand: AsyncParsableCommand {
     package static let configuration = CommandConfiguration(
         commandName: "trivet",
-        abstract: "Three plain Debian servers become one platform, described in one file.",
+        abstract: "Turn a few Debian servers into one platform, described in one file.",
         discussion: """
-            Describe your servers and stacks in trivet.yaml, look at the plan, apply it.
+            An estate is the servers and applications that one trivet.yaml describes. Edit that file, review the plan,
+            and apply it.
+
+            Without a terminal, commands that ask for confirmation need --yes.
 
             EXAMPLES
-              trivet init                 a key, an authority and a first trivet.yaml
-              trivet check                every fault of the estate file at once
-              trivet plan                 what would change, on which host, and why
-              trivet apply                show the plan, ask, perform it
-              trivet status               is all well, and can a host fail right now?
+              trivet init                 create trivet.yaml and the keys
+              trivet check                check the estate's files for errors
+              trivet plan                 show what would change
+              trivet apply                show the plan, confirm and apply it
+              trivet status               show health and fault tolerance
             """,
         version: Version.current,
         groupedSubcommands: [
             CommandGroup(
-                name: "The estate",
+                name: "Setup",
                 subcommands: [
                     InitCommand.self, AddCommand.self, CheckCommand.self, PlanCommand.self, ApplyCommand.self,
                     DeployCommand.self,
@@ -28,7 +31,7 @@ package struct TrivetCommand: AsyncParsableCommand {
                 ]
             ),
             CommandGroup(
-                name: "What runs",
+                name: "Operation",
                 subcommands: [
                     StatusCommand.self, ConsoleCommand.self, RoutesCommand.self, PsCommand.self, LogsCommand.self,
                     ExecCommand.self, ServiceCommand.self, UpdateCommand.self, RebalanceCommand.self, JobsCommand.self,
@@ -37,10 +40,10 @@ package struct TrivetCommand: AsyncParsableCommand {
                 ]
             ),
             CommandGroup(name: "Backups", subcommands: [BackupCommand.self, RestoreCommand.self, RecoverCommand.self]),
-            CommandGroup(name: "Moving in", subcommands: [AdoptCommand.self, MoveCommand.self]),
-            CommandGroup(name: "Rehearsal", subcommands: [LabCommand.self]),
+            CommandGroup(name: "Migration", subcommands: [AdoptCommand.self, MoveCommand.self]),
+            CommandGroup(name: "Testing", subcommands: [LabCommand.self]),
             CommandGroup(
-                name: "On hosts",
+                name: "Internal",
                 subcommands: [
                     AgentCommand.self, RouterCommand.self, HostSessionCommand.self,
                     VolumeStandInCommand.self, DatabaseChangesCommand.self, HandOverLeadCommand.self,
@@ -68,7 +71,7 @@ package struct TrivetCommand: AsyncParsableCommand {
         Glibc.exit(0)
     }
 
-    /// Help is data; a wrong word on the command line is talk.
+    /// Prints requested help to standard output, or a usage error to standard error. Returns the exit code.
     private static func reportUsage(_ error: any Error) -> Int32 {
         let text = HelpText.fitted(
             fullMessage(for: error, columns: HelpText.unbroken),
@@ -83,7 +86,7 @@ package struct TrivetCommand: AsyncParsableCommand {
         return status == .validationFailure ? ExitCode.usage.rawValue : ExitCode.failed.rawValue
     }
 
-    /// - Throws: ``Failure`` with what was meant, where a command is misspelt.
+    /// - Throws: a ``Failure`` with suggestions if a command is misspelt.
     private static func read(_ words: [String]) throws -> any ParsableCommand {
         if words.first == "help", let failure = CommandWords.misspelt(in: words) { throw failure }
         do { return try parseAsRoot(words) } catch {

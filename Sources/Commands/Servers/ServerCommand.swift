@@ -7,13 +7,12 @@ import Platform
 import Systems
 import Trust
 
-/// `trivet server`
 struct ServerCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "server",
-        abstract: "The estate's servers at its cloud: list them, delete one, prepare an image.",
+        abstract: "List and delete the estate's cloud servers, or prepare a server image.",
         discussion: """
-            `trivet apply` orders the servers of hosts with `server:`, and never deletes one.
+            `trivet apply` provisions a server for each host with `server:`. It never deletes one.
 
             EXAMPLES
               trivet server list
@@ -25,19 +24,19 @@ struct ServerCommand: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "The servers, and what they cost.",
+            abstract: "List the estate's cloud servers and their monthly cost.",
             discussion: "EXAMPLES\n  trivet server list --format json"
         )
 
         @OptionGroup var estate: EstateOption
-        @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+        @Option(help: "Choose the output format.") var format = OutputFormat.text
 
         func run() async throws {
             let account = try await ServerAccount(estate.context())
             let servers = try await account.servers().filter(\.isOwn).sorted { $0.name < $1.name }
             for address in try await account.spareAddresses() { Terminal.say("note: \(address.note)") }
             guard !servers.isEmpty || format == .json else {
-                return Terminal.say("The estate has no servers yet: `trivet apply` orders them.")
+                return Terminal.say("The estate has no servers yet. Run `trivet apply` to provision them.")
             }
             try Listing.print(servers, as: format)
             guard format == .text else { return }
@@ -48,10 +47,10 @@ struct ServerCommand: AsyncParsableCommand {
                     gigabytes: $0.volumes.map(\.gigabytes).reduce(0, +)
                 )
             }
-            print("\nTogether \(catalogue.text(prices.reduce(0, +))) a month, at today's prices.")
+            print("\nTotal: \(catalogue.text(prices.reduce(0, +))) a month, at today's prices.")
             for lack in Set(
                 servers.compactMap { catalogue.lack(of: $0.type, at: $0.location) }.map { lack in
-                    "\(lack.what); for the next server \(lack.next)"
+                    "\(lack.what); for the next server, \(lack.next)"
                 }
             ).sorted() { print(lack) }
             for note in Set(servers.compactMap { catalogue.retirementNote(of: $0.type, at: $0.location) }).sorted() {
@@ -64,8 +63,10 @@ struct ServerCommand: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Delete a server that the estate does not need any more, with its volumes.",
             discussion: """
-                It was replaced, or its host has left the estate file, the Swarm and Ceph. You type its name.
-                It also deletes a public address of the estate that no server has.
+                You can delete a server after it was replaced, or after its host was removed from the estate file, the
+                Swarm and Ceph. You confirm by typing its name.
+
+                The command can also delete a public address of the estate that is not assigned to a server.
 
                 EXAMPLES
                   trivet server delete heron
@@ -73,9 +74,8 @@ struct ServerCommand: AsyncParsableCommand {
         )
 
         @OptionGroup var estate: EstateOption
-        @Argument(help: "The server's name, that of its former host, or a public address without a server.") var name:
-            String
-        @Option(help: ArgumentHelp("The name once more, in the place of the question.", valueName: "name")) var confirm:
+        @Argument(help: "The name of the server or its former host, or an unassigned public address.") var name: String
+        @Option(help: ArgumentHelp("Repeat the name to skip the confirmation prompt.", valueName: "name")) var confirm:
             String?
 
         func run() async throws {
@@ -85,12 +85,12 @@ struct ServerCommand: AsyncParsableCommand {
 
     struct Image: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Make a snapshot with the engines' packages; later servers begin from it.",
-            discussion: "It has no machine ID, no keys and nothing of the estate.\n\nEXAMPLES\n  trivet server image"
+            abstract: "Create a snapshot with Docker and the other engines preinstalled, for new servers.",
+            discussion: "The snapshot contains no machine ID, keys or estate data.\n\nEXAMPLES\n  trivet server image"
         )
 
         @OptionGroup var estate: EstateOption
-        @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+        @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
         func run() async throws {
             try await ServerAccount(estate.context(assumeYes: yes)).makeImage()

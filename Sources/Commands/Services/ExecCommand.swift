@@ -7,15 +7,13 @@ import Planning
 import Systems
 import Workspace
 
-/// `trivet exec`
 struct ExecCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "exec",
-        abstract: "Run a program in a container, wherever it runs.",
+        abstract: "Run a program in a container on any host.",
         discussion: """
-            Of a service with several replicas the first running one is taken.
-            Ends with the program's own exit code, and with 127 when the container
-            does not have the program.
+            If the service has several replicas, Trivet uses the first running one. It exits with the program's exit
+            code, or with 127 if the container does not have the program.
 
             EXAMPLES
               trivet exec site_web -- ls /var/www
@@ -25,20 +23,29 @@ struct ExecCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Argument(help: "A service such as site_web, or a container's name or id.", completion: .estate(.services))
+    @Argument(
+        help: "A service, a replica, a container name, or a container ID of at least six characters.",
+        completion: .estate(.services)
+    )
     var name: String
-    @Argument(parsing: .postTerminator, help: "The program and its arguments; bash, or sh, when none is given.")
+    @Argument(
+        parsing: .postTerminator,
+        help: "The program and its arguments. Defaults to bash, or to sh if bash is missing."
+    )
     var command: [String] = []
     @Option(
         name: [.customShort("u"), .long],
-        help: ArgumentHelp("As this user of the container: a name or number, with :GROUP if wanted.")
+        help: ArgumentHelp("Run as this user name or UID, optionally followed by :GROUP.")
     )
     var user: String?
-    @Option(name: [.customShort("w"), .long], help: ArgumentHelp("In this directory.", valueName: "path"))
+    @Option(name: [.customShort("w"), .long], help: ArgumentHelp("Run in this directory.", valueName: "path"))
     var workdir: String?
     @Option(
         name: [.customShort("e"), .long],
-        help: ArgumentHelp("Set a variable, or hand on this machine's; may be repeated.", valueName: "name=value")
+        help: ArgumentHelp(
+            "Set an environment variable. Without =VALUE, the local value is used. Can be repeated.",
+            valueName: "name=value"
+        )
     )
     var env: [String] = []
 
@@ -50,7 +57,7 @@ struct ExecCommand: AsyncParsableCommand {
             try found.container(toRunIn: name)
         }
         guard let host = try workspace.draft().host(named: container.host) else {
-            throw Failure(.failed, "its host is not in the estate file", host: container.host)
+            throw Failure(.failed, "the container's host is not in the estate file", host: container.host)
         }
         let program = ContainerProgram(
             container: container.id,

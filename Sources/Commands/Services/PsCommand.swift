@@ -6,31 +6,31 @@ import FoundationEssentials
 import Operations
 import Systems
 
-/// `trivet ps`
 struct PsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "ps",
-        abstract: "Single containers on all hosts.",
+        abstract: "List containers on all hosts.",
         discussion: """
-            Where nothing runs it says why. Published ports are in the JSON.
+            If there is nothing to list because tasks cannot start, the command explains why and exits with code 1. The
+            JSON output also includes published ports.
 
             EXAMPLES
               trivet ps
-              trivet ps site blog_web            of a stack and a service
-              trivet ps kestrel                  on one host
-              trivet ps site_web --all           ended ones too
+              trivet ps site blog_web            a stack and a service
+              trivet ps kestrel                  one host
+              trivet ps site_web --all           include stopped containers
               trivet ps --format json
             """
     )
 
     @OptionGroup var estate: EstateOption
     @Argument(
-        help: "Stacks, services, hosts or containers; all when none is named.",
+        help: "Stacks, services, replicas, hosts or containers. Defaults to all.",
         completion: .estate(.services, .stacks, .hosts)
     )
     var names: [String] = []
-    @Flag(name: [.customShort("a"), .long], help: "Ended containers too.") var all = false
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Flag(name: [.customShort("a"), .long], help: "Include stopped containers.") var all = false
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let found = try await EstateClient(try estate.context()).ask { inventory, _ in inventory }
@@ -43,7 +43,11 @@ struct PsCommand: AsyncParsableCommand {
         let troubles = found.troubles(of: names)
         try troubles.explain(isEmpty: rows.isEmpty, to: TerminalDialogue())
         if rows.isEmpty, troubles.isEmpty, found.missing.isEmpty {
-            Terminal.say(all ? "no host has such a container" : "nothing runs; `trivet ps --all` lists what has ended")
+            Terminal.say(
+                all
+                    ? "no host has such a container"
+                    : "no containers are running; `trivet ps --all` also lists stopped ones"
+            )
         }
     }
 }
@@ -55,7 +59,7 @@ extension ContainerStatus: Listable {
         return [host, shortName, String(id.prefix(12)), shortImage, health?.name ?? state.name, age]
     }
 
-    /// Without its registry and its digest.
+    /// The image's name without its registry and digest.
     private var shortImage: String {
         let name = image.bytes(before: "@")
         let registry = name.bytes(before: "/")

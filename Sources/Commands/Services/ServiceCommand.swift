@@ -2,15 +2,16 @@ import ArgumentParser
 import Operations
 import Systems
 
-/// `trivet service`
 struct ServiceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "service",
         abstract: "Restart, pause, scale or move one service.",
         discussion: """
+            If you interrupt one of these commands, it exits immediately and Swarm continues the change.
+
             EXAMPLES
               trivet service restart site_web
-              trivet service pause site_feeder      nothing of it runs until it is resumed
+              trivet service pause site_feeder      stop the service until it is resumed
               trivet service resume site_feeder
               trivet service scale site_web 4
               trivet service move site_station merlin
@@ -20,7 +21,7 @@ struct ServiceCommand: AsyncParsableCommand {
 
     struct Restart: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Restart its tasks, one after the other as its updates do.",
+            abstract: "Restart a service's tasks one at a time, as a rolling update does.",
             discussion: "EXAMPLES\n  trivet service restart site_web"
         )
         @OptionGroup var choice: ServiceChoice
@@ -29,9 +30,10 @@ struct ServiceCommand: AsyncParsableCommand {
 
     struct Pause: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Stop its tasks, and keep it so through applies, deployments and reboots.",
+            abstract: "Stop a service until you resume it.",
             discussion: """
-                Its volumes and settings stay. `trivet status` shows it as paused, and nobody is told that it is down.
+                The service stays paused through applies, deployments and reboots, and keeps its volumes and settings.
+                `trivet status` shows it as paused, and it triggers no alerts.
 
                 EXAMPLES
                   trivet service pause site_feeder
@@ -45,32 +47,36 @@ struct ServiceCommand: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Let a paused service run again.",
             discussion: """
-                It asks first if an interrupted replacement or rollback has stopped the service.
+                If an unfinished replacement or rollback has stopped the service, the command asks for confirmation. It
+                is refused while the swapped volume is missing.
 
                 EXAMPLES
                   trivet service resume site_feeder
                 """
         )
         @OptionGroup var choice: ServiceChoice
-        @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+        @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
         func run() async throws { try await choice.perform(.resume, "resume", assumeYes: yes) }
     }
 
     struct Scale: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Run another number of tasks, until the next apply.",
+            abstract: "Change a service's number of replicas until the next apply.",
             discussion: """
-                `deploy.replicas` in its Compose file keeps the number. To stop it, `trivet service pause`.
+                To make the change permanent, set `deploy.replicas` in the Compose file. To stop the service, use
+                `trivet service pause`.
 
                 EXAMPLES
                   trivet service scale site_web 4
                 """
         )
         @OptionGroup var choice: ServiceChoice
-        @Argument(help: "How many tasks, from 1 to 100.") var count: Int
+        @Argument(help: "The number of replicas, from 1 to 100.") var count: Int
 
         func validate() throws {
-            guard (1...100).contains(count) else { throw ValidationError("a number from 1 to 100") }
+            guard (1...100).contains(count) else {
+                throw ValidationError("the replica count must be a number from 1 to 100")
+            }
         }
 
         func run() async throws { try await choice.perform(.scale(count), "scale") }
@@ -78,10 +84,14 @@ struct ServiceCommand: AsyncParsableCommand {
 
     struct Move: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Have its tasks run on another host.",
+            abstract: "Move a service's tasks to another host.",
             discussion: """
-                It may leave again when that host fails. What is to stay there always says so in its Compose file:
-                `deploy.placement.constraints`. Services that share an exclusive volume with it move too.
+                The tasks stay on the new host until it fails. To pin a service permanently, set
+                `deploy.placement.constraints` in its Compose file. If you interrupt the command, tasks that have not
+                moved yet stay where they can run.
+
+                Services that share an exclusive volume move together. Their move continues if you interrupt the
+                command.
 
                 EXAMPLES
                   trivet service move site_station merlin
@@ -96,11 +106,12 @@ struct ServiceCommand: AsyncParsableCommand {
     }
 }
 
-/// The one service that a command changes.
+/// The arguments shared by all `trivet service` subcommands.
 struct ServiceChoice: ParsableArguments {
     @OptionGroup var estate: EstateOption
     @Argument(help: "The service, such as site_web.", completion: .estate(.services)) var name: String
-    @Option(help: ArgumentHelp("Timeout until its tasks run as asked.", valueName: "seconds")) var timeout = 300
+    @Option(help: ArgumentHelp("Wait at most this long for the change to finish.", valueName: "seconds")) var timeout =
+        300
 
     func perform(_ change: ServiceChange, _ verb: String, assumeYes: Bool = false) async throws {
         try await ServiceControl(estate.context(assumeYes: assumeYes)).perform(

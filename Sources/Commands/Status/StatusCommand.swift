@@ -6,14 +6,16 @@ import Platform
 import Systems
 import Workspace
 
-/// `trivet status`
 struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Is all well, and can a host fail right now? Then hosts, services, routes.",
+        abstract: "Show the estate's health and fault tolerance, with its hosts, services and routes.",
         discussion: """
-            Any host answers for the whole estate; one that does not answer is shown as such. Ends with code 1 when
-            something is not well.
+            The first host that responds reports on the whole estate. It queries the other hosts with a timeout of 2
+            seconds, and names those that do not respond. The command also works while trivet.yaml has errors, as long
+            as a host can be read from it.
+
+            Exits with code 1 if there is a problem.
 
             EXAMPLES
               trivet status
@@ -22,7 +24,7 @@ struct StatusCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let context = try estate.context()
@@ -36,9 +38,9 @@ struct StatusCommand: AsyncParsableCommand {
     }
 }
 
-/// The estate's state as people read it.
+/// Formats the text output of `trivet status`.
 enum StatusText {
-    /// - Parameter closed: what keeps visitors out, though the estate's files mean to let them in.
+    /// - Parameter closed: notes about settings that keep visitors from reaching the configured routes.
     static func render(_ status: EstateStatus, closed: [Note] = []) -> String {
         let verdict = status.verdict.well ? Paint.green(status.verdict.line) : Paint.red(status.verdict.line)
         var parts = ["\(status.estate): \(verdict)"]
@@ -48,7 +50,7 @@ enum StatusText {
         parts.append("")
         parts.append(Listing.table(status.hosts))
         if Quorum(hosts: status.hosts).isLost, !status.services.isEmpty || !status.routes.isEmpty {
-            parts += ["", Paint.red("Without a quorum nobody knows better; last known:")]
+            parts += ["", Paint.red("The Swarm has no quorum, so this is the last known state:")]
         }
         if !status.services.isEmpty {
             parts += ["", Listing.table(status.services)]
@@ -59,7 +61,7 @@ enum StatusText {
         return parts.joined(separator: "\n")
     }
 
-    /// What to do about what is not well, where a command of ours shows or fixes it.
+    /// Suggests commands that diagnose or fix the current problems.
     static func next(_ status: EstateStatus) -> [String] {
         let silent = status.hosts.filter { !$0.answered }.map(\.name)
         let short = status.services.filter { service in
@@ -70,20 +72,20 @@ enum StatusText {
             let edge = host.health[EdgeSystem.name]
             return host.answered && (host.docker == nil || host.problem != nil || (edge != nil && edge?.next == nil))
         }
-        var next = silent.map { "trivet plan --host \($0)    does SSH reach it, and what is missing there?" }
-        next += ailing.map { "trivet plan --host \($0.name)    what is missing there; `trivet apply` fixes it" }
+        var next = silent.map { "trivet plan --host \($0)    tests SSH access and shows what is missing" }
+        next += ailing.map { "trivet plan --host \($0.name)    shows what is missing; `trivet apply` fixes it" }
         next += Set(status.hosts.flatMap { $0.health.values.compactMap(\.next) }).sorted()
         if status.database?.problems.isEmpty == false {
-            next.append("trivet db status    what state each member is in")
+            next.append("trivet db status    shows the state of each database member")
         }
         let behind = status.hosts.filter { !($0.updates?.isComplete ?? true) }.map(\.name)
         if !behind.isEmpty {
             let which = behind.count == status.hosts.count ? "--all" : behind.joined(separator: " ")
-            next.append("trivet host upgrade \(which)    installs what waits, one host at a time")
+            next.append("trivet host upgrade \(which)    installs the pending updates, one host at a time")
         }
         let holds = status.services.compactMap(\.hold)
         next += Set(holds.map { "\($0.command)    finishes \($0.reason), if it was interrupted" }).sorted()
-        if let first = short.first { next.append("trivet logs \(first.name)    what its tasks said last") }
+        if let first = short.first { next.append("trivet logs \(first.name)    shows the service's latest log lines") }
         return next
     }
 }
@@ -93,7 +95,7 @@ extension HostStatus: Listable {
     static let spare = ["ADDRESS"]
 
     var cells: [String] {
-        guard answered else { return [name, address, "no answer", problem ?? "", "", "", "", "", ""] }
+        guard answered else { return [name, address, "no response", problem ?? "", "", "", "", "", ""] }
         let role = swarm.map { $0.leader ? "leader" : $0.role.rawValue } ?? "-"
         return [
             name, address, problem ?? "ok", role, containersRunning.map(String.init) ?? "-",
@@ -113,14 +115,14 @@ extension ServiceStatus: Listable {
 }
 
 extension ServiceStatus {
-    /// A failure of the past is no news once all runs again.
+    /// The text of the UPDATE column. It omits past failures once all tasks run again.
     private var note: String {
         if let hold { return "waits for \(hold.reason)" }
         if paused != nil { return "`trivet service resume \(name)` starts it" }
         let isPaused = [.paused, .rollbackPaused].contains(update)
         if running < desired || isPaused, let problem { return problem }
         if !isUpdating, let words = images?.words { return words }
-        // It says so for as long as the service lives.
+        // Swarm reports `completed` for the rest of the service's life, so that state is not worth showing.
         return update == .completed ? "" : update?.name ?? ""
     }
 }

@@ -6,13 +6,12 @@ import Platform
 import Systems
 import Workspace
 
-/// `trivet storage`
 struct StorageCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "storage",
-        abstract: "How the files are kept: what is degraded, what Ceph is doing, how long it will take.",
+        abstract: "Show the health of shared storage, and the progress of Ceph's recovery.",
         discussion: """
-            Any host answers. Ends with code 1 when something is not well.
+            Any host can report on the whole cluster. Exits with code 1 if there is a problem.
 
             EXAMPLES
               trivet storage
@@ -21,7 +20,7 @@ struct StorageCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let context = try estate.context()
@@ -35,7 +34,7 @@ struct StorageCommand: AsyncParsableCommand {
     }
 }
 
-/// The state of the files as people read it.
+/// Formats the text output of `trivet storage`.
 enum StorageText {
     static func render(_ report: StorageReport, estate: String) -> String {
         let line = line(report)
@@ -43,26 +42,27 @@ enum StorageText {
         parts += report.problems.map { "  \(Paint.red("✗")) \($0)" }
         parts += report.doing.map { "  \(Paint.yellow("↻")) \($0)" }
         parts += [""] + tables(report)
-        if !report.details.isEmpty { parts += ["", "In Ceph's own words:"] + report.details.map { "    | \($0)" } }
+        if !report.details.isEmpty { parts += ["", "Ceph reports:"] + report.details.map { "    | \($0)" } }
         return parts.joined(separator: "\n")
     }
 
     static func line(_ report: StorageReport) -> String {
         guard report.status.isCeph else {
-            return "the files lie in a directory on each host: a volume does not follow its service"
+            return "volumes are stored in a local directory on each host: a volume does not follow its service"
         }
         let state: String =
             switch (report.problems.isEmpty, report.status.copies.blocked, report.doing.isEmpty) {
-            case (true, _, true): "all copies of the files are there"
-            case (true, _, false): "all is well, and copies are being moved"
-            case (false, _, _) where report.status.doubt != nil: "how the files are is not known"
-            case (false, 0, _) where report.status.silence == nil: "the files can be used, and something is not well"
+            case (true, _, true): "shared storage is fully replicated"
+            case (true, _, false): "all is well, and Ceph is rebalancing data"
+            case (false, _, _) where report.status.doubt != nil: "the state of shared storage is unknown"
+            case (false, 0, _) where report.status.silence == nil: "shared storage is available, but not healthy"
             case (false, _, _)
             where report.status.silence == nil && report.status.copies.blocked < report.status.copies.parts:
-                "a part of the files cannot be used"
-            default: "the files cannot be used"
+                "shared storage is partly unavailable"
+            default: "shared storage is unavailable"
             }
-        return "\(state); \(report.refusal.map { "\(report.status.refusalHead): \($0)" } ?? "any one host can fail")"
+        let tolerance = report.refusal.map { "\(report.status.refusalHead): \($0)" }
+        return "\(state); \(tolerance ?? "the estate can survive the loss of any one host")"
     }
 
     private static func tables(_ report: StorageReport) -> [String] {
@@ -73,7 +73,8 @@ enum StorageText {
         }
         if let space = report.status.space {
             let left = report.left.map { "; \(ByteCount.text($0)) can still be written" } ?? ""
-            let day = report.status.fullAt.map { "; as it fills now Ceph takes no more on \(SpaceWords.day($0))" } ?? ""
+            let day =
+                report.status.fullAt.map { "; at the current rate Ceph will be full on \(SpaceWords.day($0))" } ?? ""
             parts += ["", "SPACE  \(Sizes.share(space)) of all disks used\(left)\(day)"]
         }
         return parts
@@ -81,13 +82,13 @@ enum StorageText {
 }
 
 extension StorageReport.Place: Listable {
-    static let columns = ["HOST", "FILES", "MONITOR", "METADATA SERVER", "CLIENT"]
+    static let columns = ["HOST", "MOUNT", "MONITOR", "METADATA SERVER", "CLIENT"]
     static let spare = ["CLIENT"]
 
     var cells: [String] {
         let state = files.map { $0.state.words + ($0.words.map { ": \($0)" } ?? "") } ?? "-"
         return [
-            host, state, monitor.map { $0 ? "in the quorum" : "away" } ?? "-", server ?? "-", files?.client ?? "",
+            host, state, monitor.map { $0 ? "in the quorum" : "down" } ?? "-", server ?? "-", files?.client ?? "",
         ]
     }
 }
@@ -96,7 +97,7 @@ extension FilesStatus.State {
     var words: String {
         switch self {
         case .working: "mounted"
-        case .hung: "no answer"
+        case .hung: "no response"
         case .blocklisted: "blocklisted"
         case .broken: "broken"
         case .missing: "not mounted"

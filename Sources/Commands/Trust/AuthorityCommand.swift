@@ -5,19 +5,19 @@ import Planning
 import Trust
 import Workspace
 
-/// `trivet authority`
 struct AuthorityCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "authority",
-        abstract: "The estate's certificate authority.",
+        abstract: "Show or renew the estate's certificate authority.",
         subcommands: [Show.self, Renew.self]
     )
 
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Print its certificate, for browsers that are to trust the estate's private names.",
+            abstract: "Print the root certificate, so that browsers can trust the estate's private names.",
             discussion: """
-                Whoever trusts it trusts every certificate that the estate's operators sign: give it to their own people only.
+                A device that trusts this certificate trusts every certificate that the estate's operators sign. Give it
+                only to people in your own organisation.
 
                 EXAMPLES
                   trivet authority show > weather-watch.crt
@@ -39,12 +39,16 @@ struct AuthorityCommand: AsyncParsableCommand {
 
     struct Renew: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Replace the authority and all certificates while everything runs.",
+            abstract: "Replace the certificate authority and all certificates while the estate keeps running.",
             discussion: """
-                When a host was stolen, a key leaked, or the authority ends. In three steps, each with a plan of its own: all
-                hosts trust the next authority too; all services get certificates of it; nobody trusts the old one any more.
-                Every host must be reachable. Interrupted anywhere, running it again goes on. Afterwards authority.pem and
-                secrets.yaml.age belong into version control.
+                Run this command if a host was stolen, a key has leaked, or the authority is about to expire. Every host
+                must be reachable.
+
+                The renewal has three steps, each with its own plan. First all hosts also trust the new authority. Then
+                all services get new certificates. Finally the hosts stop trusting the old authority.
+
+                If you interrupt the command, run it again to continue. Afterwards, commit authority.pem and
+                secrets.yaml.age to version control.
 
                 EXAMPLES
                   trivet authority renew
@@ -52,7 +56,7 @@ struct AuthorityCommand: AsyncParsableCommand {
         )
 
         @OptionGroup var estate: EstateOption
-        @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+        @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
         func run() async throws {
             try await AuthorityRenewer(estate.context(assumeYes: yes)).run()

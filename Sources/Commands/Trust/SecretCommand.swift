@@ -6,28 +6,29 @@ import Planning
 import Trust
 import Workspace
 
-/// `trivet secret`
 struct SecretCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "secret",
-        abstract: "Values that must not be seen: set, list, remove.",
+        abstract: "Set, list and remove secrets.",
         discussion: """
-            They stand in secrets.yaml.age beside the estate file, encrypted with age for your key. The file may lie in
-            version control. In the estate file a value is written `!secret NAME`.
+            Secrets are stored in secrets.yaml.age next to the estate file. The file is encrypted with age for your key,
+            so you can commit it to version control. Refer to a secret in the estate file as `!secret NAME`.
 
             EXAMPLES
-              trivet secret set forum-db                 asks for it, or reads standard input
+              trivet secret set forum-db                 prompt for the value, or read standard input
               trivet secret set gitlab --from token.txt
               trivet secret list
-              trivet secret remove forum-db              refused while the estate uses it
+              trivet secret remove forum-db              remove an unused secret
             """,
         subcommands: [Set.self, List.self, Remove.self]
     )
 
     struct Set: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Write one secret.")
+        static let configuration = CommandConfiguration(
+            abstract: "Set a secret from a prompt, a file or standard input."
+        )
         @OptionGroup var estate: EstateOption
-        @Argument(help: "Letters, digits, dashes, underscores and dots.") var name: String
+        @Argument(help: "The secret's name: up to 64 letters, digits, dashes, underscores and dots.") var name: String
         @Option(help: ArgumentHelp("Read the value from this file.", valueName: "file"), completion: .file()) var from:
             String?
 
@@ -35,7 +36,7 @@ struct SecretCommand: AsyncParsableCommand {
             guard Names.isSecret(name) else {
                 throw Failure(
                     .invalid,
-                    "`\(name)` cannot name a secret",
+                    "`\(name)` is not a valid secret name",
                     next: "use letters, digits, dashes, underscores and dots, at most 64"
                 )
             }
@@ -49,7 +50,7 @@ struct SecretCommand: AsyncParsableCommand {
             if let from {
                 let file = FileSource { HostFile.read($0).map(FileText.text) }
                 guard let content = try? file.text(from) else {
-                    let next = "name a text file; one that is no text stands under `secrets:` in the Compose file"
+                    let next = "use a text file, or list a binary file under `secrets:` in the Compose file"
                     throw Failure(.invalid, "\(from) cannot be read as text", next: next)
                 }
                 text = content
@@ -67,7 +68,7 @@ struct SecretCommand: AsyncParsableCommand {
             return Secret(value)
         }
 
-        /// Without the end of its last line, and the mark that Windows puts before a text.
+        /// Strips a leading byte order mark and one trailing line break.
         static func value(in text: String) -> String {
             var scalars = text.unicodeScalars[...]
             if scalars.first == "\u{feff}" { scalars = scalars.dropFirst() }
@@ -79,10 +80,10 @@ struct SecretCommand: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Names of all secrets, and whether the estate uses them."
+            abstract: "List the names of all secrets, and whether the estate uses them."
         )
         @OptionGroup var estate: EstateOption
-        @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+        @Option(help: "Choose the output format.") var format = OutputFormat.text
 
         struct Row: Listable, Decodable {
             var name: String
@@ -106,11 +107,11 @@ struct SecretCommand: AsyncParsableCommand {
     struct Remove: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Remove one secret that the estate does not use.",
-            discussion: "Its value is gone then: only your version control has it still, in an older secrets.yaml.age."
+            discussion: "Afterwards you can recover the value only from an older secrets.yaml.age in version control."
         )
         @OptionGroup var estate: EstateOption
-        @Argument(help: "Its name.") var name: String
-        @Flag(help: "Remove it even while the estate uses it.") var force = false
+        @Argument(help: "The secret's name.") var name: String
+        @Flag(help: "Remove the secret even if the estate uses it.") var force = false
 
         func run() async throws {
             let workspace = try estate.workspace()
@@ -123,24 +124,24 @@ struct SecretCommand: AsyncParsableCommand {
             Terminal.say("\(name) is removed")
         }
 
-        /// Why it must stay; nil when nothing needs it.
+        /// Returns the reason why the secret cannot be removed, or nil if it is unused.
         static func refusal(to name: String, _ checked: CheckResult) -> Failure? {
             let uses = checked.secretUses.filter { $0.name == name }.map { "\($0.path) (\($0.file):\($0.line))" }
-            let next = "--force removes it all the same"
+            let next = "add --force to remove the secret anyway"
             guard uses.isEmpty else {
                 return Failure(
                     .refused,
                     "the estate uses the secret \(name): \(uses.joined(separator: ", "))",
-                    next: "take it out there first; \(next)"
+                    next: "remove those references first, or \(next)"
                 )
             }
-            // What cannot be read may use it.
+            // An estate file that cannot be parsed might still use the secret.
             guard checked.estate == nil else { return nil }
             return Failure(
                 .invalid,
-                "the estate file has faults: whether it uses the secret \(name) cannot be seen",
+                "cannot determine whether the secret \(name) is in use, because the estate file has errors",
                 words: checked.faults.map { "\($0)" }.joined(separator: "\n"),
-                next: "fix them, `trivet check` shows them all; \(next)"
+                next: "fix the errors that `trivet check` shows, or \(next)"
             )
         }
     }

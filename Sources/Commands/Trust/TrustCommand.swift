@@ -1,29 +1,28 @@
 import ArgumentParser
 import Operations
 
-/// `trivet trust`
 struct TrustCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "trust",
-        abstract: "Pin the SSH host keys of your servers in known_hosts beside the estate.",
+        abstract: "Pin your servers' SSH host keys in the estate's known_hosts file.",
         discussion: """
-            It connects as ssh does, with the aliases, ports and jump hosts of your SSH configuration.
-            Compare the fingerprints with what the machine itself says: ssh-keygen -l -f /etc/ssh/ssh_host_ed25519_key.pub
+            Trivet connects as ssh does, with the aliases, ports and jump hosts of your SSH configuration. To verify a
+            fingerprint, run `ssh-keygen -l -f /etc/ssh/ssh_host_ed25519_key.pub` on the server itself.
 
             EXAMPLES
-              trivet trust                       every host that is not pinned yet
-              trivet trust kestrel --replace     after kestrel was reinstalled
+              trivet trust                       pin all hosts that are not pinned yet
+              trivet trust kestrel --replace     pin the new key of a reinstalled host
             """
     )
 
     @OptionGroup var estate: EstateOption
     @Argument(
-        help: "Hosts, or `backup` for the server that keeps them; all when none is named.",
+        help: "Host names, or `backup` for the backup server. Defaults to all.",
         completion: .estate(.hosts)
     ) var hosts: [String] =
         []
-    @Flag(help: "Take the new key where another is pinned.") var replace = false
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+    @Flag(help: "Replace a pinned key that has changed.") var replace = false
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
     func run() async throws {
         try await HostKeyPinning(estate.context(assumeYes: yes)).pin(hosts, replace: replace)

@@ -1,17 +1,19 @@
 import ArgumentParser
 
-/// `trivet volume`
 struct VolumeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "volume",
-        abstract: "Files of services: list, show, limit, snapshot, remove, restore and fill volumes.",
+        abstract: "Manage volumes, with their quotas and snapshots.",
         discussion: """
-            A volume is called as Docker calls it, such as site_pages for the volume `pages` of the stack `site`.
+            Volumes have their Docker names. For example, the volume `pages` of the stack `site` is site_pages.
+
+            With the `directory` storage engine, each host has its own volume of that name, and --host selects one.
+            Quotas and snapshots need CephFS.
 
             EXAMPLES
               trivet volume list
               trivet volume show site_pages
-              trivet volume remove old_data       it can be restored for some days
+              trivet volume remove old_data       move the volume to the trash
               trivet volume restore old_data
             """,
         subcommands: [

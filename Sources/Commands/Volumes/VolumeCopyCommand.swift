@@ -1,16 +1,20 @@
 import ArgumentParser
 import Operations
 
-/// `trivet volume copy`
 struct VolumeCopyCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "copy",
-        abstract: "Copy files into a volume: from here, from another machine, from a Docker volume.",
+        abstract: "Copy files into a volume from this machine, another machine or a Docker volume.",
         discussion: """
-            Owners, modes, times, links, access lists and extended attributes stay as they are. What is there and equal is
-            not sent again, so a copy that was interrupted goes on where it stopped. At the end all contents are compared
-            by checksum. Files that only the volume has stay, unless you add --exact. While it runs no container gets the volume; one that
-            containers use is refused. A volume that the estate has and no host yet is made.
+            The copy preserves owners, modes, times, links, ACLs and extended attributes. Unchanged files are skipped,
+            so an interrupted copy continues where it stopped. At the end Trivet verifies all contents by checksum.
+
+            Files that exist only in the volume are kept. The volume's root also keeps its owner and mode, unless the
+            volume is new and empty. With --exact the volume becomes identical to the source.
+
+            The copy is refused while a container uses the volume, and no container can mount it during the copy. A
+            volume that the estate defines is created if it does not exist yet. Both ends need rsync, which `trivet
+            apply` installs on hosts.
 
             EXAMPLES
               trivet volume copy site_pages --from ./pages
@@ -22,14 +26,16 @@ struct VolumeCopyCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "The volume, such as site_pages.", completion: .estate(.volumes)) var name: String
-    @Option(help: ArgumentHelp("A directory here, or HOST:PATH by SSH.", valueName: "source")) var from: String?
-    @Option(help: ArgumentHelp("A volume of Docker's own, as HOST:NAME.", valueName: "source")) var fromVolume: String?
+    @Option(help: ArgumentHelp("Copy from a local directory, or from HOST:PATH over SSH.", valueName: "source"))
+    var from: String?
+    @Option(help: ArgumentHelp("Copy from a plain Docker volume, given as HOST:NAME.", valueName: "source"))
+    var fromVolume: String?
     @Option(
-        help: ArgumentHelp("Of several with the name, the one on this host.", valueName: "name"),
+        help: ArgumentHelp("Select the volume on this host, if several hosts have one.", valueName: "name"),
         completion: .estate(.hosts)
     ) var host: String?
     @Flag(help: "Also delete the files that only the volume has.") var exact = false
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
     func run() async throws {
         try await VolumeCopy(

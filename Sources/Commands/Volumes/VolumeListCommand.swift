@@ -4,22 +4,21 @@ import FoundationEssentials
 import Operations
 import Systems
 
-/// `trivet volume list`
 struct VolumeListCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "list",
-        abstract: "All volumes: where they lie, how large they are, who uses them.",
+        abstract: "List volumes with their hosts, sizes and containers.",
         discussion: """
             EXAMPLES
               trivet volume list
-              trivet volume list --removed        what can still be restored
+              trivet volume list --removed        list the volumes in the trash
               trivet volume list --format json
             """
     )
 
     @OptionGroup var estate: EstateOption
-    @Flag(help: "Those in the trash instead.") var removed = false
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Flag(help: "List the volumes in the trash instead.") var removed = false
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let all = try await VolumeClient(estate.context()).all()
@@ -35,7 +34,7 @@ struct VolumeListCommand: AsyncParsableCommand {
     private static func explain(_ all: EstateVolumes) {
         guard all.engine == .directory, !all.volumes.isEmpty else { return }
         Terminal.say(
-            "\nThey lie in a plain directory of their host: they do not follow a service, and quotas are not enforced."
+            "\nThese volumes are local directories on their hosts. They do not follow a service, and quotas are not enforced."
         )
     }
 }
@@ -58,7 +57,7 @@ extension RemovedVolume: Listable {
     var cells: [String] { [name, host ?? "-", removed.ISO8601Format(), purged.ISO8601Format()] }
 }
 
-/// Volumes as people read them.
+/// Formats a volume's size, growth and quota.
 enum VolumeText {
     static func size(_ bytes: Int?) -> String { bytes.map(ByteCount.text) ?? "-" }
 

@@ -5,12 +5,13 @@ import Operations
 import Planning
 import Systems
 
-/// `trivet volume quota`
 struct VolumeQuotaCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "quota",
-        abstract: "How large a volume may grow, where the estate file does not say it.",
+        abstract: "Set or remove a volume's size limit.",
         discussion: """
+            Quotas need CephFS. A quota that is set in the estate file can be changed only there.
+
             EXAMPLES
               trivet volume quota site_pages 20G
               trivet volume quota site_pages none

@@ -1,13 +1,13 @@
 import ArgumentParser
 import Operations
 
-/// `trivet volume remove`
 struct VolumeRemoveCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "remove",
-        abstract: "Move a volume to the trash, from where it can be restored for some days.",
+        abstract: "Move a volume to the trash.",
         discussion: """
-            What a container uses is never removed. Without a terminal it wants --yes.
+            The command is refused while a container refers to the volume, even a stopped one. You can undo it with
+            `trivet volume restore` for the period set by `storage.keep_removed`. Without a terminal, add --yes.
 
             EXAMPLES
               trivet volume remove old_data
@@ -18,33 +18,40 @@ struct VolumeRemoveCommand: AsyncParsableCommand {
     @OptionGroup var estate: EstateOption
     @Argument(help: "The volume, such as site_pages.", completion: .estate(.volumes)) var name: String
     @Option(
-        help: ArgumentHelp("Of several with the name, the one on this host.", valueName: "name"),
+        help: ArgumentHelp("Select the volume on this host, if several hosts have one.", valueName: "name"),
         completion: .estate(.hosts)
     ) var host: String?
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
 
     func run() async throws {
         try await VolumeClient(estate.context(assumeYes: yes)).remove(name, host: host)
     }
 }
 
-/// `trivet volume restore`
 struct VolumeRestoreCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "restore",
-        abstract: "Bring a removed volume back from the trash.",
+        abstract: "Restore a removed volume from the trash.",
         discussion: """
+            Removed volumes stay in the trash for the period set by `storage.keep_removed`. To restore from a backup,
+            use `trivet restore`.
+
             EXAMPLES
               trivet volume restore old_data
-              trivet volume restore old_data --removed 2026-11-23T08:40:00Z    of several the one removed then
+              trivet volume restore old_data --removed 2026-11-23T08:40:00Z    choose among several removed volumes of this name
             """
     )
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "The volume, such as site_pages.", completion: .estate(.volumes)) var name: String
-    @Option(help: ArgumentHelp("When it was removed; the newest else.", valueName: "time")) var removed: String?
     @Option(
-        help: ArgumentHelp("Of several with the name, the one on this host.", valueName: "name"),
+        help: ArgumentHelp(
+            "Restore the volume that was removed at this time. Defaults to the latest.",
+            valueName: "time"
+        )
+    ) var removed: String?
+    @Option(
+        help: ArgumentHelp("Select the volume on this host, if several hosts have one.", valueName: "name"),
         completion: .estate(.hosts)
     ) var host: String?
 

@@ -2,14 +2,14 @@ import ArgumentParser
 import DataStores
 import Operations
 
-/// `trivet volume replace`
 struct VolumeReplaceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "replace",
-        abstract: "Put another volume in the place of one.",
+        abstract: "Replace a volume with another one.",
         discussion: """
-            Such as one that `trivet restore` made. What was there stays under a name with the time: the same command with that
-            name undoes it. Services that use the volume are stopped meanwhile, which takes seconds.
+            Use this command to switch to a copy that `trivet restore` made. Services that use the volume stop for a few
+            seconds. The previous volume is kept under a timestamped name. To undo the change, run the command again
+            with that name.
 
             EXAMPLES
               trivet volume replace site_pages site_pages_2026_12_15
@@ -18,13 +18,15 @@ struct VolumeReplaceCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "The volume, such as site_pages.", completion: .estate(.volumes)) var name: String
-    @Argument(help: "The one that gets its name.") var other: String
+    @Argument(help: "The replacement volume.") var other: String
     @Option(
-        help: ArgumentHelp("Of several with the name, the one on this host.", valueName: "name"),
+        help: ArgumentHelp("Select the volume on this host, if several hosts have one.", valueName: "name"),
         completion: .estate(.hosts)
     ) var host: String?
-    @Flag(name: [.customShort("y"), .long], help: "Do not ask.") var yes = false
-    @Option(help: ArgumentHelp("Timeout for each service to stop and to run again.", valueName: "seconds"))
+    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
+    @Option(
+        help: ArgumentHelp("Wait at most this long for each service to stop and to start again.", valueName: "seconds")
+    )
     var timeout = 300
 
     func run() async throws {

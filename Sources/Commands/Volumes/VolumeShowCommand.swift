@@ -3,11 +3,10 @@ import Estate
 import Operations
 import Systems
 
-/// `trivet volume show`
 struct VolumeShowCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "show",
-        abstract: "One volume in full.",
+        abstract: "Show the details of a volume.",
         discussion: """
             EXAMPLES
               trivet volume show site_pages
@@ -18,10 +17,10 @@ struct VolumeShowCommand: AsyncParsableCommand {
     @OptionGroup var estate: EstateOption
     @Argument(help: "The volume, such as site_pages.", completion: .estate(.volumes)) var name: String
     @Option(
-        help: ArgumentHelp("Of several with the name, the one on this host.", valueName: "name"),
+        help: ArgumentHelp("Select the volume on this host, if several hosts have one.", valueName: "name"),
         completion: .estate(.hosts)
     ) var host: String?
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     func run() async throws {
         let volume = try await VolumeClient(estate.context()).find(name, host: host)
@@ -39,7 +38,7 @@ struct VolumeShowCommand: AsyncParsableCommand {
             ["growth", VolumeText.growth(volume.growth)],
             ["quota", VolumeText.quota(volume)],
             ["writers", volume.exclusive ? "one host at a time" : "any number of hosts"],
-            ["held by", volume.holders.isEmpty ? "nobody" : volume.holders.joined(separator: ", ")],
+            ["held by", volume.holders.isEmpty ? "no host" : volume.holders.joined(separator: ", ")],
         ]
         rows += volume.users.map { user in
             ["used by", "\(user.container) on \(user.host)" + (user.isRunning ? "" : ", stopped")]

@@ -4,13 +4,13 @@ import Operations
 import Planning
 import Systems
 
-/// `trivet volume snapshot`
 struct VolumeSnapshotCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "snapshot",
-        abstract: "Keep a volume's files as they are now, or take such a snapshot away.",
+        abstract: "Create or remove a snapshot of a volume.",
         discussion: """
-            A snapshot costs no space until files change, and lies in the volume's own directory `.snap`, on every host.
+            Snapshots need CephFS, and use no space until files change. They appear in the volume's `.snap` directory on
+            every host.
 
             EXAMPLES
               trivet volume snapshot site_pages
@@ -21,12 +21,13 @@ struct VolumeSnapshotCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "The volume, such as site_pages.", completion: .estate(.volumes)) var name: String
-    @Option(name: .customLong("as"), help: ArgumentHelp("What to call it.", valueName: "name")) var snapshot: String?
-    @Option(help: ArgumentHelp("Take this one away instead.", valueName: "name")) var remove: String?
+    @Option(name: .customLong("as"), help: ArgumentHelp("Give the snapshot this name.", valueName: "name"))
+    var snapshot: String?
+    @Option(help: ArgumentHelp("Remove this snapshot instead of creating one.", valueName: "name")) var remove: String?
 
     func run() async throws {
         guard snapshot == nil || remove == nil else {
-            throw Failure(.invalid, "--as and --remove do not go together")
+            throw Failure(.invalid, "--as cannot be combined with --remove")
         }
         let client = try VolumeClient(estate.context())
         let volume = try await client.find(name, host: nil)
@@ -38,15 +39,16 @@ struct VolumeSnapshotCommand: AsyncParsableCommand {
         )
         let reply = try await client.order(VolumesAPI.snapshot, order, on: volume.host)
         let made = reply.snapshots?.first ?? ""
-        Terminal.say(remove == nil ? "\(made) lies in \(reply.path ?? "")" : "\(made) is gone")
+        Terminal.say(
+            remove == nil ? "created the snapshot \(made) in \(reply.path ?? "")" : "removed the snapshot \(made)"
+        )
     }
 }
 
-/// `trivet volume snapshots`
 struct VolumeSnapshotsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "snapshots",
-        abstract: "A volume's snapshots and where they lie.",
+        abstract: "List a volume's snapshots and their paths.",
         discussion: """
             EXAMPLES
               trivet volume snapshots site_pages
@@ -56,7 +58,7 @@ struct VolumeSnapshotsCommand: AsyncParsableCommand {
 
     @OptionGroup var estate: EstateOption
     @Argument(help: "The volume, such as site_pages.", completion: .estate(.volumes)) var name: String
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     struct Row: Listable, Decodable {
         var name: String
