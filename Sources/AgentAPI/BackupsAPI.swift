@@ -4,9 +4,9 @@ package enum BackupsAPI {
     package static let host = AgentRoute<NoContent, HostBackups>(.get, "/v1/backups")
     package static let estate = AgentRoute<NoContent, EstateBackups>(.get, "/v1/estate/backups")
     package static let start = AgentRoute<BackupJob, BackupReply>(.post, "/v1/backups/start", bodyLimit: 1 << 16)
-    /// Asks for backups of these items now.
+    /// Requests immediate backups of the given items.
     package static let request = AgentRoute<[BackupItem], [HostBackups.Wish]>(.post, "/v1/estate/backups/wishes")
-    /// Passes such requests on to a peer, because any agent may lead next.
+    /// Forwards pending backup requests to a peer, because any agent may become the next leader.
     package static let shareRequests = AgentRoute<[HostBackups.Wish], NoContent>(.post, "/v1/backups/wishes")
     /// Asks a peer to remove the repository locks of its dead processes.
     package static let removeStaleLocks = AgentRoute<NoContent, NoContent>(.post, "/v1/backups/unlock")

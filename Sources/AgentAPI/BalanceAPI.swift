@@ -1,9 +1,9 @@
 package import Planning
 package import Systems
 
-/// Clients send these to the agent of the Swarm's leader.
+/// The routes for rebalancing tasks across hosts. Clients send these requests to the agent on the Swarm leader.
 package enum BalanceAPI {
     package static let plan = AgentRoute<NoContent, Balance.Plan>(.get, "/v1/balance")
-    /// The response is empty when the task has moved.
+    /// Moves one task. The response lists the errors, and is empty on success.
     package static let move = AgentRoute<Balance.Move, [Failure]>(.post, "/v1/balance/moves", bodyLimit: 1 << 12)
 }

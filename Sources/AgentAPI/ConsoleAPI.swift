@@ -3,7 +3,7 @@ package import Systems
 package enum ConsoleAPI {
     package static let people = AgentRoute<NoContent, ConsolePeople>(.get, "/v1/console/people")
     package static let sharePeople = AgentRoute<String, NoContent>(.post, "/v1/console/people")
-    /// Responds with the link that adds a device.
+    /// Creates a console invitation, and responds with the link for registering a device.
     package static let invite = AgentRoute<ConsoleInvitation, String>(
         .post,
         "/v1/console/invitations",
@@ -13,7 +13,7 @@ package enum ConsoleAPI {
     package static let order = AgentRoute<ConsoleOrder, ConsoleOutcome>(.post, "/v1/console/orders", bodyLimit: 1 << 18)
     package static let challenge = AgentRoute<NoContent, String>(.get, "/v1/console/challenge")
     package static let checkLink = AgentRoute<String, NoContent>(.post, "/v1/console/links", bodyLimit: 1 << 12)
-    /// Responds with the new session.
+    /// Logs in with a passkey, and responds with the new session.
     package static let logIn = AgentRoute<PasskeyAnswer, String>(.post, "/v1/console/enter", bodyLimit: 1 << 18)
     package static let visitor = AgentRoute<NoContent, ConsoleVisitor>(.get, "/v1/console/visitors/:session")
     package static let logOut = AgentRoute<NoContent, NoContent>(.post, "/v1/console/visitors/:session/leave")
@@ -23,7 +23,7 @@ package enum ConsoleAPI {
     )
 }
 
-/// A person to let in.
+/// A request to invite a person to the web console.
 package struct ConsoleInvitation: Codable, Sendable {
     package var person: String
     package var role: ConsolePeople.Role
@@ -34,19 +34,21 @@ package struct ConsoleInvitation: Codable, Sendable {
     }
 }
 
-/// What a browser sends of a passkey: a new one's public half, or the signature of one that is known (w3.org/TR/webauthn-2, 7.1 and 7.2). Binary
-/// parts are base64.
-/// No attestation is asked for, so there is no CBOR to read. Chromium refuses passkeys on pages with an invalid certificate.
+/// A browser's WebAuthn response: the public key of a new passkey, or a signature from a registered one
+/// (w3.org/TR/webauthn-2, 7.1 and 7.2). Binary fields are in base64.
+///
+/// Trivet requests no attestation, so there is no CBOR to parse. Chromium refuses passkeys on pages with an invalid
+/// certificate.
 package struct PasskeyAnswer: Decodable, Sendable {
-    /// The passkey's own.
+    /// The passkey's credential ID.
     package var id: String
-    /// JSON in which the browser says what was asked, and by which site.
+    /// WebAuthn's `clientDataJSON`, which contains the challenge and the site's origin.
     package var client: String
-    /// What the authenticator says, and signs together with the digest of that JSON.
+    /// WebAuthn's `authenticatorData`, which is signed together with the hash of `client`.
     package var authenticator: String
-    /// The public half of a new passkey as DER, or the signature.
+    /// The DER public key when registering a passkey, or the signature when logging in.
     package var proof: String
-    /// The link by which a new one may be let in; empty for a login.
+    /// The invitation link that authorises a new passkey. It is empty for a login.
     package var link: String
 
     package init(id: String, client: String, authenticator: String, proof: String, link: String) {

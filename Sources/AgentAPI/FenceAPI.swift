@@ -3,9 +3,9 @@ package import Systems
 
 package enum FenceAPI {
     package static let neighbourhood = AgentRoute<NoContent, Neighbourhood>(.get, "/v1/neighbourhood")
-    /// The same without the Swarm's view, so it responds even while Docker waits for a leader.
+    /// Reports which peers are unresponsive. It does not query the Swarm, so it works even while Docker has no leader.
     package static let silentHosts = AgentRoute<NoContent, Neighbourhood>(.get, "/v1/silent")
-    /// One line every second. A line that is not empty tells what has changed on the host.
+    /// Streams one heartbeat line per second. A non-empty line reports a change on the host.
     package static let heartbeats = AgentRoute<NoContent, JSONLines<JSONValue>>(.get, "/v1/signs")
     package static let isolation = AgentRoute<IsolationNotice, [String]>(.post, "/v1/isolation", bodyLimit: 1 << 12)
     package static let yield = AgentRoute<YieldRequest, YieldResponse>(.post, "/v1/volumes/yield")
@@ -33,7 +33,7 @@ package struct YieldRequest: Codable, Sendable {
 
 package struct YieldResponse: Codable, Sendable {
     package var answer: Handover.Answer
-    /// The same, as agents of format 1 read it.
+    /// A copy of `answer` under the key that older agents (format 1) read.
     package var word: Handover.Answer?
 
     package init(answer: Handover.Answer) {

@@ -1,6 +1,6 @@
 package import Systems
 
-/// The listings take `limit`, and `since` in seconds since 1970.
+/// The routes of the event journal. Listings accept the query parameters `limit` and `since` (seconds since 1970).
 package enum JournalAPI {
     package static let events = AgentRoute<NoContent, [JournalEntry]>(.get, "/v1/events")
     package static let estateEvents = AgentRoute<NoContent, EstateEvents>(.get, "/v1/estate/events")

@@ -9,10 +9,10 @@ package enum MonitoringAPI {
     package static let endSilence = AgentRoute<NoContent, NoContent>(.post, "/v1/alerts/silences/:id/end")
     package static let test = AgentRoute<NoContent, NoContent>(.post, "/v1/alerts/test")
     package static let shareHeartbeats = AgentRoute<String, NoContent>(.post, "/v1/heartbeats")
-    /// A job reports success.
+    /// A monitored job calls this to report success.
     package static let heartbeat = AgentRoute<NoContent, String>(.post, "/v1/heartbeats/:secret")
-    /// A job reports `start`, `fail` or an exit code.
+    /// A monitored job calls this to report `start`, `fail` or an exit code.
     package static let heartbeatWithResult = AgentRoute<NoContent, String>(.post, "/v1/heartbeats/:secret/:word")
-    /// Everything below this path is passed on to a Prometheus, for Grafana.
+    /// Proxies every request below this path to a Prometheus server, for Grafana.
     package static let prometheus = AgentRoute<NoContent, JSONValue>(.get, "/v1/prometheus")
 }

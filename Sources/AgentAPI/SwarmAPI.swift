@@ -4,19 +4,19 @@ package import Systems
 package enum SwarmAPI {
     package static let containers = AgentRoute<NoContent, [ContainerStatus]>(.get, "/v1/containers")
     package static let estateContainers = AgentRoute<NoContent, EstateContainers>(.get, "/v1/estate/containers")
-    /// With `local=true`, a worker fails instead of asking a manager.
+    /// Lists the Swarm's services. With `local=true`, a worker fails instead of forwarding the request to a manager.
     package static let services = AgentRoute<NoContent, [ServiceStatus]>(.get, "/v1/services")
     /// The published ports of this host's tasks, by task.
     package static let ports = AgentRoute<NoContent, [String: [SwarmView.Task.Port]]>(.get, "/v1/ports")
     package static let dockerStart = AgentRoute<NoContent, Date?>(.get, "/v1/docker/start")
     package static let hint = AgentRoute<Hint, NoContent>(.post, "/v1/hint")
-    /// Takes `service` or `container`, and `follow`, `tail`, `since`, `live` and `local`.
+    /// Streams logs. The query takes `service` or `container`, and `follow`, `tail`, `since`, `live` and `local`.
     package static let logs = AgentRoute<NoContent, JSONLines<LogEntry>>(.get, "/v1/logs")
 }
 
-/// What an agent tells its peers when something happened to a container of its host.
+/// The notification that an agent sends to its peers when a container on its host changes state.
 package struct Hint: Codable, Sendable, Equatable {
-    /// Containers or tasks that are ending.
+    /// The containers or tasks that are stopping.
     package var gone: [String]
 
     package init(gone: [String]) {

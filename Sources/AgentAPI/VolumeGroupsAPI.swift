@@ -1,6 +1,6 @@
 package import Systems
 
 package enum VolumeGroupsAPI {
-    /// Agents that cannot place volume groups lack this route.
+    /// Detects support for volume groups. Older agents do not have this route.
     package static let isSupported = AgentRoute<NoContent, Bool>(.get, "/v1/volume-groups/supported")
 }

@@ -6,7 +6,7 @@ package enum VolumesAPI {
     /// This host's containers, including stopped ones, by volume.
     package static let users = AgentRoute<NoContent, [String: [VolumeStatus.User]]>(.get, "/v1/volumes/users")
     package static let holds = AgentRoute<NoContent, HostHolds>(.get, "/v1/volumes/holds")
-    /// Takes `volume`.
+    /// Lists the snapshots of the volume that the `volume` query parameter names.
     package static let snapshots = AgentRoute<NoContent, VolumeReply>(.get, "/v1/volumes/snapshots")
 
     package static let remove = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/remove")
@@ -14,7 +14,7 @@ package enum VolumesAPI {
     package static let replace = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/replace")
     package static let quota = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/quota")
     package static let snapshot = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/snapshot")
-    /// Keeps containers away from a volume during a copy, and creates it if needed.
+    /// Prevents containers from using a volume while data is copied into it. Creates the volume if needed.
     package static let beginFilling = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/fill")
     package static let endFilling = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/filled")
 }

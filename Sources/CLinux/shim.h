@@ -6,5 +6,5 @@
 
 long syscall(long number, ...);
 
-/// Gives the calling thread a table of descriptors of its own, with the standard streams alone.
+/// Gives the calling thread a private file descriptor table that contains only the standard streams.
 static inline void trivet_leave_descriptors(void) { syscall(SYS_close_range, 3, ~0U, CLOSE_RANGE_UNSHARE); }

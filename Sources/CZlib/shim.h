@@ -1,3 +1,3 @@
-// Pointers to what is only read are const.
+// Makes zlib declare its input pointers as const.
 #define ZLIB_CONST
 #include <zlib.h>

@@ -1,9 +1,10 @@
-/// A state that an engine reports as a word. A word that this version does not know is kept, and is encoded and printed unchanged.
+/// An enum for a state that an engine such as Docker reports as a string. Unknown values are kept, and are encoded and
+/// printed unchanged.
 package protocol EngineState: Codable, Hashable, Sendable, CustomStringConvertible {
     /// Every case except `other`.
     static var known: [Self] { get }
     static func other(_ name: String) -> Self
-    /// The engine's own word.
+    /// The string that the engine uses for this state.
     var name: String { get }
 }
 

@@ -1,4 +1,4 @@
-/// JSON of any shape: what an engine gave and must get back whole, with one thing changed in it.
+/// An arbitrary JSON value. It lets Trivet change one field of an engine's object and send the rest back intact.
 package indirect enum JSONValue: Sendable, Equatable {
     case null
     case bool(Bool)
@@ -8,7 +8,7 @@ package indirect enum JSONValue: Sendable, Equatable {
     case array([JSONValue])
     case object([String: JSONValue])
 
-    /// Reading a missing key gives null; writing makes objects on the way.
+    /// Accesses an object's member. Reading a missing key gives null, and writing creates intermediate objects.
     package subscript(_ key: String) -> JSONValue {
         get {
             guard case .object(let members) = self else { return .null }
@@ -24,10 +24,10 @@ package indirect enum JSONValue: Sendable, Equatable {
 
     package var text: String? { if case .string(let value) = self { value } else { nil } }
 
-    /// Empty where it is no array.
+    /// The elements of an array, or an empty array for any other value.
     package var items: [JSONValue] { if case .array(let items) = self { items } else { [] } }
 
-    /// Empty where it is no object.
+    /// The members of an object, or an empty dictionary for any other value.
     package var members: [String: JSONValue] { if case .object(let members) = self { members } else { [:] } }
 
     package var integer: Int64? {

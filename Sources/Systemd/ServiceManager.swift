@@ -1,13 +1,14 @@
 import Glibc
 
-/// What systemd hands a program and what the program tells it, by the environment and a socket named there.
+/// Implements systemd's socket activation, watchdog and notification protocols for a service.
 package enum ServiceManager {
-    /// Half the time after which systemd restarts a silent program; nil when it does not watch.
+    /// The interval for watchdog pings, which is half of systemd's timeout. It is nil if the watchdog is disabled.
     package static func watchdogInterval(_ environment: [String: String]) -> Duration? {
         environment["WATCHDOG_USEC"].flatMap { Int($0) }.map { .microseconds($0 / 2) }
     }
 
-    /// The sockets that systemd keeps, so that nobody is refused while the program restarts (sd_listen_fds(3)).
+    /// Returns the sockets passed in by systemd (sd_listen_fds(3)). systemd keeps them open, so no client is refused
+    /// while the service restarts.
     package static func sockets(_ environment: [String: String]) -> [Int32] {
         guard environment["LISTEN_PID"].flatMap({ Int32($0) }) == getpid(),
             let count = environment["LISTEN_FDS"].flatMap({ Int32($0) }), count > 0, count < 1024
@@ -18,7 +19,7 @@ package enum ServiceManager {
         }
     }
 
-    /// Whether a listening socket is one of the Unix domain.
+    /// Whether a listening socket is a Unix domain socket.
     package static func isLocal(_ descriptor: Int32) -> Bool {
         var address = sockaddr_storage()
         var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
@@ -30,10 +31,10 @@ package enum ServiceManager {
         return result == 0 && address.ss_family == sa_family_t(AF_UNIX)
     }
 
-    /// `READY=1`, `WATCHDOG=1`, `RELOADING=1`, `STOPPING=1`, `FDSTORE=1` (sd_notify(3)). Without a service manager nothing is
-    /// sent.
+    /// Sends a notification such as `READY=1`, `WATCHDOG=1` or `FDSTORE=1` to systemd (sd_notify(3)). It does nothing
+    /// outside systemd.
     ///
-    /// - Parameter descriptor: one that goes along, for systemd to keep.
+    /// - Parameter descriptor: a file descriptor for systemd to store.
     package static func tell(_ message: String, with descriptor: Int32? = nil, environment: [String: String]) {
         guard let path = environment["NOTIFY_SOCKET"], path.utf8.count < 108 else { return }
         let channel = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
@@ -41,7 +42,7 @@ package enum ServiceManager {
         defer { close(channel) }
         var address = sockaddr_un()
         address.sun_family = sa_family_t(AF_UNIX)
-        // A name that begins with @ lies in the abstract namespace, where that byte is zero.
+        // A leading @ denotes an abstract socket, whose address starts with a zero byte instead.
         let bytes = path.hasPrefix("@") ? [0] + Array(path.utf8.dropFirst()) : Array(path.utf8)
         unsafe withUnsafeMutableBytes(of: &address.sun_path) { unsafe $0.copyBytes(from: bytes) }
         let length = socklen_t(MemoryLayout<sa_family_t>.size + bytes.count)

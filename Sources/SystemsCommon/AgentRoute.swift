@@ -1,7 +1,8 @@
 import Escaping
 import FoundationEssentials
 
-/// One route of the agent's HTTP API, with the types of its request and response bodies. The server and its clients use the same value.
+/// One route of the agent's HTTP API, with the types of its request and response bodies. The server and its clients use
+/// the same value.
 ///
 /// A body is JSON, except that a `String` is sent as plain text and ``NoContent`` is not sent at all.
 package struct AgentRoute<Request, Response>: Sendable {
@@ -26,7 +27,7 @@ package struct AgentRoute<Request, Response>: Sendable {
     /// The path with its query.
     package var target: String { queryItems.isEmpty ? path : "\(path)?\(queryItems.joined(separator: "&"))" }
 
-    /// Fills in the first parameter of the path that is still open.
+    /// Replaces the first remaining `:name` parameter in the path with `value`.
     package func filling(_ value: String) -> Self {
         var components = path.splitBytes(at: "/", keepingEmpty: true)
         if let open = components.firstIndex(where: { $0.hasBytePrefix(":") }) { components[open] = Escape.url(value) }

@@ -1,4 +1,4 @@
-/// How much of something there is, and is used. The unit is bytes, unless the property says otherwise.
+/// The used and total amount of a resource. The unit is bytes, unless the property that holds it says otherwise.
 package struct Amount: Sendable, Equatable, Codable {
     package var used: Int
     package var total: Int

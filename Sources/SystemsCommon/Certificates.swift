@@ -1,17 +1,18 @@
 package import Estate
 package import Planning
 
-/// A certificate that a system wants on a host. Its subject is the system's name, `CN=agent`, and says what it may do.
+/// A certificate that a system needs on a host. Its subject is the system's name, such as `CN=agent`, and determines
+/// its permissions.
 /// See docs/internals/security.md, "Certificates".
 package struct CertificateRequest: Sendable {
     /// DNS names.
     package var names: [String]
     package var addresses: [String]
-    /// Whether it also logs in elsewhere by it.
+    /// Whether the certificate is also valid for TLS client authentication.
     package var isClient: Bool
     package var path: String
     package var keyPath: String
-    /// May read the key, besides root.
+    /// The Unix group that may read the key, in addition to root.
     package var group: String
 
     package init(
@@ -31,7 +32,7 @@ package struct CertificateRequest: Sendable {
     }
 }
 
-/// What the estate's authority issues.
+/// The certificates and derived secrets that the estate's certificate authority generates for a plan.
 package struct Certificates: Sendable {
     package struct Issued: Sendable {
         package var note: String
@@ -47,23 +48,23 @@ package struct Certificates: Sendable {
         }
     }
 
-    /// The estate's for good, a UUID: Ceph's cluster is known by it.
+    /// The estate's permanent UUID, which also identifies its Ceph cluster.
     package var identity: String
-    /// The certificates of the authorities that hosts trust, PEM; two while one replaces the other.
+    /// The CA certificates that hosts trust, in PEM. There are two while the certificate authority is being replaced.
     package var authority: String
-    /// By host and system.
+    /// The issued certificates, by host and then by system.
     package var hosts: [String: [SystemName: Issued]]
-    /// By which registries of several hosts know each other's uploads.
+    /// The shared secret that lets the registries on different hosts continue each other's uploads.
     package var uploads: SealedText
-    /// By which routers log in to watch the members of the database.
+    /// The password that database routers use to monitor the database members.
     package var watch: Secret
-    /// From which the addresses are made that jobs call.
+    /// The secret from which the console session key, the update webhook token and the heartbeat URLs are derived.
     package var console: Secret
-    /// The password of the repository that backups go to.
+    /// The password of the backup repository.
     package var backup: Secret
-    /// The private key by which hosts log in where it lies, as OpenSSH writes it.
+    /// The private key that hosts use to log in to the backup server, in OpenSSH format.
     package var backupLogin: Secret
-    /// Of the tunnel to the Internet, in base64, the newest first.
+    /// The Cloudflare Tunnel's secrets in base64, newest first.
     package var tunnel: [Secret]
 
     package init(

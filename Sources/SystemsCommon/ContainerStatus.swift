@@ -1,24 +1,24 @@
 package import EngineTypes
 package import FoundationEssentials
 
-/// One container on one host, whether Swarm started it or somebody by hand.
+/// The status of one container, whether it was started by Swarm or by hand.
 package struct ContainerStatus: Sendable, Equatable, Codable {
     package var host: String
-    /// Empty where Swarm has no part in it.
+    /// The container's stack. It is empty if Swarm does not manage the container.
     package var stack: String
     package var service: String
     package var id: String
     package var name: String
     package var image: String
     package var state: Docker.ContainerState
-    /// `healthy`, `unhealthy`, `starting`; nil without a health check.
+    /// The result of the health check, or nil if the container has none.
     package var health: Docker.Health?
     package var since: Date?
-    /// `10.0.0.1:32768->80/tcp`, as Docker's own listing writes them.
+    /// The ports in the format of `docker ps`, such as `10.0.0.1:32768->80/tcp`.
     package var ports: [String]
-    /// Bytes, without files that the kernel keeps for later; nil where it does not run.
+    /// The memory usage in bytes, excluding the file cache. It is nil if the container is not running.
     package var memory: Int?
-    /// Processor time since its start, in nanoseconds.
+    /// The CPU time since the container started, in nanoseconds.
     package var processorTime: Int?
 
     package init(
@@ -47,14 +47,14 @@ package struct ContainerStatus: Sendable, Equatable, Codable {
 }
 
 extension ContainerStatus {
-    /// The service as Swarm names it, else the container's own name.
+    /// The full name of the container's Swarm service, or the container's own name if it has no service.
     package var owner: String { service.isEmpty ? name : stack.isEmpty ? service : "\(stack)_\(service)" }
 }
 
-/// The containers of all hosts, and the hosts that did not say.
+/// The containers of all hosts, and the hosts that did not respond.
 package struct EstateContainers: Sendable, Equatable, Codable {
     package var containers: [ContainerStatus]
-    /// Host name → why it did not answer.
+    /// The error of each host that did not respond, by host name.
     package var missing: [String: String]
 
     package init(containers: [ContainerStatus], missing: [String: String] = [:]) {

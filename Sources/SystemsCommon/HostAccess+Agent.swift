@@ -1,9 +1,9 @@
 import Planning
 
 extension HostAccess {
-    /// Sends a request to an agent and decodes its response. When a response is lost, it asks the next host.
+    /// Sends a request to an agent and decodes the response. If no response arrives, it tries the next host.
     ///
-    /// - Parameter chosen: the hosts that may respond; all when nil.
+    /// - Parameter chosen: the hosts to try, or nil for all reachable hosts.
     @discardableResult
     package func ask<Request: Encodable, Response: Decodable>(
         _ route: AgentRoute<Request, Response>,
@@ -25,7 +25,7 @@ extension HostAccess {
             } catch let error as DecodingError {
                 throw Failure(
                     .failed,
-                    "the agent has another version",
+                    "the agent runs a different version of Trivet",
                     host: host,
                     words: "\(error)",
                     next: "trivet apply"
@@ -35,7 +35,7 @@ extension HostAccess {
         throw firstLoss ?? Failure(.unreachable, "no host of the estate can be reached", next: "trivet status")
     }
 
-    /// The same for a request without a body.
+    /// Sends a request without a body to an agent and decodes the response.
     @discardableResult
     package func ask<Response: Decodable>(
         _ route: AgentRoute<NoContent, Response>,

@@ -1,4 +1,4 @@
-/// Places on a host that more than one module knows.
+/// The paths on a host that more than one module uses.
 package enum HostPaths {
     package static let binary = "/usr/local/bin/trivet"
     package static let agentSettings = "/etc/trivet/agent.json"

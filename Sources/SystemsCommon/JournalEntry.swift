@@ -1,8 +1,9 @@
 package import FoundationEssentials
 
-/// One line of a host's history.
+/// One event in a host's journal.
 package struct JournalEntry: Sendable, Equatable, Codable {
-    /// What may happen; the journal takes other words too, so that an older agent reads a newer one's history.
+    /// The names of common events. The journal accepts any name, so that an older agent can read a newer agent's
+    /// events.
     package enum What {
         package static let agentStarted = "agent started"
         package static let nodeDown = "host down"
@@ -23,14 +24,14 @@ package struct JournalEntry: Sendable, Equatable, Codable {
         package static let journalDamaged = "journal was damaged"
     }
 
-    /// Counts from 1 on each host; 0 before the entry is written.
+    /// A sequence number that starts at 1 on each host. It is 0 until the entry is stored.
     package var id: Int
     package var time: Date
     package var host: String
-    /// A login name, or `agent`.
+    /// The login name of the user who caused the event, or `agent`.
     package var who: String
     package var what: String
-    /// The service, route, node or stack it is about.
+    /// The service, route, node or stack that the event concerns.
     package var subject: String
     package var detail: String
 
@@ -53,7 +54,7 @@ package struct JournalEntry: Sendable, Equatable, Codable {
     }
 }
 
-/// What `POST /v1/events` takes; the agent adds time and host.
+/// The request body of `POST /v1/events`. The agent adds the time and the host.
 package struct JournalNote: Sendable, Equatable, Codable {
     package var who: String
     package var what: String
@@ -68,10 +69,10 @@ package struct JournalNote: Sendable, Equatable, Codable {
     }
 }
 
-/// The merged history of all hosts, and the hosts that did not say.
+/// The merged events of all hosts, and the hosts that did not respond.
 package struct EstateEvents: Sendable, Equatable, Codable {
     package var events: [JournalEntry]
-    /// Host name → why it did not answer.
+    /// The error of each host that did not respond, by host name.
     package var missing: [String: String]
 
     package init(events: [JournalEntry], missing: [String: String] = [:]) {
@@ -82,12 +83,12 @@ package struct EstateEvents: Sendable, Equatable, Codable {
 
 /// One line that `GET /v1/logs` streams.
 package struct LogEntry: Sendable, Equatable, Codable {
-    /// Service or container, with the task's number where Swarm gave one: `site_web.1`.
+    /// The name of the service or container, followed by the task's slot if it has one, such as `site_web.1`.
     package var source: String
     package var host: String
     /// `stdout` or `stderr`.
     package var stream: String
-    /// RFC 3339 as Docker gives it, to the nanosecond; empty where Docker gives none.
+    /// Docker's RFC 3339 timestamp with nanoseconds, or an empty string if there is none.
     package var time: String
     package var text: String
 

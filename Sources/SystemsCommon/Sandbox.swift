@@ -1,5 +1,7 @@
-/// systemd's walls around a program that needs no privileges: who talks it into something harms nobody else.
-/// A forbidden system call fails instead of ending the process: the runtime tries to set priorities of its threads, and goes on without.
+/// systemd sandbox settings that limit the damage if an unprivileged service is compromised.
+///
+/// A forbidden system call fails instead of killing the process, because the runtime tries to set thread priorities and
+/// can continue without them.
 package enum Sandbox {
     package static let unprivileged = """
         CapabilityBoundingSet=
@@ -28,7 +30,7 @@ package enum Sandbox {
         SystemCallErrorNumber=EPERM
         """
 
-    /// Begins a command of a script of root's which works in a service's own directory: its user may have put links there that lead
-    /// anywhere.
+    /// A command prefix that drops root's privileges to those of `user`. Scripts need it inside a service's directory,
+    /// where that user may have created symbolic links to any path.
     package static func rights(of user: String) -> String { "setpriv --reuid=\(user) --regid=\(user) --clear-groups" }
 }

@@ -1,16 +1,17 @@
 package import Estate
 
-/// Where hosts give numbers of one kind, and which of them somebody looks at.
+/// A Prometheus scrape job: the hosts and port to scrape, and the metrics to keep.
 package struct ScrapeTarget: Sendable {
-    /// As Prometheus calls it, a `job`.
+    /// The value of the `job` label in Prometheus.
     package var name: String
     package var port: Int
     package var hosts: [Host]
-    /// A pattern of their names; nil for all.
+    /// A regular expression for the metric names to keep, or nil to keep all.
     package var kept: String?
-    /// A pattern of a name and its `state`, as `unit_state;inactive`.
+    /// A regular expression for the series to drop. It matches the metric name and `state` label, as in
+    /// `unit_state;inactive`.
     package var dropped: String?
-    /// Twice as often as others: by these it is known whether a host answers.
+    /// Whether the target is scraped twice as often as the others, because it shows whether a host is up.
     package var isFrequent: Bool
 
     package init(

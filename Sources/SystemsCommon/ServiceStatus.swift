@@ -3,12 +3,12 @@ package import FoundationEssentials
 
 /// One Swarm service: how many of its tasks run, and what the last update did.
 package struct ServiceStatus: Sendable, Equatable, Codable {
-    /// What updates know of it.
+    /// The service's state in automatic image updates.
     package struct Images: Sendable, Equatable, Codable {
-        /// Such as `3.2.1 → 3.2.4`.
+        /// The available update, such as `3.2.1 → 3.2.4`.
         package var new: String?
         package var link: String?
-        /// Why the new one is not taken.
+        /// The reason why the new image was rejected.
         package var refusal: String?
         package var canGoBack = false
 
@@ -17,9 +17,9 @@ package struct ServiceStatus: Sendable, Equatable, Codable {
         package var words: String? { new.map { "\(refusal == nil ? "new" : "refused"): \($0)" } }
     }
 
-    /// An unfinished data swap that keeps a service stopped.
+    /// An unfinished volume replacement or data rollback that keeps a service stopped.
     package struct Hold: Sendable, Equatable, Codable {
-        /// Such as `the replacement of site_pages`.
+        /// The unfinished operation, such as `the replacement of site_pages`.
         package var reason: String
         /// The command that finishes the swap if it was interrupted.
         package var command: String
@@ -31,25 +31,25 @@ package struct ServiceStatus: Sendable, Equatable, Codable {
     }
 
     package var id: String
-    /// Empty for a service that belongs to no stack.
+    /// The stack's name, or an empty string if the service belongs to no stack.
     package var stack: String
-    /// Without the stack's name in front.
+    /// The service's name without the stack prefix.
     package var service: String
     package var image: String
     package var running: Int
     package var desired: Int
-    /// Docker's words: `updating`, `paused`, `completed`, `rollback_started`, `rollback_paused`, `rollback_completed`.
+    /// The state of the service's last update, as Docker reports it.
     package var update: Docker.UpdateState?
     package var updateMessage: String?
     package var updateEnd: Date?
-    /// What the last failed task said.
+    /// The error message of the last failed task.
     package var problem: String?
-    /// The tasks that it has again when somebody resumes it; nil for one that is not paused.
+    /// The replica count to restore when the service is resumed, or nil if it is not paused.
     package var paused: Int?
     package var hold: Hold?
-    /// `done` or `failed`, of a job that has ended.
+    /// The result of a finished job: `done` or `failed`.
     package var outcome: String?
-    /// Nil where updates have nothing to say of it.
+    /// The status of automatic image updates, or nil if there is nothing to report.
     package var images: Images?
 
     package init(
@@ -80,21 +80,21 @@ package struct ServiceStatus: Sendable, Equatable, Codable {
         self.hold = hold
     }
 
-    /// As Swarm names it: `stack_service`.
+    /// The full Swarm name, in the form `stack_service`.
     package var name: String { stack.isEmpty ? service : "\(stack)_\(service)" }
 
     package var isUpdating: Bool { update == .updating || update == .rollbackStarted }
 
-    /// The last update did not get through.
+    /// Whether Swarm paused or rolled back the last update.
     package var updateFailed: Bool {
         [.paused, .rollbackStarted, .rollbackPaused, .rollbackCompleted].contains(update)
     }
 }
 
-/// One host name that leads to a service.
+/// The status of one route from a host name to a service.
 package struct RouteStatus: Sendable, Equatable, Codable {
     package var host: String
-    /// As Swarm names it: `stack_service`.
+    /// The service's full Swarm name, in the form `stack_service`.
     package var service: String
     package var upstreams: Int
     package var problem: String?

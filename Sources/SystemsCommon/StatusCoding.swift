@@ -1,7 +1,7 @@
 import Escaping
 package import FoundationEssentials
 
-/// How agents and the command line write these values.
+/// The JSON encoding that agents and the command line use for status values.
 package enum StatusCoding {
     package static func encoder() -> JSONEncoder {
         let encoder = JSONEncoder()
@@ -16,7 +16,7 @@ package enum StatusCoding {
         return decoder
     }
 
-    /// What an agent answered, one of format 1 too.
+    /// Decodes an agent's response. If that fails, it translates the keys of older agents (format 1) and tries again.
     package static func read<Value: Decodable>(_ type: Value.Type, from data: Data) throws -> Value {
         do {
             return try decoder().decode(type, from: data)
@@ -28,7 +28,8 @@ package enum StatusCoding {
         }
     }
 
-    /// Keys and values of format 1, and what stands for them now. Quotes within a text are escaped, so that no text is taken for a key.
+    /// Maps the JSON keys and values of older agents (format 1) to the current ones. The patterns cannot match inside a
+    /// string, where quotes are escaped.
     private static let firstFormat: KeyValuePairs = [
         #""isFounding":"#: #""isBootstrapping":"#,
         #""mending":"#: #""recovering":"#,
@@ -36,7 +37,7 @@ package enum StatusCoding {
         #""state":"shutOut""#: #""state":"blocklisted""#,
         #""caddyAnswers":true"#: #""caddyAnswers":true,"health":{}"#,
         #""caddyAnswers":false"#:
-            #""caddyAnswers":false,"health":{"edge":{"notes":[],"problems":["Caddy does not answer"]}}"#,
+            #""caddyAnswers":false,"health":{"edge":{"notes":[],"problems":["Caddy does not respond"]}}"#,
         #""verdict":"#: #""isPartial":false,"verdict":"#,
     ]
 }

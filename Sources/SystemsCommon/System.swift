@@ -2,26 +2,26 @@ package import EngineTypes
 package import Estate
 package import Planning
 
-/// One engine that Trivet runs on hosts. Each has a folder of this shape: its part of the blueprint, and beside it
-/// its cluster steps and whatever its configuration needs to be rendered.
+/// One component that Trivet sets up on hosts, such as the firewall or the database. Each has a folder with its
+/// resources, its cluster steps and the code that renders its configuration.
 package protocol System: Sendable {
-    /// As `--only` and `--skip` take it.
+    /// The name by which `--only` and `--skip` select the system.
     static var name: SystemName { get }
-    /// Its packages on APT's hold: nothing but `trivet host upgrade` brings newer ones.
+    /// The system's packages on APT's hold, which only `trivet host upgrade` upgrades.
     static var held: [String] { get }
-    /// What it adds to a host, in the order in which it must be made. Pure.
+    /// Returns the system's resources for a host, in the order in which they are applied. It must be a pure function.
     static func resources(for host: Host, in design: Design) -> [Resource]
-    /// What needs several hosts at once, after its own stage's resources.
+    /// Returns the system's work that spans several hosts. It runs after the resources of the system's stage.
     static func clusterStep(in design: Design) -> (any ClusterStep)?
-    /// The system whose cluster step must have succeeded before one of its resources can be had.
+    /// Returns the system whose cluster step must succeed before `resource` can be applied.
     static func need(of resource: Resource) -> SystemName?
-    /// Why a step of it would do harm on that host; nothing is begun then.
+    /// Returns an error if the step would harm the host. No part of the plan is applied then.
     static func obstacle(to step: Plan.Step, on host: Host, in design: Design) -> Failure?
-    /// Whether the deployment of one stack brings it to the hosts too.
+    /// Whether `trivet deploy` also applies this resource when it deploys a single stack.
     static func isOfStacks(_ resource: Resource) -> Bool
-    /// The certificate by which it shows on a host what it is; nil where it needs none.
+    /// Returns the certificate that identifies the system on a host, or nil if it needs none.
     static func certificate(for host: Host, in estate: Estate) -> CertificateRequest?
-    /// What Prometheus reads of it, in an estate with monitoring.
+    /// Returns the system's Prometheus targets, for an estate with monitoring.
     static func scrapeTargets(in estate: Estate) -> [ScrapeTarget]
 }
 
@@ -34,7 +34,7 @@ extension System {
     package static func certificate(for host: Host, in estate: Estate) -> CertificateRequest? { nil }
     package static func scrapeTargets(in estate: Estate) -> [ScrapeTarget] { [] }
 
-    /// Its certificate with the key, as a part of its resources.
+    /// Returns the resource that installs the system's certificate and key on a host, if it has one.
     package static func certificate(on host: Host, in design: Design) -> [Resource] {
         guard let request = certificate(for: host, in: design.estate),
             let issued = design.certificates.hosts[host.name]?[name]
@@ -55,33 +55,34 @@ extension System {
     }
 }
 
-/// All that a blueprint is derived from.
+/// All inputs from which the hosts' desired state is derived: the estate, its stacks, its secrets and the hosts' facts.
 package struct Design: Sendable {
     package var estate: Estate
-    /// By host; a host that could not be seen is absent.
+    /// The facts of each reachable host, by host name.
     package var facts: [String: Facts]
     package var stacks: [Stack]
     package var certificates: Certificates
-    /// Docker's `config.json` for the registries that want a login.
+    /// Docker's `config.json` for the registries that require a login.
     package var logins: SealedText?
-    /// What the hosts know of volumes already, by host: of a deployment of one stack, which leaves the others' as they are.
+    /// The current volume settings of each host. They are set only for `trivet deploy`, which must preserve the volumes
+    /// of other stacks.
     package var configs: [String: VolumeConfig]?
-    /// Of users of databases and of those who are told of alerts, by the names of their secrets.
+    /// The passwords of database users, alert receivers and backups, by secret name.
     package var passwords: [String: Secret]
-    /// What the estate file names and hosts get, by its path there.
+    /// The contents of local files that are copied to hosts, by their paths in the estate file.
     package var files: [String: String]
-    /// The operator's directory as backups keep it: texts by their paths there. Empty without backups.
+    /// The files of the estate's directory to include in backups, by relative path. It is empty if backups are off.
     package var directory: [String: String]
-    /// The estate's account there; nil without one.
+    /// The client for the estate's Cloudflare account, or nil if it has none.
     package var cloudflare: (any Cloudflare.AccountAPI)?
-    /// Whether names that lead elsewhere today may lead here.
+    /// Whether DNS names that currently point elsewhere may be redirected to this estate.
     package var takesOver: Bool
     package var selection: Selection
-    /// Runs a script on a host, with a directory of the operator's as a tar archive on its input.
+    /// Runs a script on a host, and pipes a local directory to it as a tar archive.
     package var send: (@Sendable (_ directory: String, _ script: String, Host) async throws -> CommandResult)?
     /// The passwords that the database routers accept now, by host and then by user. A host without a router is absent.
     package var routerPasswords: [String: [String: [Secret]]] = [:]
-    /// What the systems let Prometheus read; the blueprint asks each for it.
+    /// The Prometheus targets of all systems, collected while the blueprint is built.
     package var scrapeTargets: [ScrapeTarget] = []
 
     package init(
@@ -112,6 +113,6 @@ package struct Design: Sendable {
         self.selection = selection
     }
 
-    /// Whether it is made for `trivet deploy`.
+    /// Whether this design is for `trivet deploy`, which deploys a single stack.
     package var isOfOneStack: Bool { configs != nil }
 }

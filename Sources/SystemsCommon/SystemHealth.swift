@@ -1,14 +1,14 @@
 package import Planning
 
-/// What one system says of itself on one host. The estate's verdict is the sum of it.
+/// The health report of one system on one host. The estate's overall status combines all these reports.
 package struct SystemHealth: Sendable, Equatable, Codable {
-    /// What is not well; one sentence each, which names the host.
+    /// The current problems. Each is one sentence that names the host.
     package var problems: [String]
-    /// What will be a problem one day if nothing is done.
+    /// Warnings about conditions that will become problems if they are ignored.
     package var notes: [String]
-    /// Why no host can fail right now.
+    /// The reason why the estate is not fault-tolerant right now, if any.
     package var refusal: String?
-    /// What to type about the problems; nil where the host's plan shows what is missing.
+    /// The command that addresses the problems, or nil if the host's plan shows what is missing.
     package var next: String?
 
     package init(problems: [String] = [], notes: [String] = [], refusal: String? = nil, next: String? = nil) {

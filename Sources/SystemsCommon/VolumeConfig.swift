@@ -1,11 +1,11 @@
 package import Estate
 import FoundationEssentials
 
-/// What an agent is told of the estate's volumes: `/etc/trivet/volumes.json`, written by `trivet apply` and read again
-/// each time it is needed.
+/// The volume settings in `/etc/trivet/volumes.json`. `trivet apply` writes the file, and the agent reads it on each
+/// use.
 package struct VolumeConfig: Sendable, Equatable, Codable {
     package struct Entry: Sendable, Equatable, Codable {
-        /// In bytes; nil where the estate does not say.
+        /// The quota in bytes, or nil if the estate sets none.
         package var quota: Int?
         package var exclusive: Bool
         package var snapshots: SnapshotSchedule?
@@ -17,27 +17,28 @@ package struct VolumeConfig: Sendable, Equatable, Codable {
         }
     }
 
-    /// The registry's files, which lie beside the volumes.
+    /// The storage settings of the image registry, whose files are stored next to the volumes.
     package struct Registry: Sendable, Equatable, Codable {
-        /// In bytes; nil for a share of what there is.
+        /// The quota in bytes, or nil for a quarter of the total space.
         package var quota: Int?
 
         package init(quota: Int? = nil) { self.quota = quota }
 
-        /// So that images, however many, leave room for volumes.
+        /// Returns the registry's quota. It defaults to a quarter of `total`, so that images leave free space for
+        /// volumes.
         package func quota(of total: Int) -> Int { quota ?? total / 4 }
     }
 
     package static let path = "/etc/trivet/volumes.json"
-    /// Where the estate's files lie on every host, whatever the engine.
+    /// The root directory of the estate's data on every host, with any storage engine.
     package static let root = "/srv/trivet"
 
     package var engine: StorageEngine
     package var root: String
     package var keepRemovedDays: Int
-    /// By name, such as `site_pages`; volumes that somebody made by hand are not here.
+    /// The settings by volume name, such as `site_pages`. Manually created volumes are not listed.
     package var volumes: [String: Entry]
-    /// Nil where it has no files on CephFS.
+    /// The image registry's storage settings, or nil if it stores nothing on CephFS.
     package var registry: Registry?
 
     package init(
@@ -61,7 +62,7 @@ package struct VolumeConfig: Sendable, Equatable, Codable {
             .adopting(stacks)
     }
 
-    /// With what these stacks say of their volumes; all else stays.
+    /// Returns a copy with the volume settings of these stacks. Other volumes are unchanged.
     package func adopting(_ stacks: [Stack]) -> VolumeConfig {
         var config = self
         for volume in stacks.flatMap(\.volumes) {
@@ -74,13 +75,13 @@ package struct VolumeConfig: Sendable, Equatable, Codable {
         return config
     }
 
-    /// Nil where it is not a config.
+    /// Parses the JSON text, or returns nil if it is not valid.
     package init?(text: String) {
         guard let config = try? JSONDecoder().decode(VolumeConfig.self, from: Data(text.utf8)) else { return nil }
         self = config
     }
 
-    /// One writer at a time, unless the estate says otherwise.
+    /// Whether the volume allows only one writer at a time, which is the default.
     package func isExclusive(_ name: String) -> Bool { volumes[name]?.exclusive ?? true }
 
     package func path(of name: String) -> String { "\(root)/volumes/\(name)" }

@@ -8,10 +8,11 @@ import SwiftASN1
 package import Systems
 import X509
 
-/// The estate's own certificate authority: its certificate lies beside the estate, its key among the secrets.
+/// The estate's private certificate authority (CA). Its certificate is stored in the estate's directory, and its key in
+/// the encrypted secrets.
 package struct Authority: Sendable {
     private static let secret = SecretStore.ownPrefix + "authority-key"
-    /// Of the authority that comes next, from when it is made until it is the only one on all hosts.
+    /// The name of the secret that holds the new CA key during a rotation, until all hosts trust only that CA.
     private static let nextSecret = SecretStore.ownPrefix + "next-authority-key"
     private static let identitySecret = SecretStore.ownPrefix + "identity"
     private static let seedSecret = SecretStore.ownPrefix + "seed"
@@ -21,22 +22,22 @@ package struct Authority: Sendable {
 
     private let key: P256.Signing.PrivateKey
     private let nextKey: P256.Signing.PrivateKey?
-    /// Those that hosts trust.
+    /// The CA certificates that hosts trust.
     private let trusted: [X509.Certificate]
     private let signer: X509.Certificate
-    /// Of the estate, whatever authority it has.
+    /// The estate's UUID, which stays the same when the CA is replaced.
     private let identity: String
     private let seed: Secret
-    /// How often the tunnel was given a new secret.
+    /// The number of times that the Cloudflare Tunnel's secret has been rotated.
     private let rotations: Int
-    /// How often the estate was brought back from its backups.
+    /// The number of times that the estate has been recovered from its backups.
     private let recoveries: Int
 
     package static func path(in directory: String) -> String { "\(directory)/authority.pem" }
 
-    /// Makes the authority unless there is one.
+    /// Creates the certificate authority unless it already exists.
     ///
-    /// - Returns: whether it was made.
+    /// - Returns: whether it was created.
     package static func create(estate: String, directory: String, store: SecretStore) async throws -> Bool {
         guard try await store.load()[secret] == nil else { return false }
         let key = P256.Signing.PrivateKey()
@@ -49,13 +50,15 @@ package struct Authority: Sendable {
         return true
     }
 
-    /// - Throws: ``Failure`` that says to run `trivet init`.
+    /// Loads the certificate authority.
+    ///
+    /// - Throws: ``Failure`` if it has not been created yet, or if its files are missing or damaged.
     package init(directory: String, secrets: [String: Secret]) throws {
         let text = HostFile.text(Self.path(in: directory))
         if text == nil, secrets[Self.secret] != nil {
             throw Failure(
                 .invalid,
-                "authority.pem is missing, and its key is among the secrets",
+                "authority.pem is missing, although its key is in secrets.yaml.age",
                 next: "restore authority.pem from your version control"
             )
         }
@@ -73,7 +76,7 @@ package struct Authority: Sendable {
         } catch {
             throw Failure(
                 .invalid,
-                "authority.pem, or its key among the secrets, is damaged",
+                "authority.pem, or its key in secrets.yaml.age, is damaged",
                 next: "restore authority.pem and secrets.yaml.age from your version control"
             )
         }
@@ -81,41 +84,42 @@ package struct Authority: Sendable {
         guard let signer = trusted.first(where: { $0.publicKey == publicKey }) else {
             throw Failure(
                 .invalid,
-                "authority.pem and the key among the secrets are of different authorities",
-                next: "restore authority.pem and secrets.yaml.age from your version control, both of one moment"
+                "authority.pem and the key in secrets.yaml.age belong to different certificate authorities",
+                next: "restore authority.pem and secrets.yaml.age from the same revision in your version control"
             )
         }
         self.signer = signer
         let known = secrets[Self.identitySecret]
         identity = try known?.reveal() ?? FirstFormat.identity(Self.pem(signer))
-        // Without an identity nothing was applied yet by a seed that is there.
+        // Ignore a stored seed if no identity is stored, because such a seed has never been applied to the hosts.
         seed = known.flatMap { _ in secrets[Self.seedSecret] } ?? FirstFormat.seed(self.key)
         rotations = Self.count(Self.rotationsSecret, secrets)
         recoveries = Self.count(Self.recoveriesSecret, secrets)
     }
 
-    /// What is wrong with the authority of an estate that has one; nil before `trivet init`.
+    /// Validates the certificate authority's files. Returns nil if they are valid, or if `trivet init` has not run yet.
     package static func fault(in directory: String, secrets: [String: Secret]) -> Fault? {
         guard secrets[secret] != nil else { return nil }
         do {
             _ = try Authority(directory: directory, secrets: secrets)
             return nil
         } catch {
-            let failure = Failure.of(error, while: "reading it")
+            let failure = Failure.of(error, while: "reading the certificate authority")
             return Fault(file: "authority.pem", problem: failure.what, remedy: failure.next ?? "")
         }
     }
 
-    /// Makes the next secret of the tunnel; `trivet apply` brings it to Cloudflare and to the hosts.
+    /// Rotates the Cloudflare Tunnel's secret. `trivet apply` then sends it to Cloudflare and to the hosts.
     ///
-    /// - Parameter step: -1 takes it back, where nobody has it yet.
+    /// - Parameter step: 1 to rotate, or -1 to undo a rotation that has not been applied yet.
     package static func rotateTunnel(_ store: SecretStore, by step: Int) async throws {
         try await store.update { all in all[rotationsSecret] = Secret("\(max(0, count(rotationsSecret, all) + step))") }
     }
 
-    /// Hosts that were given up may come back: they get no visitors then, and save nothing where the new ones do.
+    /// Rotates the tunnel secret and the backup password for a recovery. If abandoned hosts come back, they can then
+    /// neither receive traffic nor write backups.
     ///
-    /// - Parameter step: -1 takes it back.
+    /// - Parameter step: 1 to rotate, or -1 to undo the rotation.
     package static func replaceHosts(_ store: SecretStore, by step: Int) async throws {
         try await rotateTunnel(store, by: step)
         try await store.update { all in all[recoveriesSecret] = Secret("\(max(0, count(recoveriesSecret, all) + step))")
@@ -135,7 +139,8 @@ package struct Authority: Sendable {
         try certificate.serializeAsPEM().pemString + "\n"
     }
 
-    /// Its name is its own: where two are trusted an engine finds by the name which one signed a certificate.
+    /// Creates a self-signed CA certificate. Its name includes a hash of the key, because engines that trust two CAs
+    /// find the issuer by name.
     private static func root(for estate: String, key: P256.Signing.PrivateKey) throws -> X509.Certificate {
         let mark = Digest.hex(SHA256.hash(data: key.publicKey.rawRepresentation)).prefix(8)
         let name = try DistinguishedName {
@@ -161,7 +166,7 @@ package struct Authority: Sendable {
 }
 
 extension Authority {
-    /// How far its replacement is.
+    /// The progress of the CA rotation.
     package var renewal: AuthorityRenewal {
         let next = nextKey.map { X509.Certificate.PublicKey($0.publicKey) }
         return AuthorityRenewal(
@@ -171,14 +176,16 @@ extension Authority {
         )
     }
 
-    /// Makes one step of its replacement beside the estate; `trivet apply` then brings it to the hosts.
+    /// Performs one step of the CA rotation in the local files. `trivet apply` then distributes the result to the
+    /// hosts.
     package func perform(_ step: AuthorityRenewal.Step, estate: String, directory: String, store: SecretStore)
         async throws
     {
         switch step {
         case .trustNext:
             let next = nextKey ?? P256.Signing.PrivateKey()
-            // The key first: a certificate without it could never sign. What format 1 makes of the old authority is kept.
+            // Store the key first, because the certificate is useless without it. Also store the identity and seed,
+            // which estates of format 1 derive from the old CA.
             try await store.update { [identity, seed] in
                 $0[Self.nextSecret] = Secret(next.pemRepresentation)
                 $0[Self.identitySecret] = Secret(identity)
@@ -193,7 +200,7 @@ extension Authority {
 }
 
 extension Authority {
-    /// A fresh certificate with its key for each system that wants one, on each host.
+    /// Issues a new certificate and key on each host for each system that needs one.
     package func certificates(for estate: Estate) throws -> Certificates {
         let issued = try estate.hosts.map { host in
             let requests = AllSystems.all.compactMap { system in
@@ -217,10 +224,10 @@ extension Authority {
         )
     }
 
-    /// By which hosts open the repository of the backups.
+    /// The password that hosts use for the backup repository.
     package var backupPassword: Secret { derived("trivet backup \(recoveries)") }
 
-    /// By which hosts log in where their backups lie.
+    /// The SSH key that hosts use to log in to the backup server.
     package func backupLogin(of estate: String) throws -> SSHKey {
         try SSHKey(of: derived("trivet backup login"), comment: "trivet-\(estate)")
     }
@@ -230,7 +237,8 @@ extension Authority {
         package var lasting: SSHKey
     }
 
-    /// The SSH host keys of a server: the one that it is ordered with, and the one that it gets in the first session.
+    /// Derives a server's two SSH host keys: one for provisioning, and a permanent one that is installed in the first
+    /// session.
     package func hostKeys(nonce: String) throws -> HostKeys {
         try HostKeys(
             first: SSHKey(of: derived("trivet first host key \(nonce)"), comment: ""),
@@ -243,7 +251,8 @@ extension Authority {
         String(derived("registry login \(login.server) \(login.user):\(password?.reveal() ?? "")").reveal().prefix(16))
     }
 
-    /// The same at every plan and on every host, whatever authority there is, and of no use for finding the seed.
+    /// Derives a secret from the estate's seed with HMAC. The result is deterministic, survives a CA rotation, and does
+    /// not reveal the seed.
     private func derived(_ purpose: String) -> Secret {
         let code = HMAC<SHA256>.authenticationCode(
             for: Array(purpose.utf8),

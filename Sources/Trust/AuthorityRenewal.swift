@@ -1,13 +1,13 @@
-/// How far an estate's authority is replaced by the next one. Pure: what there is goes in, the next step comes out.
+/// The state of a rotation of the certificate authority (CA), from which the next step follows.
 ///
-/// Between two steps all hosts are brought to what the estate says, so that each certificate is trusted wherever it is shown.
+/// The estate is applied to all hosts between steps, so that every certificate is trusted wherever it is presented.
 /// See docs/internals/security.md, "Replacing the authority".
 package struct AuthorityRenewal: Sendable, Equatable {
-    /// The next authority is trusted besides the old one.
+    /// Whether the new CA has been added to the trusted ones.
     package var isBegun: Bool
-    /// The next authority signs.
+    /// Whether the new CA signs the certificates.
     package var isSigning: Bool
-    /// One authority is trusted, and no other.
+    /// Whether exactly one CA is trusted.
     package var isAlone: Bool
 
     package enum Step: Sendable, Equatable {

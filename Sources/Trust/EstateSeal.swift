@@ -2,10 +2,10 @@ import Crypto
 package import Estate
 import Planning
 
-/// Proves that the estate's files in a backup are as an operator applied them. Hosts save them, so root on any host can change
-/// them; no host can make this seal.
+/// An HMAC that proves that the estate's files in a backup are the ones that an operator applied. Root on any host
+/// could alter the backed-up files, but no host has the key for this seal.
 package struct EstateSeal: Sendable {
-    /// Its name among the files.
+    /// The file name of the seal in a backup.
     package static let name = "estate.seal"
     private static let secret = SecretStore.ownPrefix + "estate-seals"
 
@@ -13,15 +13,16 @@ package struct EstateSeal: Sendable {
 
     package init(_ line: RecoveryLine) { keys = [line.sealKey.reveal()] }
 
-    /// Of all recovery sheets that ``share(_:in:)`` has seen; nil when there is none.
+    /// Loads the seal keys of all recovery sheets registered with ``share(_:in:)``. Returns nil if there are none.
     package init?(_ secrets: [String: Secret]) {
         guard let text = secrets[Self.secret]?.reveal() else { return nil }
         keys = text.split(separator: "\n").map(String.init)
     }
 
-    /// Has every operator seal for this line too: each by their own alone would make a seal that the others' plans change again.
+    /// Adds a recovery sheet's seal key to the secrets, so that all operators produce the same seal. Otherwise each
+    /// operator's plan would change it again.
     ///
-    /// - Returns: whether that is new.
+    /// - Returns: whether the key was new.
     package static func share(_ line: RecoveryLine, in store: SecretStore) async throws -> Bool {
         let key = line.sealKey.reveal()
         let known = EstateSeal(try await store.load())?.keys ?? []
@@ -30,9 +31,11 @@ package struct EstateSeal: Sendable {
         return true
     }
 
-    /// - Parameter files: texts by their paths; a seal among them does not count.
+    /// Computes the seal, with one line for each key.
+    ///
+    /// - Parameter files: the file contents by path. An existing seal file is ignored.
     package func text(of files: [String: String]) -> String {
-        // With the lengths nothing can be moved from one file to the next.
+        // Include the lengths, so that moving text from one file to the next changes the seal.
         let all = files.filter { $0.key != Self.name }.sorted { $0.key < $1.key }.map { path, text in
             "\(path.utf8.count) \(path) \(text.utf8.count) \(text)"
         }.joined()
@@ -43,7 +46,7 @@ package struct EstateSeal: Sendable {
         }.joined(separator: "\n")
     }
 
-    /// Whether the files carry it.
+    /// Whether the files include a seal that matches their content.
     package func isValid(for files: [String: String]) -> Bool {
         let own = text(of: files).split(separator: "\n")
         return files[Self.name]?.split(separator: "\n").contains { own.contains($0) } ?? false

@@ -3,15 +3,15 @@ import Estate
 import FoundationEssentials
 import Planning
 
-/// Estates of format 1 keep no identity and no seed among their secrets: both come from their authority. They stay the same,
-/// so that Ceph's cluster is the same one and no password changes when such an estate is upgraded.
+/// Derives the identity and seed of an old estate (format 1) from its certificate authority, because its secrets store
+/// neither. An upgrade then changes no password and keeps the Ceph cluster's ID.
 enum FirstFormat {
-    /// Before the digits of a seed that is the authority's key.
+    /// The prefix that marks a seed as the hex-encoded key of the certificate authority.
     private static let mark = "key:"
 
-    /// A UUID of version 8, the one for such derivations (RFC 9562).
+    /// Derives the estate's UUID. It has version 8, which RFC 9562 reserves for custom schemes.
     ///
-    /// - Parameter authority: its certificate in PEM.
+    /// - Parameter authority: the CA certificate in PEM.
     static func identity(_ authority: String) -> String {
         var digits = Array(Digest.sha256("ceph of the estate with the authority\n\(authority)").prefix(32))
         digits[12] = "8"
@@ -22,7 +22,7 @@ enum FirstFormat {
 
     static func seed(_ key: P256.Signing.PrivateKey) -> Secret { Secret(mark + Digest.hex(key.rawRepresentation)) }
 
-    /// Of either format.
+    /// Returns the key bytes of a seed in either the old or the current format.
     static func bytes(of seed: Secret) -> [UInt8] {
         let text = seed.reveal()
         guard text.hasPrefix(mark) else { return Array(text.utf8) }

@@ -4,14 +4,14 @@ import Hosts
 import Planning
 import Synchronization
 
-/// `known_hosts` beside the estate: the SSH host keys that are pinned.
+/// The `known_hosts` file in the estate's directory, which pins the hosts' SSH keys.
 package struct KnownHosts: Sendable {
-    /// A key as a host offers it.
+    /// The SSH host keys that a server presented.
     package struct Offer: Sendable, Equatable, Codable {
         package var host: String
         /// Lines for `known_hosts`.
         package var lines: [String]
-        /// `256 SHA256:… (ED25519)`, as `ssh-keygen -l` prints it on the machine itself.
+        /// The fingerprints in the form `256 SHA256:… (ED25519)`, for comparison with `ssh-keygen -l` on the host.
         package var fingerprints: [String]
     }
 
@@ -28,10 +28,12 @@ package struct KnownHosts: Sendable {
         "ssh-ed25519", "ecdsa-sha2-nistp256,ecdsa-sha2-nistp384,ecdsa-sha2-nistp521", "rsa-sha2-512,rsa-sha2-256",
     ]
 
-    /// Asks a host for its keys, on the way that sessions take. They are only as good as the comparison of their fingerprints.
+    /// Fetches a host's keys with the same SSH settings that sessions use. They are unverified until the operator
+    /// compares the fingerprints.
     package func scan(_ host: Host) async throws -> Offer { try await scan(host, by: Connector(directory: directory)) }
 
-    /// Asks the server that keeps the backups. The hosts log in there, and they know nothing of the operator's SSH configuration.
+    /// Fetches the backup server's host keys. It ignores the operator's SSH configuration, because the hosts connect
+    /// without it.
     package func scanBackupServer(_ server: Host) async throws -> Offer {
         var connector = Connector(directory: directory)
         connector.configuration = "none"
@@ -63,13 +65,13 @@ package struct KnownHosts: Sendable {
         return Offer(host: host.name, lines: lines, fingerprints: try await Self.fingerprints(of: lines))
     }
 
-    /// The fingerprints of the keys that are pinned for the name or address that an offer is about.
+    /// Returns the fingerprints that are already pinned for the same name or address as `offer`.
     package func pinned(beside offer: Offer) async throws -> [String] {
         let names = Self.names(of: offer)
         return try await Self.fingerprints(of: kept.filter { Self.isFor(names, $0) })
     }
 
-    /// As `ssh-keygen -l` prints them on the machine itself.
+    /// Returns the fingerprints of `known_hosts` lines, as `ssh-keygen -l` prints them.
     private static func fingerprints(of lines: [String]) async throws -> [String] {
         guard !lines.isEmpty else { return [] }
         let text = lines.joined(separator: "\n") + "\n"
@@ -112,9 +114,10 @@ package struct KnownHosts: Sendable {
     }
 }
 
-/// The line of a server that Trivet ordered ends with its host's name. So commands find it without the provider, who may be down just then.
+/// The `known_hosts` line of a provisioned server ends with `trivet:HOST`. Commands can therefore find its address even
+/// while the provider's API is down.
 extension KnownHosts {
-    /// By host.
+    /// The addresses of the provisioned servers, by host name.
     package var servers: [String: String] {
         kept.map { $0.split(whereSeparator: \.isWhitespace) }.reduce(into: [:]) { servers, words in
             guard words.count == 4, words[3].hasPrefix("trivet:"), AddressRange.address(String(words[0])) != nil else {
@@ -124,7 +127,7 @@ extension KnownHosts {
         }
     }
 
-    /// - Parameter keys: none to forget it.
+    /// Records a provisioned server's address and host keys. An empty `keys` removes the server's entry.
     package func pin(server host: String, at address: String, keys: [SSHKey]) throws {
         let lines = keys.map { "\(address) \($0.publicLine)trivet:\(host)" }
         try Self.writing.withLock { _ in

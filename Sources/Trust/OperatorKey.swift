@@ -7,7 +7,7 @@ import Planning
 package struct OperatorKey: Sendable {
     package let path: String
 
-    /// `TRIVET_KEY` in the environment, else `~/.config/trivet/age.key`.
+    /// Uses the path in `TRIVET_KEY`, which defaults to `~/.config/trivet/age.key`.
     package init(environment: [String: String] = ProcessInfo.processInfo.environment) {
         let home = environment["HOME"] ?? "/root"
         path = environment["TRIVET_KEY"] ?? "\(home)/.config/trivet/age.key"
@@ -15,24 +15,24 @@ package struct OperatorKey: Sendable {
 
     package var exists: Bool { HostFile.exists(path) }
 
-    /// Makes the key unless there is one.
+    /// Creates the key unless it already exists.
     ///
-    /// - Returns: whether it was made.
+    /// - Returns: whether it was created.
     @discardableResult
     package func create() async throws -> Bool {
         guard !exists else { return false }
         try HostFile.makeDirectory(HostFile.parent(of: path))
-        try await Age.run("age-keygen", ["-o", path], what: "making the key \(path) failed")
+        try await Age.run("age-keygen", ["-o", path], what: "creating the key \(path) failed")
         return true
     }
 
-    /// The public half, for which secrets are encrypted.
+    /// Returns the public key to which secrets are encrypted.
     package func recipient() async throws -> String {
         guard exists else {
             throw Failure(
                 .invalid,
                 "there is no key at \(path)",
-                next: "`trivet init` makes one; to use another that you have: TRIVET_KEY=FILE"
+                next: "run `trivet init` to create a key, or set TRIVET_KEY=FILE to use an existing one"
             )
         }
         let result = try await Age.run("age-keygen", ["-y", path], what: "reading the key \(path) failed")
@@ -40,7 +40,7 @@ package struct OperatorKey: Sendable {
     }
 }
 
-/// The `age` program.
+/// Runs the `age` encryption tools.
 enum Age {
     @discardableResult
     static func run(_ program: String, _ arguments: [String], input: String? = nil, what: String) async throws
@@ -57,7 +57,7 @@ enum Age {
                 .failed,
                 what,
                 words: Failure.tail(result.errors),
-                next: "see that TRIVET_KEY names the key that was used to write it"
+                next: "check that TRIVET_KEY points to the key that encrypted the secrets"
             )
         }
         return result

@@ -3,12 +3,12 @@ package import Estate
 import Hosts
 import Planning
 
-/// The one line on paper that brings an estate back: the operator's `age` key. It opens the secrets, and what is made of it
-/// opens the repository of the backups and the machine where that lies.
+/// The key on the printed recovery sheet, which is the operator's `age` key. It decrypts the secrets, and the
+/// credentials for the backup server and repository are derived from it.
 package struct RecoveryLine: Sendable {
     package let line: Secret
 
-    /// - Throws: ``Failure`` when it is no such key; a letter that was misread is found by the key's own checksum.
+    /// - Throws: ``Failure`` if the text is not a valid `age` key. The key's checksum detects typing errors.
     package init(_ text: String) async throws {
         let line = text.uppercased().filter { !$0.isWhitespace }
         guard line.hasPrefix("AGE-SECRET-KEY-1"),
@@ -17,30 +17,35 @@ package struct RecoveryLine: Sendable {
             let isMistyped = line.hasPrefix("AGE-SECRET-KEY-1")
             throw Failure(
                 .invalid,
-                "this is not the line of a recovery sheet",
+                "this is not a valid key from a recovery sheet",
                 next: isMistyped
-                    ? "a character of it is wrong: compare it with the sheet" : "it begins with AGE-SECRET-KEY-1"
+                    ? "compare the key with the recovery sheet, because at least one character is wrong"
+                    : "enter the line that begins with AGE-SECRET-KEY-1"
             )
         }
         self.line = Secret(line)
     }
 
-    /// Of the operator who is here.
+    /// Reads the recovery key from the current operator's key file.
     package init(_ key: OperatorKey = OperatorKey()) async throws {
         let lines = (HostFile.text(key.path) ?? "").split(separator: "\n").filter { $0.hasPrefix("AGE-SECRET-KEY-1") }
         guard let line = lines.first else {
-            throw Failure(.invalid, "there is no key at \(key.path)", next: "TRIVET_KEY=FILE names another")
+            throw Failure(
+                .invalid,
+                "there is no key at \(key.path)",
+                next: "set TRIVET_KEY=FILE to use another key file"
+            )
         }
         try await self.init(String(line))
     }
 
-    /// Opens the repository beside the hosts' own password.
+    /// A second password for the backup repository, in addition to the one that hosts use.
     package var password: Secret { derived("trivet backup repository") }
 
-    /// Opens the machine where the repository lies.
+    /// The SSH key for logging in to the backup server during a recovery.
     package func login() throws -> SSHKey { try SSHKey(of: derived("trivet backup login"), comment: "trivet-recovery") }
 
-    /// Seals the estate's files in backups.
+    /// The HMAC key that authenticates the estate's files in backups.
     var sealKey: Secret { derived("trivet estate files") }
 
     private func derived(_ purpose: String) -> Secret {

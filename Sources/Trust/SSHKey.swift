@@ -2,7 +2,7 @@ import Crypto
 package import Estate
 import FoundationEssentials
 
-/// An Ed25519 key for SSH that is made of a secret: the same secret gives the same key.
+/// An Ed25519 SSH key that is derived deterministically from a secret.
 package struct SSHKey: Sendable {
     private let key: Curve25519.Signing.PrivateKey
     private let comment: String
@@ -15,10 +15,10 @@ package struct SSHKey: Sendable {
     /// A line for `authorized_keys`.
     package var publicLine: String { "\(Self.type) \(Data(publicPart).base64EncodedString()) \(comment)" }
 
-    /// As OpenSSH keeps a key without a passphrase (PROTOCOL.key of its sources).
+    /// The private key in OpenSSH's format, without a passphrase. See PROTOCOL.key in the OpenSSH sources.
     package var privateText: Secret {
         let pair = Array(key.rawRepresentation) + Array(key.publicKey.rawRepresentation)
-        // Two equal numbers by which a passphrase would be checked.
+        // The private section starts with two equal integers, which OpenSSH uses to verify a passphrase.
         var inner: [UInt8] =
             [0, 0, 0, 1, 0, 0, 0, 1] + Self.text(Self.type) + Self.field(Array(key.publicKey.rawRepresentation))
         inner += Self.field(pair) + Self.text(comment)

@@ -3,9 +3,10 @@ import FoundationEssentials
 import Hosts
 import Planning
 
-/// `secrets.yaml.age` beside the estate: names and values, encrypted for the operator's key.
+/// The estate's secrets in `secrets.yaml.age`, encrypted with the operator's `age` key.
 package struct SecretStore: Sendable {
-    /// Names of Trivet's own, such as the authority's key; never listed among the operator's.
+    /// The name prefix of Trivet's internal secrets, such as the CA key. They are never listed with the operator's
+    /// secrets.
     package static let ownPrefix = "trivet/"
 
     package let path: String
@@ -20,7 +21,7 @@ package struct SecretStore: Sendable {
 
     package var exists: Bool { HostFile.exists(path) }
 
-    /// Whether others can read it too.
+    /// Whether the secrets are also encrypted for other operators, who are listed in `recipients.txt`.
     package var isShared: Bool { HostFile.exists(recipientsPath) }
 
     package func load() async throws -> [String: Secret] {
@@ -29,7 +30,7 @@ package struct SecretStore: Sendable {
             throw Failure(
                 .invalid,
                 "\(path) cannot be read: there is no key at \(key.path)",
-                next: "copy the key that wrote it there, or name it: TRIVET_KEY=FILE"
+                next: "copy the key that encrypted the secrets to that path, or set TRIVET_KEY=FILE"
             )
         }
         let result = try await Age.run("age", ["-d", "-i", key.path, path], what: "decrypting \(path) failed")
@@ -40,7 +41,7 @@ package struct SecretStore: Sendable {
         } catch {
             throw Failure(
                 .invalid,
-                "what is encrypted in \(path) is damaged",
+                "the decrypted content of \(path) is damaged",
                 next: "restore the file from your version control"
             )
         }
@@ -48,14 +49,14 @@ package struct SecretStore: Sendable {
 
     package func set(_ name: String, _ value: Secret) async throws { try await update { $0[name] = value } }
 
-    /// Changes several at once, or none.
+    /// Changes several secrets atomically.
     package func update(_ change: (inout [String: Secret]) -> Void) async throws {
         var all = try await load()
         change(&all)
         try await save(all)
     }
 
-    /// - Returns: whether there was one.
+    /// Removes a secret, and returns whether it existed.
     package func remove(_ name: String) async throws -> Bool {
         var all = try await load()
         guard all.removeValue(forKey: name) != nil else { return false }
@@ -63,7 +64,7 @@ package struct SecretStore: Sendable {
         return true
     }
 
-    /// Encrypts for the operator and for everybody in `recipients.txt`, then swaps the file in.
+    /// Encrypts the secrets for the operator and everyone in `recipients.txt`, then replaces the file atomically.
     private func save(_ all: [String: Secret]) async throws {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys]

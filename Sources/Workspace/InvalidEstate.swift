@@ -1,6 +1,6 @@
 package import Estate
 
-/// Faults in what the operator wrote.
+/// The validation errors in the estate file and its Compose files.
 package struct InvalidEstate: Error {
     package var faults: [Fault]
 

@@ -12,7 +12,7 @@ import Trust
 extension Workspace {
     /// The estate with its stacks and secrets, ready to be planned.
     ///
-    /// - Throws: ``InvalidEstate`` with every fault of every file.
+    /// - Throws: ``InvalidEstate`` with the validation errors of all files.
     package func intent(_ selection: Selection = Selection()) async throws -> Design {
         let secrets = try await store.load()
         let read = ReadFiles(from: files)
@@ -27,7 +27,7 @@ extension Workspace {
             throw InvalidEstate(faults: checked.faults)
         }
         let authority = try Authority(directory: directory, secrets: secrets)
-        // Through what remembers them: with `directory` they come back after a loss.
+        // Read through the recording source, so that these files are backed up with the estate's directory.
         let named: [String: String] = try [estate.edge.acme?.root].compactMap(\.self).reduce(into: [:]) {
             $0[$1] = try read.source.text($1)
         }
@@ -53,10 +53,11 @@ extension Workspace {
         return design
     }
 
-    /// Of an estate that is recovered each service's image with its digest, as it ran last.
+    /// The file in a recovered estate that lists the image and digest that each service last ran.
     package static let lastImages = "last-images.json"
 
-    /// What ran in the same version runs again, and not what its tag leads to by now.
+    /// Pins recovered services to their last digests, because tags may have moved. It skips services that now specify
+    /// another version.
     private func continued(_ stacks: [Stack]) -> [Stack] {
         let text = HostFile.text("\(directory)/\(Self.lastImages)") ?? "{}"
         let running = (try? JSONDecoder().decode([String: String].self, from: Data(text.utf8))) ?? [:]
@@ -73,10 +74,10 @@ extension Workspace {
         }
     }
 
-    /// Once the stacks run, the hosts know it.
+    /// Deletes the list of last images after a recovery. Once the stacks run, the hosts know their digests.
     package func forgetWhatRan() { try? FileManager.default.removeItem(atPath: "\(directory)/\(Self.lastImages)") }
 
-    /// `TRIVET_CLOUDFLARE` names another server, for rehearsals.
+    /// Creates the Cloudflare client. Tests set `TRIVET_CLOUDFLARE` to use another API server.
     private func cloudflare(_ spec: CloudflareSpec, _ secrets: [String: Secret]) -> Cloudflare.Client {
         Cloudflare.Client(
             account: spec.account,
@@ -88,7 +89,8 @@ extension Workspace {
         }
     }
 
-    /// All by which the estate could be applied from another machine. What lies outside of its directory is not kept.
+    /// Collects the files to back up, so that the estate can be applied from another machine. Files outside its
+    /// directory are excluded.
     private func kept(with read: [String: String], _ secrets: [String: Secret]) async -> [String: String] {
         let own = read.filter { path, _ in Paths.staysInside(path) }
         var all = beside.reduce(into: own) { $0[$1] = HostFile.text("\(directory)/\($1)") }
@@ -96,7 +98,8 @@ extension Workspace {
         return all
     }
 
-    /// Where several operators apply the estate, those of the recovery sheets count: their own would differ.
+    /// Chooses the keys that authenticate the backed-up files. With several operators, only the shared keys of the
+    /// recovery sheets are used, because personal keys would give different seals.
     private func seal(_ secrets: [String: Secret]) async -> EstateSeal? {
         if let shared = EstateSeal(secrets) { return shared }
         guard !store.isShared else { return nil }
@@ -111,7 +114,7 @@ extension Workspace {
     }
 }
 
-/// Remembers what was read.
+/// Wraps a file source and records the content of every file that is read.
 private final class ReadFiles: Sendable {
     private let all = Mutex<[String: String]>([:])
     private let origin: FileSource

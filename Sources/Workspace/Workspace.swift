@@ -8,11 +8,11 @@ import Systems
 import Timeouts
 package import Trust
 
-/// The estate file and what lies beside it.
+/// The estate's directory on the operator's machine, with the estate file, secrets and pinned host keys.
 package struct Workspace: Sendable {
-    /// Absolute.
+    /// The absolute path of the directory that contains the estate file.
     package let directory: String
-    /// The estate file's name in it.
+    /// The name of the estate file within `directory`.
     package let file: String
 
     package let key: OperatorKey
@@ -32,7 +32,7 @@ package struct Workspace: Sendable {
             throw Failure(
                 .invalid,
                 "there is no trivet.yaml here or in a directory above",
-                next: "trivet init, or name it: --estate FILE"
+                next: "run `trivet init` to create an estate, or select one with --estate FILE"
             )
         }
         let absolute = Paths.isAbsolute(path) ? path : "\(here)/\(path)"
@@ -40,7 +40,7 @@ package struct Workspace: Sendable {
             throw Failure(
                 .invalid,
                 "there is no estate file \(path)",
-                next: "trivet init, or name another: --estate FILE"
+                next: "run `trivet init` to create an estate, or select another with --estate FILE"
             )
         }
         var isDirectory = false
@@ -61,18 +61,20 @@ package struct Workspace: Sendable {
     }
 
     package var store: SecretStore { SecretStore(directory: directory, key: key) }
-    /// It knows whom the hosts' firewall lets in, for the day on which that is the reason.
+    /// The SSH connector for this estate. It gets `network.admin`, so that errors can list the addresses that the
+    /// firewall allows.
     package var connector: Connector {
         Connector(directory: directory, admin: (try? estate())?.network.adminRanges)
     }
 
-    /// Never reads the key in use, the one at the usual place, or the one that `trivet recover` has left here.
+    /// A file reader that refuses the operator's keys: the one in use, the default one, and any that `trivet recover`
+    /// left in the estate's directory.
     package var guardedFiles: GuardedFiles {
         let usual = OperatorKey(environment: ProcessInfo.processInfo.environment.filter { $0.key == "HOME" })
         return GuardedFiles(keys: [key.path, usual.path, "\(directory)/age.key"])
     }
 
-    /// The place of a path that counts from the estate's directory.
+    /// Resolves a path relative to the estate's directory.
     package func absolute(_ path: String) -> String { Paths.isAbsolute(path) ? path : "\(directory)/\(path)" }
 
     package var files: FileSource {
@@ -95,32 +97,33 @@ package struct Workspace: Sendable {
             throw Failure(
                 .invalid,
                 "\(directory)/\(file) cannot be read",
-                next: "see that it exists and is yours to read"
+                next: "check that the file exists and that you have permission to read it"
             )
         }
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    /// Everything that is wrong at once, secrets included.
+    /// Validates the estate and its stacks, and returns all errors together, including missing secrets.
     package func check(secrets: [String: Secret]?) throws -> CheckResult {
         EstateCheck.check(estateText: try text(), file: file, files: files, secretNames: secrets.map { Set($0.keys) })
     }
 
-    /// What keeps visitors out, though the files mean to let them in; nothing while a file cannot be read.
+    /// Returns the warnings about services that are meant to be published but that visitors cannot reach. The list is
+    /// empty if a file cannot be read.
     package func closedDoors() -> [Note] { ((try? check(secrets: nil))?.notes ?? []).filter(\.keepsVisitorsOut) }
 
     package func tellOfClosedDoors() {
         for note in closedDoors() { say("note: \(note)") }
     }
 
-    /// The estate alone, for commands that change something of it.
+    /// Reads and validates the estate file without its stacks, for commands that make changes.
     package func estate() throws -> Estate {
         let reading = EstateReader.read(try text(), file: file)
         guard let estate = reading.value else { throw InvalidEstate(faults: reading.faults) }
         return located(estate)
     }
 
-    /// With the addresses of the servers that were ordered.
+    /// Returns the estate with the SSH addresses of its provisioned servers filled in.
     func located(_ estate: Estate) -> Estate {
         var estate = estate
         for (index, host) in estate.hosts.enumerated() where host.server != nil {
@@ -130,7 +133,8 @@ package struct Workspace: Sendable {
         return estate
     }
 
-    /// The estate for commands that change nothing: `hosts:` is enough for them, and faults elsewhere are a note.
+    /// Reads the estate leniently, for read-only commands. They need only `hosts:`, so other errors are shown as a
+    /// note.
     ///
     /// - Throws: ``InvalidEstate`` when no host can be read.
     package func draft() throws -> Estate {
@@ -142,17 +146,18 @@ package struct Workspace: Sendable {
         return located(draft)
     }
 
-    /// Once a command.
+    /// Whether the note about errors in the estate file has been shown, so that it appears only once per command.
     private static let isNoted = Atomic(false)
 
     static func note(on faults: [Fault], in file: String) -> String {
         let more = faults.count > 3 ? ["    → `trivet check` shows all \(faults.count)"] : []
         let lines =
-            ["note: \(file) has faults, and this needs only its hosts:"] + faults.prefix(3).map { "\($0)" } + more
+            ["note: \(file) has errors, but this command needs only its hosts:"] + faults.prefix(3).map { "\($0)" }
+            + more
         return lines.joined(separator: "\n") + "\n"
     }
 
-    /// The estate file and what Trivet keeps in its directory, by name.
+    /// The names of the estate file and of the other files that Trivet keeps in its directory.
     package var beside: [String] {
         [file, "secrets.yaml.age", "authority.pem", "known_hosts", "recipients.txt", "ssh_config"]
     }

@@ -1,11 +1,11 @@
 import Platform
 import Systems
 
-/// What one log said so far, in the order of time, and up to where each task's lines are known.
+/// Sorts the existing lines of one log by time, and remembers the newest timestamp of each task.
 ///
-/// Docker hands them over task by task, and the last of a task that ended may come after those of the one that runs.
+/// Docker sends lines task by task, so the lines of a finished task may arrive after those of a running one.
 struct LogPast: Sendable {
-    /// Has its lines in order.
+    /// Identifies one task or container. The lines of a single writer arrive in order.
     private struct Writer: Hashable {
         var source: String
         var host: String
@@ -18,7 +18,7 @@ struct LogPast: Sendable {
 
     struct Line: Sendable {
         var time: LogTime
-        /// Parts of a long line have one time.
+        /// The arrival order. It breaks ties, because the parts of a long line share one timestamp.
         var number: Int
         var entry: LogEntry
 
@@ -32,10 +32,10 @@ struct LogPast: Sendable {
     private(set) var newest: LogTime?
     private var lines: [Line] = []
     private var count = 0
-    /// Docker's own, such as that a host does not answer.
+    /// Messages from Docker itself, for example that a host does not respond.
     private var remarks: [LogEntry] = []
     private var last: [Writer: LogTime] = [:]
-    /// Where ``follow()`` began.
+    /// The newest timestamp of each task at the time when ``follow()`` was called.
     private var known: [Writer: LogTime] = [:]
 
     init(target: LogTarget, range: LogRange) {
@@ -57,7 +57,7 @@ struct LogPast: Sendable {
         var remarks: [LogEntry]
     }
 
-    /// - Returns: the lines that are wanted, and what Docker had to remark. Neither is kept.
+    /// Removes and returns the buffered lines within the requested range, and Docker's own messages.
     mutating func take() -> Batch {
         defer {
             lines = []
@@ -67,7 +67,8 @@ struct LogPast: Sendable {
         return Batch(lines: lines, remarks: remarks)
     }
 
-    /// From here on a log that is read again from a little before its end has old lines and new ones.
+    /// Marks the lines read so far as known, so that ``isNew(_:)`` can drop them when the log is read again with an
+    /// overlap.
     mutating func follow() { known = last }
 
     /// Whether a line was not read before ``follow()``.

@@ -2,28 +2,28 @@ package import Platform
 import Synchronization
 package import Systems
 
-/// Reads logs in the order of time: what was said so far, then what is said from there on.
+/// Reads existing log lines in chronological order, then follows new ones.
 ///
-/// An agent hands lines on as Docker does, task by task, and nothing marks where the past ends. So the past is read apart, and what follows
-/// begins a little before its end, without the lines that were read already. That holds for agents of older versions too.
+/// Like Docker, agents of every version send lines task by task, and do not mark the end of the history. The reader
+/// therefore fetches the history separately. It then follows from slightly earlier, and drops the duplicates.
 package final class LogReader: Sendable {
     package typealias Hear = @Sendable (LogEntry) async -> Void
-    /// Asks an agent, by a path, for lines until it has no more.
+    /// Requests a path from an agent, and passes on each log line until the stream ends.
     package typealias Ask = @Sendable (String, @escaping Hear) async throws -> Void
 
     private let range: LogRange
     private let isLive: Bool
     private let logs = Mutex<[LogTarget: LogPast]>([:])
-    /// Seconds before the newest line in which another task's may have been missed.
+    /// How many seconds before the newest line to start following, to catch lines that were missed from other tasks.
     private let overlap = Mutex(10)
 
-    /// - Parameter isLive: who cannot follow misses lines, and is not behind.
+    /// - Parameter isLive: whether a slow reader skips lines instead of falling behind.
     package init(_ range: LogRange, isLive: Bool = false) {
         self.range = range
         self.isLive = isLive
     }
 
-    /// The newest lines of one log and those to come, for a page that shows it.
+    /// Streams the last 200 lines of one log and then its new lines, for the console's log page.
     package static func live(_ query: String, _ ask: @escaping Ask, _ hear: @escaping Hear) async throws {
         let reader = LogReader(LogRange(tail: 200), isLive: true)
         let target = LogTarget(query: query)
@@ -31,14 +31,14 @@ package final class LogReader: Sendable {
         try await reader.follow([target], ask, hear)
     }
 
-    /// The lines of all logs, the newest last, and behind them what Docker and agents have to remark.
+    /// Returns the existing lines of all logs, oldest first, followed by any messages from Docker and the agents.
     ///
-    /// - Throws: what the first says when none can be read.
+    /// - Throws: the first error, if no log can be read.
     package func past(of targets: [LogTarget], _ ask: @escaping Ask) async throws -> [LogEntry] {
         guard range.tail != 0 else { return [] }
         let begin = ContinuousClock.now
         var query = range.since.map { "&since=\($0.seconds)" } ?? ""
-        // Docker counts from the end.
+        // Docker counts `tail` from the end of the log, so it cannot be combined with `until`.
         if range.until == nil, let tail = range.tail { query += "&tail=\(tail)" }
         let failures = await withTaskGroup(of: (any Error)?.self) { group in
             for target in targets {
@@ -64,9 +64,9 @@ package final class LogReader: Sendable {
         return read.flatMap { $0.lines }.sorted(by: LogPast.Line.isBefore).map(\.entry) + read.flatMap { $0.remarks }
     }
 
-    /// What is said after what was read, until the logs end.
+    /// Streams the lines that have not been read yet, until the logs end.
     ///
-    /// - Throws: when one of them breaks off. Called again, it goes on from there.
+    /// - Throws: an error if a stream breaks. Calling this again resumes where it stopped.
     package func follow(_ targets: [LogTarget], _ ask: @escaping Ask, _ hear: @escaping Hear) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             for target in targets {
@@ -87,7 +87,7 @@ package final class LogReader: Sendable {
         let begin = newest.map { $0.moved(by: -overlap.withLock { $0 }) }
         var query = [begin, range.since].compactMap(\.self).max().map { "&since=\($0.seconds)" } ?? ""
         if isLive { query += "&live=true" }
-        // Where no line was read all are new.
+        // If the history was read and was empty, every line is new, so `tail` is normally omitted.
         if let tail = range.tail, isLive || (tail == 0 && newest == nil) { query += "&tail=\(tail)" }
         return SwarmAPI.logs.query(encoded: "\(target.query)&follow=1\(query)").target
     }

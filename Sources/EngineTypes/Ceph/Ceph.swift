@@ -1,2 +1,2 @@
-/// The Ceph of the estate, through its own command line tools `ceph` and `rados`.
+/// The namespace for Ceph, which Trivet controls through the `ceph` and `rados` commands.
 package enum Ceph {}

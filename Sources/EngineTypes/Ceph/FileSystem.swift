@@ -2,9 +2,9 @@ extension Ceph {
     package struct FileSystems: Decodable, Sendable, Equatable {
         package struct Server: Decodable, Sendable, Equatable {
             package var name: String
-            /// Below 0 for a standby.
+            /// The metadata server's rank, which is negative for a standby.
             package var rank: Int
-            /// `up:active`, `up:standby` and so on.
+            /// The metadata server's state, such as `up:active` or `up:standby`.
             package var state: String
         }
 
@@ -15,7 +15,7 @@ extension Ceph {
                     case servers = "info"
                 }
                 package var name: String
-                /// By their number among all daemons.
+                /// The metadata servers, by their global daemon ID.
                 package var servers: [String: Server]
             }
             enum CodingKeys: String, CodingKey { case map = "mdsmap" }
@@ -25,7 +25,7 @@ extension Ceph {
         package var standbys: [Server]
         package var filesystems: [FileSystem]
 
-        /// Those that serve a rank, in its order.
+        /// The metadata servers that hold a rank, sorted by rank.
         package var serving: [Server] {
             filesystems.flatMap(\.map.servers.values).filter { $0.rank >= 0 }.sorted {
                 ($0.rank, $0.name) < ($1.rank, $1.name)
@@ -33,20 +33,21 @@ extension Ceph {
         }
     }
 
-    /// Somebody who has the file system mounted.
+    /// The session of a client that has CephFS mounted.
     package struct Session: Decodable, Sendable, Equatable {
         enum CodingKeys: String, CodingKey {
             case id
             case instance = "inst"
         }
         package var id: Int
-        /// `client.4283 10.0.0.3:0/2506239467`, with `v1:` or `v2:` in front of the address in some releases.
+        /// The client's name and address, such as `client.4283 10.0.0.3:0/2506239467`. Some Ceph releases prefix the
+        /// address with `v1:` or `v2:`.
         package var instance: String
 
         package var address: String { Ceph.plain(address: String(instance.split(separator: " ").last ?? "")) }
     }
 
-    /// What a `ceph-fuse` says of itself.
+    /// The status that a `ceph-fuse` client reports.
     package struct Mounted: Decodable, Sendable, Equatable {
         package struct Metadata: Decodable, Sendable, Equatable {
             enum CodingKeys: String, CodingKey {
@@ -63,9 +64,9 @@ extension Ceph {
             case isBlocked = "blocklisted"
         }
         package var metadata: Metadata
-        /// `10.0.0.2:0/2435492072`
+        /// The client's address as Ceph prints it, such as `10.0.0.2:0/2435492072`.
         package var written: String
-        /// It was blocklisted; nothing through it succeeds any more.
+        /// Whether Ceph has blocklisted the client, so that all its I/O fails.
         package var isBlocked: Bool
 
         package var address: String { Ceph.plain(address: written) }

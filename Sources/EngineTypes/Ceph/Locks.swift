@@ -1,9 +1,10 @@
 extension Ceph {
     package struct LockInfo: Decodable, Sendable { package var lockers: [Locker] }
 
-    /// Who has a lock: the program that took it, long ended, and what it said of itself.
+    /// The holder of a RADOS lock, as recorded by the process that took it. The lock outlives that process.
     package struct Locker: Decodable, Sendable, Equatable, Hashable {
-        /// `client.4393`: new with each program, so that it names this one taking of the lock.
+        /// The client name, such as `client.4393`. Each process gets a new one, so it identifies one acquisition of the
+        /// lock.
         package var name: String
         package var cookie: String
         package var description: String

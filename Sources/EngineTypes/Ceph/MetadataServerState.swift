@@ -1,5 +1,5 @@
 extension Ceph {
-    /// Only an active metadata server answers clients.
+    /// The state of a CephFS metadata server (MDS). Only an active one serves clients.
     package enum MetadataServerState: EngineState {
         case active, standby, standbyReplay
         case other(String)

@@ -1,5 +1,5 @@
 extension Ceph {
-    /// What a monitor says of itself.
+    /// The status that one Ceph monitor reports.
     package struct Monitor: Decodable, Sendable, Equatable {
         package struct Map: Decodable, Sendable, Equatable {
             package struct Member: Decodable, Sendable, Equatable {
@@ -14,11 +14,11 @@ extension Ceph {
         package var isWhole: Bool { quorum.count == monmap.mons.count }
     }
 
-    /// What a daemon is still working on.
+    /// The operations that a Ceph daemon has in flight.
     package struct Operations: Decodable, Sendable, Equatable {
         package struct Operation: Decodable, Sendable, Equatable {
             package var description: String
-            /// Seconds.
+            /// The operation's age in seconds.
             package var age: Double
         }
         package var ops: [Operation]

@@ -10,7 +10,7 @@ extension Ceph {
             case quorum
         }
         package var all: [Monitor]
-        /// Their ranks.
+        /// The ranks of the monitors in the quorum.
         package var quorum: [Int]?
     }
 }

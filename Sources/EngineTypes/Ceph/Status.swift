@@ -19,7 +19,7 @@ extension Ceph {
         package struct FileSystem: Decodable, Sendable, Equatable {
             package struct Rank: Decodable, Sendable, Equatable {
                 package var name: String
-                /// `up:active`, `up:replay` and so on.
+                /// The metadata server's state, such as `up:active` or `up:replay`.
                 package var status: MetadataServerState
             }
             enum CodingKeys: String, CodingKey {
@@ -58,14 +58,14 @@ extension Ceph {
         package var managers: Managers?
     }
 
-    /// Ceph keeps data in placement groups; what state they are in is the state of the data.
+    /// Statistics of Ceph's placement groups, whose states show the health of the stored data.
     package struct PlacementGroups: Decodable, Sendable, Equatable {
         package struct State: Decodable, Sendable, Equatable {
             enum CodingKeys: String, CodingKey {
                 case name = "state_name"
                 case count
             }
-            /// `active+clean`, `active+undersized+degraded` and so on.
+            /// The state's name, such as `active+clean` or `active+undersized+degraded`.
             package var name: String
             package var count: Int
         }
@@ -88,18 +88,18 @@ extension Ceph {
         package var states: [State]?
         package var count: Int?
         package var objects: Int?
-        /// Of all disks, in bytes.
+        /// The space used on all disks, in bytes.
         package var used: Int?
         package var available: Int?
         package var total: Int?
-        /// Copies of objects that are missing.
+        /// The number of missing object replicas.
         package var degraded: Int?
         package var degradedShare: Double?
-        /// Copies that are not where they should be.
+        /// The number of object replicas that must move to another OSD.
         package var misplaced: Int?
         package var misplacedShare: Double?
         package var unfound: Int?
-        /// A second, while there is anything to recover.
+        /// The objects recovered per second. Ceph reports this only during recovery.
         package var recoveredObjects: Int?
         package var recoveredBytes: Int?
     }
@@ -107,17 +107,17 @@ extension Ceph {
     package struct Health: Decodable, Sendable, Equatable {
         package struct Check: Decodable, Sendable, Equatable {
             package struct Words: Decodable, Sendable, Equatable { package var message: String }
-            /// `HEALTH_WARN`, `HEALTH_ERR`.
+            /// Either `HEALTH_WARN` or `HEALTH_ERR`.
             package var severity: String
             package var summary: Words
-            /// Only of `health detail`.
+            /// The detailed messages, which only `ceph health detail` reports.
             package var detail: [Words]?
             package var muted: Bool?
         }
 
-        /// `HEALTH_OK`, `HEALTH_WARN`, `HEALTH_ERR`.
+        /// One of `HEALTH_OK`, `HEALTH_WARN` and `HEALTH_ERR`.
         package var status: String
-        /// By code, such as `OSD_DOWN`.
+        /// The failing health checks by code, such as `OSD_DOWN`.
         package var checks: [String: Check]?
     }
 
@@ -128,7 +128,7 @@ extension Ceph {
                     case stored
                     case left = "max_avail"
                 }
-                /// Bytes, each counted once whatever the number of copies.
+                /// The bytes stored in the pool, before replication.
                 package var stored: Int
                 /// Bytes that can still be written.
                 package var left: Int

@@ -1,13 +1,13 @@
 extension Cloudflare {
-    /// The team whose people log in.
+    /// The Cloudflare Access organization (team) through which users log in.
     package struct Organization: Decodable, Sendable, Equatable {
         enum CodingKeys: String, CodingKey { case domain = "auth_domain" }
-        /// `weather.cloudflareaccess.com`
+        /// The team's login domain, such as `weather.cloudflareaccess.com`.
         package var domain: String
         package var team: String { String(domain.split(separator: ".").first ?? "") }
     }
 
-    /// Who may pass; one rule names one person or one domain.
+    /// A Cloudflare Access rule that admits one email address or one email domain.
     package struct AccessRule: Codable, Sendable, Hashable {
         package struct Email: Codable, Sendable, Hashable { var email: String }
         package struct Domain: Codable, Sendable, Hashable { var domain: String }
@@ -18,7 +18,7 @@ extension Cloudflare {
         var email: Email?
         var domain: Domain?
 
-        /// - Parameter person: an address, or `@weather.example` for all of a domain.
+        /// - Parameter person: an email address, or `@weather.example` for everyone in that domain.
         package init(_ person: String) {
             if person.hasPrefix("@") {
                 domain = Domain(domain: String(person.dropFirst()))
@@ -42,7 +42,7 @@ extension Cloudflare {
         }
     }
 
-    /// A name in front of which people log in.
+    /// A host name that Cloudflare Access protects with a login.
     package struct AccessApplication: Codable, Sendable, Equatable {
         package struct Policy: Codable, Sendable, Equatable {
             package var id: String

@@ -1,5 +1,5 @@
 extension Cloudflare {
-    /// The calls that Trivet makes to an account. The client in `Engines` documents and implements them.
+    /// The Cloudflare API calls that Trivet makes. The client in `Engines` documents and implements them.
     package protocol AccountAPI: Sendable {
         var account: String { get }
 

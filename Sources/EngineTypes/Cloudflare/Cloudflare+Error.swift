@@ -1,14 +1,14 @@
 extension Cloudflare {
-    /// What a call ended with instead of an answer.
+    /// An error from a call to Cloudflare's API.
     package enum Failure: Error, Sendable, Equatable {
         case unreachable(String)
         case timedOut
         case limited(seconds: Int)
-        /// In Cloudflare's own words.
+        /// Cloudflare rejected the request with this error code and message.
         case refused(status: Int, code: Int, message: String)
         case unreadable(String)
 
-        /// Whether a change may have been made all the same: it must be looked up before it is tried again.
+        /// Whether the change may have been applied despite the error. The caller must check that before retrying.
         package var isAmbiguous: Bool {
             switch self {
             case .unreachable, .timedOut, .unreadable: true
@@ -17,7 +17,7 @@ extension Cloudflare {
             }
         }
 
-        /// The token may not do that, or is none.
+        /// Whether the API token is invalid or lacks the required permission.
         package var isOfPermission: Bool {
             guard case .refused(let status, let code, _) = self else { return false }
             return status == 401 || status == 403 || [10000, 9109, 6003].contains(code)
@@ -29,10 +29,10 @@ extension Cloudflare.Failure: CustomStringConvertible {
     package var description: String {
         switch self {
         case .unreachable(let words): "Cloudflare's API cannot be reached: \(words)"
-        case .timedOut: "Cloudflare's API did not answer in time"
-        case .limited(let seconds): "Cloudflare's rate limit is reached for \(seconds) s more"
+        case .timedOut: "Cloudflare's API did not respond in time"
+        case .limited(let seconds): "Cloudflare's rate limit is reached, and resets in \(seconds) s"
         case .refused(_, let code, let message): code == 0 ? message : "\(message) (\(code))"
-        case .unreadable(let path): "Cloudflare's answer to \(path) cannot be read"
+        case .unreadable(let path): "Cloudflare's response to \(path) cannot be read"
         }
     }
 }

@@ -6,7 +6,8 @@ extension Cloudflare {
         }
         package var id: String
         package var name: String
-        /// `cloudflare` where its rules are kept there, `local` where each connector has its own.
+        /// The source of the ingress rules: `cloudflare` if Cloudflare stores them, or `local` if each connector has
+        /// its own.
         package var source: String?
 
         package init(id: String, name: String, source: String? = "cloudflare") {
@@ -15,18 +16,18 @@ extension Cloudflare {
             self.source = source
         }
 
-        /// To which records lead.
+        /// The host name that DNS records point to in order to use this tunnel.
         package var address: String { "\(id).cfargotunnel.com" }
     }
 
-    /// One `cloudflared` that has connected.
+    /// A `cloudflared` process that is connected to a tunnel.
     package struct Connector: Decodable, Sendable, Equatable {
         package struct Connection: Decodable, Sendable, Equatable {}
         package var id: String
         package var conns: [Connection]?
     }
 
-    /// Where connectors take requests.
+    /// A tunnel's ingress rule, which forwards matching requests to a service.
     package struct Ingress: Codable, Sendable, Equatable {
         package struct Origin: Codable, Sendable, Equatable {
             package struct Access: Codable, Sendable, Equatable {

@@ -7,13 +7,12 @@ extension Cloudflare {
         package struct Account: Decodable, Sendable, Equatable { package var id: String }
         package var id: String
         package var name: String
-        /// `active`, `pending` and others.
         package var status: ZoneState
         package var account: Account
         package var servers: [String]?
     }
 
-    /// A record of the DNS.
+    /// A DNS record.
     package struct Record: Codable, Sendable, Equatable {
         package var id: String?
         package var type: String
@@ -35,7 +34,7 @@ extension Cloudflare {
 
         private enum Keys: String, CodingKey { case id, type, name, content, proxied, ttl, comment }
 
-        /// Types that cannot be proxied do not say that they are not.
+        /// Decodes missing fields as defaults. Cloudflare omits `proxied` for record types that cannot be proxied.
         package init(from decoder: any Decoder) throws {
             let values = try decoder.container(keyedBy: Keys.self)
             id = try values.decodeIfPresent(String.self, forKey: .id)
@@ -48,13 +47,13 @@ extension Cloudflare {
         }
     }
 
-    /// Changes of a zone's records that all come to pass, or none.
+    /// A batch of DNS record changes that Cloudflare applies atomically.
     package struct RecordChanges: Encodable, Sendable, Equatable {
         struct Gone: Encodable, Sendable, Equatable { var id: String }
         var deletes: [Gone]
         var posts: [Record]
 
-        /// - Parameter gone: numbers of records.
+        /// - Parameter gone: the IDs of the records to delete.
         package init(gone: [String] = [], new: [Record] = []) {
             deletes = gone.map(Gone.init)
             posts = new

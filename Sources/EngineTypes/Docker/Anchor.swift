@@ -1,9 +1,10 @@
 extension Docker {
-    /// The service whose idle container keeps each host in the stacks' networks. It is none of the operator's: the client's lists of
-    /// services, containers and images leave it out.
+    /// An internal service whose idle container keeps each host attached to the stacks' networks. The Docker client
+    /// omits it from lists of services, containers and images.
     package enum Anchor {
         package static let name = "trivet-anchor"
-        /// Each host makes it for itself. Swarm tries to pull it all the same, and this name keeps that try on the host.
+        /// The anchor service's image, which each host creates locally. Swarm still tries to pull it, and the
+        /// `localhost` name keeps that attempt on the host.
         package static let image = "localhost:1/trivet-anchor:1"
     }
 }

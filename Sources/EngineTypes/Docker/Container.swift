@@ -1,5 +1,5 @@
 extension Docker {
-    /// A container as the listing gives it.
+    /// A container as listed by `GET /containers/json`.
     package struct Container: Decodable, Sendable, Equatable {
         package struct Port: Decodable, Sendable, Equatable {
             enum CodingKeys: String, CodingKey {
@@ -21,9 +21,9 @@ extension Docker {
                 case driver = "Driver"
             }
             package var type: String?
-            /// The volume's.
+            /// The volume's name, for a volume mount.
             package var name: String?
-            /// The volume's.
+            /// The volume's driver, for a volume mount.
             package var driver: String?
         }
 
@@ -40,21 +40,21 @@ extension Docker {
             case mounts = "Mounts"
         }
         package var id: String
-        /// Each with a slash in front.
+        /// The container's names, each with a leading slash.
         package var names: [String]?
         package var image: String?
         package var imageID: String?
-        /// Seconds since 1970.
+        /// The creation time, in seconds since 1970.
         package var created: Int?
         package var state: ContainerState?
-        /// `Up 2 hours (healthy)`
+        /// Docker's status text, such as `Up 2 hours (healthy)`.
         package var status: String?
         package var labels: [String: String]?
         package var ports: [Port]?
         package var mounts: [Mount]?
     }
 
-    /// The part of `GET /containers/{id}/json` that is of use here.
+    /// The fields of `GET /containers/{id}/json` that Trivet uses.
     package struct ContainerDetail: Decodable, Sendable, Equatable {
         package struct State: Decodable, Sendable, Equatable {
             enum CodingKeys: String, CodingKey {

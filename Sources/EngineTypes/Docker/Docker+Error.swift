@@ -1,24 +1,24 @@
 extension Docker {
-    /// What a call to Docker ended with instead of an answer.
+    /// An error from a call to Docker's API.
     package struct Failure: Error, Sendable, Equatable {
         package enum Code: Sendable, Equatable {
-            /// Nobody listens on the socket.
+            /// Docker is not listening on its socket.
             case unreachable
             case timedOut
             case notFound
             case conflict
             /// The object has changed since it was read: read it again and repeat.
             case outOfSequence
-            /// Only a manager of a Swarm with a quorum answers this.
+            /// The request needs a Swarm manager that has a quorum.
             case notManager
             case refused(Int)
             case undecodable
         }
 
         package var code: Code
-        /// `GET /services`
+        /// The failed request, such as `GET /services`.
         package var operation: String
-        /// Docker's own words.
+        /// Docker's error message.
         package var message: String
 
         package init(code: Code, operation: String, message: String) {
@@ -27,7 +27,8 @@ extension Docker {
             self.message = message
         }
 
-        /// Docker tells "out of sequence" by its text alone.
+        /// Classifies an error response by its HTTP status. An "out of sequence" error can only be recognised by its
+        /// text.
         package static func refused(status: Int, operation: String, message: String) -> Failure {
             let code: Code =
                 switch status {
@@ -46,7 +47,7 @@ extension Docker.Failure: CustomStringConvertible {
     package var description: String {
         switch code {
         case .unreachable: "Docker cannot be reached: \(message)"
-        case .timedOut: "Docker did not answer \(operation) in time"
+        case .timedOut: "Docker did not respond to \(operation) in time"
         default: message
         }
     }

@@ -1,2 +1,2 @@
-/// The Docker Engine on this host, through its socket.
+/// The namespace for the Docker Engine API, which Trivet calls over the host's Docker socket.
 package enum Docker {}

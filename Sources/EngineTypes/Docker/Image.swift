@@ -8,16 +8,16 @@ extension Docker {
             case size = "Size"
         }
         package var id: String
-        /// `<none>:<none>` where it has none, or nothing at all.
+        /// The image's tags. For an untagged image, Docker reports `<none>:<none>` or nothing.
         package var tags: [String]?
-        /// `<none>@<none>` where it has none, or nothing at all.
+        /// The image's registry digests. If it has none, Docker reports `<none>@<none>` or nothing.
         package var digests: [String]?
-        /// When it was built, in seconds since 1970: not when it came here.
+        /// The time at which the image was built (not pulled), in seconds since 1970.
         package var created: Int?
         package var size: Int?
     }
 
-    /// What an image says of itself.
+    /// The environment variables and labels that are built into an image.
     package struct ImageConfig: Codable, Sendable, Equatable {
         enum CodingKeys: String, CodingKey {
             case environment = "Env"
@@ -33,7 +33,7 @@ extension Docker {
         }
     }
 
-    /// A login for a registry of images.
+    /// The credentials for an image registry.
     package struct Login: Codable, Sendable, Equatable {
         enum CodingKeys: String, CodingKey {
             case server = "serveraddress"

@@ -39,7 +39,7 @@ extension Docker {
             }
             package var leader: Bool?
             package var reachability: Reachability?
-            /// With its port.
+            /// The manager's address, including the port.
             package var address: String?
         }
 
@@ -50,8 +50,8 @@ extension Docker {
             case status = "Status"
             case manager = "ManagerStatus"
         }
+        /// The node ID, which changes whenever the host rejoins the Swarm.
         package var id: String
-        /// Changes whenever its Docker joins the Swarm again.
         package var spec: Spec?
         package var description: Description?
         package var status: Status?

@@ -1,5 +1,5 @@
 extension Docker {
-    /// A new leader reports every node as `unknown` until it hears from it.
+    /// The state of a Swarm node. A new leader reports every node as `unknown` until that node contacts it.
     package enum NodeState: EngineState {
         case unknown, down, ready, disconnected
         case other(String)

@@ -22,7 +22,7 @@ extension Docker {
                 case timeout = "Timeout"
                 case startPeriod = "StartPeriod"
             }
-            /// In nanoseconds.
+            /// The health check's timeout, in nanoseconds.
             package var timeout: Int?
             package var startPeriod: Int?
         }
@@ -54,9 +54,9 @@ extension Docker {
                     case delay = "Delay"
                     case condition = "Condition"
                 }
-                /// `none`, `on-failure` or `any`.
+                /// The restart condition: `none`, `on-failure` or `any`.
                 package var condition: String?
-                /// In nanoseconds.
+                /// The delay between restart attempts, in nanoseconds.
                 package var delay: Int?
             }
             enum CodingKeys: String, CodingKey {
@@ -105,9 +105,9 @@ extension Docker {
                 case order = "Order"
                 case delay = "Delay"
             }
-            /// `start-first` or `stop-first`.
+            /// The update order: `start-first` or `stop-first`.
             package var order: String?
-            /// In nanoseconds.
+            /// The delay between task updates, in nanoseconds.
             package var delay: Int?
         }
 
@@ -142,7 +142,7 @@ extension Docker {
             package var desired: Int?
         }
 
-        /// What Swarm gives to tasks, which may lag behind the spec.
+        /// The ports that Swarm has allocated to the service, which may lag behind its spec.
         package struct Endpoint: Decodable, Sendable, Equatable {
             enum CodingKeys: String, CodingKey { case ports = "Ports" }
             package var ports: [Docker.Task.Port]?
@@ -163,7 +163,7 @@ extension Docker {
         package var updated: String?
         package var spec: Spec
         package var endpoint: Endpoint?
-        /// What it is rolled back to.
+        /// The spec that a rollback restores.
         package var previousSpec: Spec?
         package var updateStatus: UpdateStatus?
         package var tasks: Tasks?
@@ -172,7 +172,7 @@ extension Docker {
 
         package var mounts: [Mount] { spec.taskTemplate?.containerSpec?.mounts ?? [] }
 
-        /// Whether Swarm leaves it at a task that ends well.
+        /// Whether Swarm leaves a task stopped after it exits successfully.
         package var mayEnd: Bool { ["none", "on-failure"].contains(spec.taskTemplate?.restart?.condition) }
     }
 }

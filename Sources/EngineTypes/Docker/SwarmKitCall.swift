@@ -3,7 +3,7 @@ extension Docker {
     package struct SwarmKitCall: Sendable, Equatable {
         /// The values of `MessageType` in etcd's Raft.
         package enum RaftMessage: UInt64, Sendable {
-            /// Raft ignores this one, so it shows whether Docker would accept the other.
+            /// A message that Raft ignores. Sending it tests whether Docker would accept `timeoutNow`.
             case unreachable = 10
             /// The receiver starts an election at once.
             case timeoutNow = 14
@@ -36,7 +36,7 @@ extension Docker {
 
         package static let listNodes = SwarmKitCall("Control/ListNodes", Protobuf([:]))
 
-        /// A message that a manager seems to send to itself.
+        /// Builds a call that delivers a Raft message to a manager, with that same manager as the sender.
         package static func send(_ type: RaftMessage, to raftID: UInt64) -> SwarmKitCall {
             let message = Protobuf([
                 Field.messageType: .number(type.rawValue), Field.receiver: .number(raftID),
@@ -45,9 +45,9 @@ extension Docker {
             return SwarmKitCall("Raft/ProcessRaftMessage", Protobuf([Field.raftMessage: .bytes(message.encoded)]))
         }
 
-        /// Finds a manager in the response to ``listNodes``.
+        /// Finds a manager's Raft ID in the response to ``listNodes``.
         ///
-        /// - Parameter address: its address with the port.
+        /// - Parameter address: the manager's address, including the port.
         package static func raftID(of address: String, in response: [UInt8]) -> UInt64? {
             let nodes = Protobuf(decoding: Array(response.dropFirst(frameHeader)))?.messages(Field.listedNode) ?? []
             let managers = nodes.flatMap { $0.messages(Field.managerStatus) }

@@ -1,7 +1,7 @@
 import FoundationEssentials
 
 extension Docker {
-    /// `{"label":["trivet.estate=home"]}`
+    /// Filters for Docker's list requests, such as `{"label":["trivet.estate=home"]}`.
     package typealias Filters = [String: [String]]
 
     /// Reads the Swarm's objects from Docker's API, on this host or on another.

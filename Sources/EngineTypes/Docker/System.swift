@@ -30,7 +30,7 @@ extension Docker {
             enum CodingKeys: String, CodingKey {
                 case volume = "Volume"
             }
-            /// Drivers of volumes that are loaded.
+            /// The names of the loaded volume drivers.
             package var volume: [String]?
         }
 
@@ -51,7 +51,7 @@ extension Docker {
         package var containersRunning: Int?
         package var swarm: Swarm?
         package var plugins: Plugins?
-        /// Where images and containers lie.
+        /// Docker's data directory, which stores images and containers.
         package var root: String?
     }
 }

@@ -10,7 +10,7 @@ extension Docker {
             package var target: Int?
             package var published: Int?
             package var mode: String?
-            /// `tcp`, `udp` or `sctp`.
+            /// The protocol: `tcp`, `udp` or `sctp`.
             package var transport: String?
         }
 
@@ -80,7 +80,7 @@ extension Docker {
 
         package var isComplete: Bool { status?.state == .complete }
 
-        /// Why it will not end well; nil while it may.
+        /// The reason why the task failed, or nil if it has succeeded or may still succeed.
         package var defeat: String? {
             guard !isComplete else { return nil }
             if let code = status?.container?.exitCode, code > 0, status?.state == .failed {
@@ -102,7 +102,7 @@ extension [Docker.Task] {
 }
 
 extension Docker.Task {
-    /// The errors of a task that Trivet tells apart. Docker reports them only as text, and this is the one place that reads it.
+    /// The task errors that Trivet distinguishes. Docker reports them only as text, which is parsed nowhere else.
     package enum Cause: String, CaseIterable, Sendable {
         case unhealthy
         case containerGone = "No such container"

@@ -1,28 +1,28 @@
 package import FoundationEssentials
 
-/// A log in which a MariaDB has written down its changes, as far as it tells of their order. What they say is passed over: it is
-/// anybody's.
+/// The GTIDs, times and positions of the transactions in a MariaDB binary log. The transactions' content is untrusted
+/// and is skipped.
 package struct BinaryLog: Sendable, Equatable {
     package struct Change: Sendable, Equatable {
-        /// `77-1-428` is the 428th of domain 77.
+        /// The GTID's replication domain. For example, `77-1-428` is transaction 428 of domain 77.
         package var domain: Int
         package var number: Int
-        /// Seconds since 1970, by the clock of who made it.
+        /// The transaction's time in seconds since 1970, by the clock of the server that made it.
         package var time: Int
-        /// Where in the log it begins.
+        /// The byte offset at which the transaction begins in the log.
         package var position: Int
     }
 
-    /// By domain, the last change before the log was begun.
+    /// The last sequence number of each GTID domain before this log file began.
     package var before: [Int: Int] = [:]
     package var changes: [Change] = []
-    /// Where the last whole event begins.
+    /// The byte offset at which the last complete event begins.
     package var end = 4
 
     private static let mark: [UInt8] = [0xfe, 0x62, 0x69, 0x6e]
     private static let header = 19
 
-    /// Nil where it is no such log.
+    /// Returns nil if the data is not a MariaDB binary log.
     package init?(_ log: Data) {
         guard log.starts(with: Self.mark) else { return nil }
         func number(_ at: Int, _ size: Int) -> Int {
@@ -31,7 +31,7 @@ package struct BinaryLog: Sendable, Equatable {
         var at = Self.mark.count
         while at + Self.header <= log.count {
             let length = number(at + 9, 4)
-            // The last one may have been cut off when its server failed.
+            // The last event may be truncated if the server crashed.
             guard length >= Self.header, at + length <= log.count else { break }
             end = at
             switch number(at + 4, 1) {

@@ -1,4 +1,4 @@
-/// One of the estate's Prometheus servers; all hold the same numbers.
+/// The namespace for Prometheus queries. All Prometheus servers of an estate hold the same metrics.
 package enum Prometheus {
     /// One series and its newest value.
     package struct Sample: Decodable, Sendable, Equatable {
@@ -12,7 +12,7 @@ package enum Prometheus {
             self.value = value
         }
 
-        /// The value comes as `[seconds, "text"]`.
+        /// Decodes a sample, whose value Prometheus sends as `[seconds, "text"]`.
         package init(from decoder: any Decoder) throws {
             let container = try decoder.container(keyedBy: CodingKeys.self)
             labels = try container.decode([String: String].self, forKey: .metric)

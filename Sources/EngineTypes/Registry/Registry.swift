@@ -1,11 +1,11 @@
-/// A registry of images, by the OCI distribution API. Its answers are a stranger's.
+/// The namespace for image registries that implement the OCI distribution API. Their responses are untrusted.
 package enum Registry {
     package enum Failure: Error, Sendable, Equatable {
         case unreachable(String)
         case loginRefused
-        /// - Parameter seconds: until it answers again; nil where it does not say.
+        /// The registry is rate-limiting requests. `seconds` is the time until the limit resets, if it is known.
         case limited(seconds: Int?)
-        /// It has no such image, or shows it to others only.
+        /// The registry does not have the image, or denies access to it.
         case missing
     }
 }

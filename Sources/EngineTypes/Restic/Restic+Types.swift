@@ -1,7 +1,7 @@
 import Escaping
 package import FoundationEssentials
 
-/// What restic prints with `--json` (restic.readthedocs.io/en/stable/075_scripting.html).
+/// Types for restic's `--json` output (restic.readthedocs.io/en/stable/075_scripting.html).
 package enum Restic {
     package struct Snapshot: Sendable, Equatable, Codable {
         package var id: String
@@ -9,7 +9,7 @@ package enum Restic {
         package var paths: [String]
         package var tags: [String]
 
-        /// The one directory at its top, called as the last part of the place that it was made of.
+        /// The snapshot's single top-level directory, which is named after the last component of the backed-up path.
         package var folder: String { paths.first?.splitBytes(at: "/").last ?? "" }
 
         private enum Key: String, CodingKey { case id, time, paths, tags }
@@ -26,18 +26,18 @@ package enum Restic {
             id = try values.decode(String.self, forKey: .id)
             paths = try values.decode([String].self, forKey: .paths)
             tags = try values.decodeIfPresent([String].self, forKey: .tags) ?? []
-            // To the nanosecond, and in UTC, as it is run here.
+            // Drop the nanoseconds. The time is in UTC, because Trivet runs restic in that time zone.
             let text = try values.decode(String.self, forKey: .time)
             time = try Date(String(text.prefix(19)) + "Z", strategy: .iso8601)
         }
 
-        /// The newest first.
+        /// Parses restic's list of snapshots, and sorts it newest first.
         package static func list(_ output: String) throws -> [Snapshot] {
             try JSONDecoder().decode([Snapshot].self, from: Data(output.utf8)).sorted { $0.time > $1.time }
         }
     }
 
-    /// What it says of a failure, which with `--json` is JSON too.
+    /// Extracts the messages from restic's standard error, which is also JSON when `--json` is given.
     package static func words(_ errors: String) -> String {
         struct End: Decodable { var message: String }
         return errors.split(whereSeparator: \.isNewline).map { line in
@@ -45,9 +45,9 @@ package enum Restic {
         }.joined(separator: "\n")
     }
 
-    /// One line of what a backup or a restore says while it runs.
+    /// One line of progress output from a restic backup or restore.
     package struct Message: Sendable, Equatable, Decodable {
-        /// Older versions say the system's number in place of words.
+        /// An error from restic. Older versions report a path and an `errno` value instead of a message.
         package struct Problem: Sendable, Equatable, Decodable {
             private enum CodingKeys: String, CodingKey {
                 case message
@@ -63,7 +63,7 @@ package enum Restic {
             }
         }
 
-        /// From 0 to 1.
+        /// The completed fraction of the work, from 0 to 1.
         package var share: Double?
         /// Bytes that were read.
         package var read: Int?
@@ -79,7 +79,7 @@ package enum Restic {
             case message, error
         }
 
-        /// Nil for what is no JSON.
+        /// Returns nil if the line is not valid JSON.
         package init?(_ line: some StringProtocol) {
             guard let message = try? JSONDecoder().decode(Message.self, from: Data(line.utf8)) else { return nil }
             self = message
