@@ -2,7 +2,8 @@ import Escaping
 import Estate
 import FoundationEssentials
 
-/// Fills in `${variable}` and helpers such as `${password:32}`. Any other stays as it is.
+/// Expands `${variable}` and helpers such as `${password:32}` in a Dokploy template. Unknown references are left
+/// unchanged.
 struct DokployTemplate {
     var variables: YAMLValue
     var faults: FaultList
@@ -10,7 +11,9 @@ struct DokployTemplate {
     var known: [String: VariableValue] = [:]
     var unknown: [String] = []
 
-    /// - Parameter hide: gives the text that is written in place of a secret.
+    /// Expands the variables and helpers in a string.
+    ///
+    /// - Parameter hide: returns the placeholder to insert instead of a secret value.
     mutating func fill(_ text: String, depth: Int = 0, hiding hide: (String) -> String = { $0 }) -> VariableValue {
         guard depth < 10 else { return VariableValue(text: text, isSecret: false) }
         let pieces = text.splitBytes(at: "${", keepingEmpty: true)
@@ -30,7 +33,7 @@ struct DokployTemplate {
 
     private mutating func value(of name: String, depth: Int) -> VariableValue? {
         if known[name] == nil, let own = variables[name]?.text {
-            // It may have the name of the helper that it calls.
+            // Remove the variable before expanding it, because it may call a helper with the same name.
             variables[name] = nil
             known[name] = fill(own, depth: depth + 1)
         }

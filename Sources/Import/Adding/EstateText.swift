@@ -1,13 +1,14 @@
 package import Estate
 
-/// Writes into an estate file, and leaves all else as it stands.
+/// Inserts entries into the text of an estate file, preserving its comments and formatting.
 package enum EstateText {
-    /// Nil for a file whose form has no place for it.
+    /// Returns the estate file with a stack added, or nil if the file's layout does not allow the insertion.
     package static func adding(_ spec: StackSpec, to text: String) -> String? {
         adding(value(of: spec), at: ["stacks", spec.name], to: text)
     }
 
-    /// - Parameter path: its last key must be new.
+    /// Returns the estate file with a value inserted at a key path, or nil if the key already exists or cannot be
+    /// inserted.
     package static func adding(_ value: YAMLValue, at path: [String], to text: String) -> String? {
         guard let root = YAMLNode.read(text), root.position == root.entries.first?.position else { return nil }
         var parent = YAMLNode.Entry?.none
@@ -50,7 +51,7 @@ package enum EstateText {
 
     private static func value(of spec: StackSpec) -> YAMLValue {
         var stack = YAMLValue.mapping([])
-        // With a list, no override file that appears beside it is merged unseen.
+        // An explicit list prevents a `compose.override.yaml` that appears later from being merged automatically.
         stack["compose"] = spec.overrides.map { .texts([spec.compose] + $0) } ?? .text(spec.compose)
         stack["reads"] = spec.reads.map(YAMLValue.texts)
         stack["from"] = spec.from.map(YAMLValue.text)

@@ -3,14 +3,15 @@ package import Estate
 
 /// Finds the values of secrets in text that is about to be written to a plain file.
 ///
-/// A short value, a number or a word such as `postgres` occurs in files for other reasons. It counts only where a password would stand.
+/// Short values, numbers and words such as `postgres` also occur for other reasons, so they match only where a password
+/// is expected.
 package struct KnownSecrets {
-    /// One way in which a secret can be written.
+    /// One escaped or literal form in which a secret can appear in a file.
     package struct Spelling {
         package var written: String
-        /// What the reader of Compose files makes of it.
+        /// The value that results when this form is parsed as part of a Compose file.
         package var inCompose: String
-        /// What a shell makes of it.
+        /// The value that results when a shell parses this form.
         package var inShell: String
         fileprivate var isDistinctive: Bool
     }
@@ -23,10 +24,12 @@ package struct KnownSecrets {
     private static let labels = [
         "password", "passwd", "pass", "pwd", "secret", "token", "key", "salt", "identified by",
     ]
-    /// Indexed by their first two bytes, so that one pass finds all. The longest come first.
+    /// All forms of the secrets, longest first. They are indexed by their first two bytes, so that a single pass finds
+    /// all matches.
     private var spellings = [[Spelling]](repeating: [], count: 1 << 16)
 
-    /// - Parameter publicNames: names of images, services, users and paths, which stay readable even where a password repeats them.
+    /// - Parameter publicNames: the names of images, services, users and paths. They are not redacted even if a
+    ///   password has the same value.
     package init(_ secrets: some Sequence<Secret>, publicNames: [String]) {
         // A secret that came from a file ends with a line break.
         let values = secrets.map { $0.reveal() }.map { $0.last?.isNewline == true ? String($0.dropLast()) : $0 }
@@ -60,10 +63,10 @@ package struct KnownSecrets {
         Int(bytes[offset]) << 8 | Int(bytes[offset + 1])
     }
 
-    /// The texts that are a secret wherever they stand.
+    /// The secret strings that are unusual enough to be treated as secrets in any context.
     package var distinctiveTexts: [String] { spellings.joined().filter(\.isDistinctive).map(\.written) }
 
-    /// In the order of the text. Of two matches that overlap, the earlier or longer one counts.
+    /// Finds all occurrences of secrets, in order. If two overlap, the earlier or longer one wins.
     package func matches(in text: String) -> [Match] {
         let bytes = FileText.bytes(of: text)
         var found: [Match] = []
@@ -98,10 +101,11 @@ package struct KnownSecrets {
         return String(decoding: output + bytes[start...], as: UTF8.self)
     }
 
-    /// For text that only people read.
+    /// Replaces every secret with `[secret]`, for text that is only displayed.
     package func redacted(_ text: String) -> String { replacingMatches(in: text) { _ in "[secret]" } }
 
-    /// Whether it is a whole word after `-p` or `password=`, or in `://user:…@`.
+    /// Whether the range is where a password is expected: a whole word after `-p` or `password=`, or inside
+    /// `://user:…@`.
     private static func isPlaceOfPassword(_ range: Range<Int>, in bytes: [UInt8]) -> Bool {
         let next = bytes[range.upperBound...].first
         if let next, next.isAlphanumeric || "-_./".utf8.contains(next) { return false }

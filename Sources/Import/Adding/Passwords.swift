@@ -1,10 +1,10 @@
 import Estate
 import FoundationEssentials
 
-/// Knows secrets by the names of their variables, and makes them.
+/// Recognises secret variables by their names, and generates random values for them.
 enum Passwords {
     private static let own = ["PASSWORD", "PASSWD", "PASS", "PW", "PWD", "SECRET", "SALT", "SEED", "PASSPHRASE"]
-    /// Somebody else gives these out.
+    /// Words in a variable's name that indicate a credential issued by a third party, which cannot be generated.
     private static let foreign = [
         "SMTP", "MAIL", "EMAIL", "MAILER", "IMAP", "LDAP", "CLIENT", "API", "AWS", "S3", "ACCESS", "OAUTH", "OIDC",
         "GOOGLE", "GITHUB", "GITLAB", "STRIPE",
@@ -22,13 +22,13 @@ enum Passwords {
             && !words.contains(where: ["ALLOW", "DISABLE", "ENABLE", "PUBLIC", "RANDOM"].contains)
     }
 
-    /// Whether any random text will do.
+    /// Whether a variable is a secret for which any random value works.
     static func canBeMade(_ variable: String) -> Bool {
         isSecret(variable) && words(variable).contains(where: (own + ["ENCRYPTION", "JWT"]).contains)
             && !words(variable).contains(where: foreign.contains)
     }
 
-    /// Letters and digits, which need no quotes in an address or a command.
+    /// Generates a random string. By default it is alphanumeric, so it needs no escaping in URLs or commands.
     static func make(
         _ length: Int = 32,
         of letters: String = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"

@@ -1,6 +1,6 @@
 package import Estate
 
-/// Moves secret values out of a new stack's files and settings, into secrets of its own.
+/// Moves plain-text passwords from a new stack's files and variables into named secrets.
 package struct SecretExtraction {
     package private(set) var spec: StackSpec
     /// The stack's new secrets, by name.
@@ -11,7 +11,7 @@ package struct SecretExtraction {
         self.secrets = secrets
     }
 
-    /// The variable of the stack's `env` that holds this value as a secret. It is added if there is none.
+    /// Returns the name of the stack variable that holds this value as a secret, adding one if necessary.
     package mutating func variable(holding value: String) -> String {
         let held = secret(holding: value)
         if let known = spec.environment.first(where: { $0.value == held }) { return known.name }
@@ -20,9 +20,9 @@ package struct SecretExtraction {
         return name
     }
 
-    /// Returns the file with a placeholder for each secret. A binary file cannot have placeholders, and stays as it is.
+    /// Returns a file's content with each secret replaced by a placeholder. Binary files are returned unchanged.
     ///
-    /// - Parameter isParsed: whether it is a Compose or env file, whose escapes Trivet undoes.
+    /// - Parameter isParsed: whether it is a Compose or env file, in which case secrets are stored unescaped.
     package mutating func extract(_ known: KnownSecrets, from text: String, isParsed: Bool) -> String {
         guard !FileText.isBinary(text) else { return text }
         return known.replacingMatches(in: text) { match in
@@ -30,7 +30,7 @@ package struct SecretExtraction {
         }
     }
 
-    /// A plain value that contains a secret, such as the URL of a database, becomes a secret as a whole.
+    /// Turns each plain variable that contains a secret, such as a database URL, into a secret as a whole.
     package mutating func extractFromEnvironment(_ known: KnownSecrets) {
         for (index, variable) in spec.environment.enumerated() {
             guard case .text(let text) = variable.value, !known.matches(in: "\(variable.name)=\(text)").isEmpty else {

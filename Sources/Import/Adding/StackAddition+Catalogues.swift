@@ -1,9 +1,11 @@
 import Escaping
 import Estate
 
-/// What Umbrel, Coolify and Dokploy do for the files of their catalogues. Each reader says whether the file is one of its own.
+/// Emulates the template conventions of the Umbrel, Coolify and Dokploy app catalogues. Each `read…` method returns
+/// whether it recognised the file.
 extension StackAddition {
-    /// `app_proxy` names the site, and services call each other `APP_SERVICE_1`.
+    /// Adapts an Umbrel app, in which `app_proxy` defines the site and services address each other as `APP_SERVICE_1`.
+    /// Returns false for other files.
     func readUmbrel(_ root: YAMLNode) -> Bool {
         let proxy = root["services"]?["app_proxy"]
         guard
@@ -19,7 +21,7 @@ extension StackAddition {
                 ["services", service.key, "networks", "default", "aliases"],
                 to: .texts(["\(app)_\(service.key)_1"])
             )
-            // Swarm chooses addresses itself.
+            // Swarm does not support static IP addresses, so set the address variable to the service's name.
             let address = service.value["networks"]?["default"]?["ipv4_address"]?.text
             if let address, address.hasBytePrefix("$") { exports[address.filter { !"${}".contains($0) }] = service.key }
         }
@@ -37,7 +39,7 @@ extension StackAddition {
                 return VariableValue(text: value, isSecret: Passwords.isSecret(variable))
             }
             if variable.hasPrefix("APP_"), variable.hasSuffix("_DATA_DIR") {
-                fault("it needs the files of another application of Umbrel's", "add `--set \(variable)=PATH`")
+                fault("this application needs the data of another Umbrel app", "add `--set \(variable)=PATH`")
             }
             return nil
         }
@@ -70,12 +72,15 @@ extension StackAddition {
             service.key == host || host.hasSuffix("_\(service.key)_1") || service.value["container_name"]?.text == host
         }
         let hasLogin = setting("PROXY_AUTH_ADD") != "false"
-        let caution = hasLogin ? "Umbrel puts its own login in front of it, and a route lets everybody in" : nil
+        let caution =
+            hasLogin
+            ? "Umbrel protects this application with its own login, but a Trivet route is open to everyone" : nil
         guard let target else { return }
         name(ForeignRoute(service: target.key, port: Names.port(setting("APP_PORT")), caution: caution))
     }
 
-    /// `SERVICE_URL_WEB_3000` asks for a route, and the names of other variables say what to make.
+    /// Adapts a Coolify template, in which variables such as `SERVICE_URL_WEB_3000` request routes or generated values.
+    /// Returns false for other files.
     func readCoolify(_ root: YAMLNode, _ text: String) -> Bool {
         guard ["SERVICE_URL_", "SERVICE_FQDN_", "SERVICE_PASSWORD_", "# slogan:"].contains(where: text.contains) else {
             return false
@@ -101,7 +106,7 @@ extension StackAddition {
                 )
             }
             let words = variable.split(separator: "_").map(String.init)
-            // There `${NAME:?text}` suggests a value.
+            // In Coolify templates, the text in `${NAME:?text}` is a suggested value.
             guard words.count > 2, words[0] == "SERVICE" else {
                 return message.flatMap {
                     $0.isEmpty || $0.contains(" ")

@@ -32,7 +32,7 @@ extension StackAddition {
         changes.set(["services", service.name, "volumes"], to: .list(earlier + [.text(mount)]))
     }
 
-    /// Stops publishing ports that a route replaces or that one of the estate's engines uses.
+    /// Stops publishing ports that a route replaces or that are reserved for a platform component.
     func dropPorts(of service: ServiceConversion) {
         guard !service.usedNetworks.contains("host") || service.ports.isEmpty else {
             return changes.set(["services", service.name, "ports"], to: .tagged(.reset, .list([])))
@@ -50,12 +50,13 @@ extension StackAddition {
         )
         for port in dropped where !service.routes.contains(where: { $0.port == port.target }) {
             remarks.append(
-                "\(service.name): port \(port.onHost) belongs to \(estate.owner(of: port.onHost) ?? ""), and is not published"
+                "\(service.name): port \(port.onHost) is reserved for \(estate.owner(of: port.onHost) ?? ""), so it is not published"
             )
         }
     }
 
-    /// Manuals leave the passwords of databases for their readers to fill in.
+    /// Generates the database passwords that example Compose files leave empty, and reports passwords that are in plain
+    /// text.
     private func fillPasswords(of service: ServiceConversion, allowsEmpty: Bool) {
         for entry in service.output["environment"]?.entries ?? []
         where !catalogueFaults.budget.isExhausted && Passwords.canBeMade(entry.key) {
@@ -64,12 +65,15 @@ extension StackAddition {
                 set(entry.key, to: Passwords.make(), isSecret: true)
                 changes.set(["services", service.name, "environment", entry.key], to: .text("${\(entry.key)}"))
             } else if !value.isEmpty, !service.stack.secrets.seal(value).hasSecrets {
-                remarks.append("\(service.name): \(entry.key) stands in the files, not among the secrets")
+                remarks.append(
+                    "\(service.name): \(entry.key) is stored as plain text in the stack's files, not as a secret"
+                )
             }
         }
     }
 
-    /// Overrides settings that have no effect on one machine, but would need an exclusive volume on two hosts here.
+    /// Overrides deploy settings that are harmless on one machine, but would make two hosts of a cluster need the same
+    /// exclusive volume.
     func fitToExclusiveVolumes(_ service: ServiceConversion) {
         guard let volume = service.held.first?.volume else { return }
         func override(_ path: String..., with value: YAMLValue) {

@@ -1,15 +1,16 @@
 import Escaping
 import Estate
 
-/// In Dokploy's catalogue, `template.toml` beside the Compose file has its variables, sites and files.
+/// Adapts Dokploy templates, which define their variables, domains and files in a `template.toml` next to the Compose
+/// file.
 extension StackAddition {
-    /// - Returns: whether there is such a file.
+    /// Applies the settings in `template.toml`. Returns false if that file does not exist.
     func readDokploy() -> Bool {
         guard let text = catalogueFile("template.toml") else { return false }
         guard let tables = TOML.tables(in: text, faults: catalogueFaults) else {
             fault(
-                "`template.toml` beside it cannot be read",
-                "correct it, or copy the Compose file elsewhere and give its values by `--set`"
+                "`template.toml` next to the Compose file cannot be parsed",
+                "correct it, or copy the Compose file elsewhere and set its variables with `--set`"
             )
             return true
         }
@@ -35,7 +36,7 @@ extension StackAddition {
         setVariables(all("env"), &template)
         for mount in all("mounts") where catalogueFaults.spend(1, of: .additions, at: nil) { write(mount, &template) }
         remarks += template.unknown.unique.map {
-            "`${\($0)}` is a token that Dokploy would sign: replace it with one of yours"
+            "`${\($0)}` is a token that Dokploy would sign: replace it with your own token"
         }
         return true
     }
@@ -69,7 +70,8 @@ extension StackAddition {
         if filled.isSecret { filesWithSecrets.append(path) }
     }
 
-    /// A directory is copied into its volume as it is. A file in it that has a placeholder is therefore mounted over its copy.
+    /// Adds a separate mount for each file with secret placeholders inside a mounted directory. Directories are copied
+    /// to volumes verbatim, so the placeholders would otherwise not be expanded.
     func mountFilesWithSecrets(of service: ServiceConversion) {
         for mount in service.mounts {
             guard let directory = service.parts.directories[mount["source"]?.text ?? ""],

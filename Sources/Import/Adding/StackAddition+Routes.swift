@@ -1,6 +1,6 @@
 import Estate
 
-/// Finds the sites of a new stack and asks for their host names.
+/// Detects the web services of a new stack and prompts for their host names.
 extension StackAddition {
     private static let defaultPort = 80
     /// The well-known ports of FTP, mail, DNS, message brokers, databases and caches.
@@ -12,7 +12,7 @@ extension StackAddition {
         for route in answers.routes where route.contains("=") {
             let words = route.split { $0 == "=" || $0 == ":" }.map(String.init)
             guard words.count == 3, let port = Names.port(words[2]) else {
-                fault("`\(route)` is no route", "write `--route blog.example.org=web:80`")
+                fault("`\(route)` is not a valid route", "use `--route blog.example.org=web:80`")
                 continue
             }
             spec.routes.append(Route(hostName: words[0].lowercased(), service: words[1], port: port))
@@ -20,7 +20,8 @@ extension StackAddition {
         answers.routes.removeAll { $0.contains("=") }
     }
 
-    /// Gives a site a route, if the operator names one.
+    /// Adds a route for a site, taking the host name from `--route` or a prompt. Returns the host name, or nil if none
+    /// was chosen.
     @discardableResult
     func name(_ site: ForeignRoute) -> String? {
         guard catalogueFaults.spend(1, of: .additions, at: nil) else { return nil }
@@ -40,7 +41,9 @@ extension StackAddition {
         let name = answer.isEmpty ? usual : answer.lowercased()
         if let caution = site.caution { remarks.append("\(target): \(caution)") }
         guard let name, !spec.routes.contains(where: { $0.hostName == name }) else {
-            remarks.append("\(target) has no route: `routes: { \(site.hostName ?? "NAME"): \(target) }` gives it one")
+            remarks.append(
+                "\(target) has no route: add `routes: { \(site.hostName ?? "NAME"): \(target) }` to give it one"
+            )
             return nil
         }
         spec.routes.append(Route(hostName: name, service: site.service, port: port))
@@ -66,7 +69,7 @@ extension StackAddition {
         for site in sites { name(site) }
         for name in answers.routes {
             guard let first = spec.routes.first else {
-                remarks.append("no port is known for \(name): write `routes: { \(name): SERVICE:PORT }`")
+                remarks.append("no port is known for \(name): add `routes: { \(name): SERVICE:PORT }`")
                 continue
             }
             spec.routes.append(Route(hostName: name.lowercased(), service: first.service, port: first.port))

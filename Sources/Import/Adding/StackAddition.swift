@@ -1,21 +1,21 @@
 import Escaping
 package import Estate
 
-/// Makes a stack of somebody's Compose file, which stays as it is: values and routes go into the estate file, and what must differ
-/// here into a file that is merged over it.
+/// Turns a third-party Compose file into a stack without modifying the file. Variables and routes go into the estate
+/// file, and other adjustments go into an override file.
 package final class StackAddition {
     package struct Question {
         package var text: String
         package var isSecret = false
     }
 
-    /// What the operator has said already, and how to ask for more.
+    /// The values that the operator gave on the command line, and a callback that prompts for missing ones.
     package struct Answers {
-        /// By variable.
+        /// The values from `--set`, keyed by variable name.
         var values: [String: String]
-        /// `NAME`, or `NAME=SERVICE:PORT`.
+        /// The values from `--route`, each `NAME` or `NAME=SERVICE:PORT`.
         var routes: [String]
-        /// Empty where nobody answers.
+        /// Prompts the operator. Returns an empty string if there is no input.
         var ask: (Question) -> String
 
         package init(
@@ -30,33 +30,34 @@ package final class StackAddition {
     }
 
     package internal(set) var spec: StackSpec
-    /// New ones, by their names.
+    /// The secrets to create, keyed by name.
     package internal(set) var secrets: [String: Secret] = [:]
-    /// Files to write, by their paths among those of the source.
+    /// The contents of the generated files, keyed by their paths in the imported source.
     package internal(set) var written: [String: String] = [:]
-    /// What the operator should know.
+    /// The notes to show to the operator.
     package internal(set) var remarks: [String] = []
-    /// The Compose and env files among those of the source.
+    /// The paths of the imported files that were parsed as Compose or env files.
     package private(set) var parsedFiles: Set<String> = []
-    /// The names of its services and images.
+    /// The stack's service and image names, which must not be mistaken for secrets.
     package private(set) var publicNames: [String] = []
-    /// The values of the source's example file, which everybody knows.
+    /// The values from the application's example env file. They are public, and so are not real secrets.
     package private(set) var exampleValues: Set<String> = []
-    /// Why it cannot be added.
+    /// The errors that prevent the stack from being added.
     package private(set) var faults: [Fault] = []
 
     let estate: Estate
     let source: FileSource
     var answers: Answers
-    /// Holds the budget of a catalogue's own files, such as `template.toml`.
+    /// Collects errors and enforces size limits for template files such as `template.toml`.
     lazy var catalogueFaults = FaultList(file: spec.compose)
-    /// Once a limit is exceeded, this one is not repeated.
+    /// The most recent conversion. Once a size limit is exceeded, it is reused instead of converting again.
     private var lastConversion: StackConversion?
-    /// The files of a template that have placeholders for secrets, by their paths from the Compose file.
+    /// The template files that contain secret placeholders, as paths relative to the Compose file.
     var filesWithSecrets: [String] = []
-    /// Merged over the Compose file.
+    /// The content of the generated override file, which is merged over the Compose file.
     var changes = YAMLValue.mapping([])
-    /// A catalogue's own value for a variable, given what the file says of a required one.
+    /// Returns the value that the app catalogue would give an unset variable. `message` is the text from
+    /// `${NAME:?message}`.
     var convention: (_ variable: String, _ message: String?) -> VariableValue? = { _, _ in nil }
 
     package static let usualNames = StackConversion.usualNames
@@ -84,7 +85,7 @@ package final class StackAddition {
         faults = catalogueFaults.budget.isExhausted ? catalogueFaults.faults.suffix(1) : faults.unique + last
     }
 
-    /// For a stack that has its values already.
+    /// Adapts only the routes, ports and deploy settings of a stack whose variables are already set.
     package init(fitting spec: StackSpec, secrets: [String: Secret], to estate: Estate, from source: FileSource) {
         self.spec = spec
         self.secrets = secrets
@@ -104,7 +105,7 @@ package final class StackAddition {
         faults.append(Fault(file: spec.compose, problem: problem, remedy: remedy))
     }
 
-    /// An optional file beside the Compose file. One that is refused is a fault.
+    /// Reads an optional file next to the Compose file. Records an error if access to it is denied.
     func catalogueFile(_ name: String) -> String? {
         do { return try source.text(beside(name)) } catch {
             if let refusal = error as? FileRefusal { fault(refusal.problem, refusal.remedy) }
@@ -112,7 +113,7 @@ package final class StackAddition {
         }
     }
 
-    /// The first value of a variable stays.
+    /// Adds a variable to the stack's `env`, unless it is already set.
     func set(_ variable: String, to value: String, isSecret: Bool = false) {
         guard catalogueFaults.check(spec.environment.count + 1, against: .additions, at: nil),
             !spec.environment.contains(where: { $0.name == variable })
@@ -131,7 +132,7 @@ package final class StackAddition {
         var services: [ServiceConversion]
     }
 
-    /// With all that is known so far.
+    /// Converts the stack with the variables, routes and overrides that have been collected so far.
     private func convert() -> Converted {
         if let last = lastConversion, last.faults.budget.isExhausted || catalogueFaults.budget.isExhausted {
             return Converted(conversion: last, services: [])
@@ -139,7 +140,7 @@ package final class StackAddition {
         if !changes.isEmpty {
             let path = beside("\(spec.name).trivet.yaml")
             written[path] =
-                "# What differs in this estate; merged over \(Paths.name(of: spec.compose)).\n"
+                "# Overrides for this estate, merged over \(Paths.name(of: spec.compose)).\n"
                 + YAMLWriter.write(changes, doublingDollars: false)
             spec.overrides = ((spec.overrides ?? []) + [path]).unique
         }
@@ -165,7 +166,7 @@ package final class StackAddition {
         let example = [".env.example", "example.env", ".env.sample"].lazy.compactMap(catalogueFile).first
         EnvironmentFile.read(example ?? "", into: &examples, faults: catalogueFaults) { _ in nil }
         exampleValues = Set(examples.values)
-        // People are told to copy it; its passwords are known to all.
+        // Use the example file in place of a missing `.env`, but replace its publicly known passwords.
         if example != nil, (try? source.read(beside(".env"))) == nil, written[beside(".env")] == nil {
             for (variable, value) in examples {
                 set(
@@ -190,10 +191,11 @@ package final class StackAddition {
             if value.isEmpty { empty.append(variable) }
             set(variable, to: value.isEmpty && message != nil ? "1" : value, isSecret: isSecret)
         }
-        if !empty.isEmpty { remarks.append("left empty: \(empty.joined(separator: ", "))") }
+        if !empty.isEmpty { remarks.append("variables left empty: \(empty.joined(separator: ", "))") }
     }
 
-    /// For `env_file: .env`: the values stand in the estate file, where they can be secrets.
+    /// Adds `NAME=${NAME}` lines to `.env` for services that use `env_file`. The values stay in the estate file, where
+    /// they can be secrets.
     func passOn(_ variables: [String]) {
         guard (try? source.text(spec.compose))?.contains("env_file") == true else { return }
         written[beside(".env")] =

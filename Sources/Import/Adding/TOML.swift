@@ -1,7 +1,7 @@
 import Escaping
 import Estate
 
-/// Reads as much of TOML as Dokploy's templates use: tables, lists of tables, texts, lists and bare values.
+/// Parses the subset of TOML that Dokploy templates use: tables, arrays of tables, strings, arrays and bare values.
 struct TOML {
     private var rest: Substring.UnicodeScalarView
     private let faults: FaultList
@@ -11,7 +11,7 @@ struct TOML {
         var values: YAMLValue
     }
 
-    /// Each table with its name, in the order of the file; nil for what cannot be read.
+    /// Returns the tables in file order, or nil if the text cannot be parsed.
     static func tables(in text: String, faults: FaultList) -> [Table]? {
         var reader = TOML(
             rest: text.replacingBytes("\r\n", with: "\n").unicodeScalars.drop { $0 == "\u{feff}" },
@@ -89,7 +89,7 @@ struct TOML {
 
     private static let escapes: [Unicode.Scalar: Unicode.Scalar] = ["n": "\n", "t": "\t", "r": "\r"]
 
-    /// - Returns: whether anything follows.
+    /// Skips whitespace and comments, and returns whether any input remains.
     private mutating func skipBlanks() -> Bool {
         _ = take(while: \.properties.isWhitespace)
         while take("#") {

@@ -1,4 +1,4 @@
-/// The value that a catalogue's conventions give to a variable.
+/// The value that an application template supplies or generates for a variable.
 struct VariableValue {
     var text: String
     var isSecret: Bool

@@ -1,7 +1,7 @@
 import Estate
 
 extension Adoption {
-    /// The report on one application of the old server.
+    /// The migration report's entry for one application on the old server.
     package struct Entry: Sendable, Codable {
         package var name: String
         package var origin: String
@@ -45,7 +45,7 @@ extension Adoption.Entry {
         outage = Self.outage(of: plan, on: old, files: sizes.map(\.files).reduce(0, +), databaseBytes: databaseBytes)
         moves = Self.moves(of: application, sizes: sizes, databaseBytes: databaseBytes)
         let findings = old.databases.findings(of: plan.databases).map { finding in
-            let remedy = finding.statement == nil ? "" : "; `trivet db check \(login):\(finding.database) --fix`"
+            let remedy = finding.statement == nil ? "" : "; run `trivet db check \(login):\(finding.database) --fix`"
             return "\(finding.object): \(finding.problem)\(remedy)"
         }
         decisions = plan.decisions + findings

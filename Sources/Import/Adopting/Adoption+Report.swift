@@ -4,7 +4,7 @@ import Estate
 import Planning
 
 extension Adoption {
-    /// `MOVING.md`
+    /// The migration report in Markdown, which is saved as `MOVING.md`.
     package var report: String {
         func list(_ title: String, _ lines: [String]) -> String {
             lines.isEmpty ? "" : "\n\(title)\n\n" + lines.map { "- \(Self.markdown($0))\n" }.joined()
@@ -12,17 +12,18 @@ extension Adoption {
         let parts = entries.sorted {
             ($0.obstacles.count, $0.outage, $0.name) < ($1.obstacles.count, $1.outage, $1.name)
         }.map { entry in
-            let head = "\n## \(entry.name)\n\nMade of \(Self.markdown(entry.origin)). \(ByteCount.text(entry.bytes))"
+            let head =
+                "\n## \(entry.name)\n\nCreated from \(Self.markdown(entry.origin)). \(ByteCount.text(entry.bytes))"
             guard entry.obstacles.isEmpty else { return "\(head).\n" + list("Not added:", entry.obstacles) }
             return "\(head), about \(Age.text(entry.outage)) of outage: `trivet move \(entry.name)`\n"
-                + list("Goes by itself:", entry.moves) + list("For you to decide:", entry.decisions)
+                + list("Migrated automatically:", entry.moves) + list("For you to decide:", entry.decisions)
         }
         return
-            "# Moving in from \(login)\n\nFirst `trivet apply`, which makes the new stacks paused. Then one after the other, in this order.\n"
-            + parts.joined() + list("## What stays there", rest)
+            "# Migrating from \(login)\n\nFirst run `trivet apply`, which creates the new stacks in a paused state. Then move them one at a time, in this order.\n"
+            + parts.joined() + list("## Left on the old server", rest)
     }
 
-    /// The old server has written parts of each line, and the report is read in terminals and browsers.
+    /// Escapes markup and control characters, because report lines contain untrusted text from the old server.
     private static func markdown(_ line: String) -> String { Escape.markdown(line.visible) }
 
     /// Everything on the old server that belongs to no application.
@@ -31,10 +32,10 @@ extension Adoption {
         var rest = old.databases.sizes.keys.sorted().filter { name in
             !all.contains { $0.logins.contains { $0.database == name } }
         }.map {
-            "the database \($0): no application's settings have its password; `trivet db follow \(login):\($0)` brings it"
+            "the database \($0): no application's settings contain its password; migrate it with `trivet db follow \(login):\($0)`"
         }
         rest += CronLine.all(of: old).filter { line in !all.contains { $0.plan.cron.contains(line.text) } }.map {
-            "a line of cron that runs `\($0.program)`"
+            "a cron job that runs `\($0.program)`"
         }
         rest += OldSite.all(of: old).map { $0.names[0] }.filter { name in !entries.contains { $0.routes.contains(name) }
         }.map { "the site \($0)" }

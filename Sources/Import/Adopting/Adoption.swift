@@ -2,8 +2,8 @@ import Escaping
 package import Estate
 import FoundationEssentials
 
-/// Computes the files and secrets that an old server's applications add to an estate, without writing them.
-/// An application that cannot move is only reported.
+/// Computes the files and secrets that import an old server's applications into an estate, without writing them.
+/// Applications that cannot be migrated appear only in the report.
 package struct Adoption: Sendable {
     private static let maximumNameLength = 20
 
@@ -41,7 +41,8 @@ package struct Adoption: Sendable {
     private static func planDatabases(of application: inout Application, on old: OldServer) {
         let databases = application.logins.map(\.database).unique
         application.plan.databases = databases
-        // An account that can also use other databases may belong to an application that stays.
+        // Skip accounts with access to other databases, because an application that stays on the old server may use
+        // them.
         application.plan.accounts = application.logins.map(\.account).unique.filter { account in
             old.databases.databases(of: account).isSubset(of: databases)
         }
@@ -53,12 +54,12 @@ package struct Adoption: Sendable {
         application.obstacles += application.plan.faults
         if application.plan.databases.count > 1 {
             application.obstacles.append(
-                "it has several databases, and one is followed at a time; move them by `trivet db load --from`"
+                "the application has several databases, but only one can be replicated at a time; move them with `trivet db load --from`"
             )
         }
         if application.plan.web.isEmpty, !application.spec.routes.isEmpty {
             application.plan.decisions.append(
-                "no Apache or nginx forwards its visitors: change its names in the DNS right after the move"
+                "the old server has no Apache or nginx site that can forward requests: update the DNS records right after the move"
             )
         }
     }
@@ -92,11 +93,13 @@ package struct Adoption: Sendable {
         }
         let shared = path ?? one.logins.map(\.database).first(where: other.logins.map(\.database).contains)
         return shared.map {
-            "it shares \($0) with \(other.name); move both by `trivet volume copy` and `trivet db follow`"
+            "the application shares \($0) with \(other.name); move both with `trivet volume copy` and `trivet db follow`"
         }
     }
 
-    /// - Returns: the application's faults. If there are any, nothing is added.
+    /// Adds an application's stack, files and secrets to the result.
+    ///
+    /// - Returns: the error messages. If there are any, nothing is added.
     private mutating func add(
         _ application: Application,
         to estate: Estate,
@@ -108,7 +111,7 @@ package struct Adoption: Sendable {
         let password = application.logins.first.map { application.secret($0.password, for: "db") }
         application.extract(search, in: estate)
         guard let text = estateText(with: application, password: password) else {
-            return ["the estate file has a database or job of its name already, or no place for it"]
+            return ["the estate file already has a database or job with this name, or cannot be edited automatically"]
         }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .prettyPrinted, .withoutEscapingSlashes]
@@ -140,11 +143,13 @@ package struct Adoption: Sendable {
             self.files = files
             self.secrets = secrets
         }
-        return taken.sorted().map { "\($0) is there already, with other contents" }
+        return taken.sorted().map { "\($0) already exists with different content" }
             + faults.map { fault in "\(fault.path): \(fault.problem); \(fault.remedy)" }
     }
 
-    /// - Parameter password: the name of the secret for its database.
+    /// Returns the estate file with the application's stack, database and jobs added.
+    ///
+    /// - Parameter password: the name of the secret that holds the database password.
     private func estateText(with application: Application, password: String?) -> String? {
         var text = EstateText.adding(application.spec, to: estateText)
         if let login = application.logins.first, let password {

@@ -8,7 +8,7 @@ import FoundationEssentials
 extension Application {
     init(_ name: String, services: [OldService], of old: OldServer, in estate: Estate) {
         self.init(name)
-        origin = "what runs as \(services.map(\.name).joined(separator: ", "))"
+        origin = "the running containers of \(services.map(\.name).joined(separator: ", "))"
         logins = old.databases.logins(in: services.flatMap(\.environment.values))
         var document = YAMLValue.mapping([])
         document["services"] = .mapping([])
@@ -27,17 +27,17 @@ extension Application {
         if let own = withOwnFiles(services, document, old, estate) {
             self = own
         } else if let path = services.first?.composeFiles.first {
-            origin += ", since \(path) is gone or says something else"
+            origin += ", since \(path) is missing or does not match them"
             if old.files[path] != nil {
                 plan.decisions.append(
-                    "\(path) is not used, because it differs from what runs; copy `hostname`, `networks` or `logging` from it if they matter"
+                    "\(path) is not used, because it differs from the running containers; copy `hostname`, `networks` or `logging` from it if they matter"
                 )
             }
         }
         fit(to: estate)
         for service in read(in: estate).stack?.services ?? [] {
             plan.decisions += service.privileges.map {
-                "\(service.name) has a privilege: \($0); remove it unless you trust that server"
+                "\(service.name) has a privilege: \($0); remove it unless you trust the old server"
             }
         }
     }
@@ -72,7 +72,7 @@ extension Application {
                 if !logins.isEmpty, isDatabaseSetting {
                     value = value.replacingBytes(address, with: estate.network.service)
                 } else {
-                    plan.decisions.append("\(service.name): \(key) names the old server; for mail, use a relay")
+                    plan.decisions.append("\(service.name): \(key) refers to the old server; for mail, use a relay")
                 }
             }
             let hasPassword = logins.contains { login in login.password != login.user && words.contains(login.password)
@@ -106,7 +106,8 @@ extension Application {
         var name: String
         var value: String
 
-        /// Replaces the value with a reference. A short value is replaced only alone or beside the variable's name.
+        /// Replaces the secret in a line with a variable reference. A short secret is replaced only if it is the whole
+        /// line, or if the line contains the variable's name.
         func hidden(in line: String) -> String {
             guard value.count > Self.ambiguousLength || line.contains(name) || line == value else { return line }
             var line = line
@@ -141,14 +142,14 @@ extension Application {
                 route(site, to: service.name, port: Int(port.target) ?? 80)
                 if site.ports.count > 1 || site.root != nil {
                     plan.decisions.append(
-                        "\(site.names[0]) has other paths that \(site.server) serves or sends elsewhere; a route sends all to \(service.name)"
+                        "\(site.names[0]) has other paths that \(site.server) serves or proxies elsewhere; a route sends all paths to \(service.name)"
                     )
                 }
             }
             guard own.isEmpty, port.isPublic else { return nil }
             if ![80, 443].contains(port.published) {
                 plan.decisions.append(
-                    "port \(port.published) is not forwarded, and closed here unless `network.open` names it"
+                    "port \(port.published) is not forwarded from the old server, and stays closed in the estate unless you add it to `network.open`"
                 )
             }
             return "\(port.published):\(port.target)"
@@ -161,7 +162,7 @@ extension Application {
             spec.routes.append(Route(hostName: hostName, service: service.name, port: 80))
         }
         plan.decisions.append(
-            "its image must be built without the `web.ssl` templates, and holds its passwords; updates stay with the launcher"
+            "the Discourse image contains passwords and must be built without the `web.ssl` templates; keep using Discourse's launcher for updates"
         )
     }
 

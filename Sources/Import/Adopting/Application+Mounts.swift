@@ -30,14 +30,14 @@ extension Application {
     private mutating func fileMount(_ mount: OldService.Mount, of service: OldService, _ old: OldServer) -> String? {
         guard let content = old.files[mount.path], mount.isReadOnly || !FileText.isBinary(content) else {
             obstacles.append(
-                "\(service.name) mounts \(mount.path), which is neither a directory nor a small file of settings"
+                "\(service.name) mounts \(mount.path), which is neither a directory nor a small configuration file"
             )
             return nil
         }
         let file = "\(Paths.slug(service.name))-\(files.count)-\(Paths.name(of: mount.target))"
         files[file] = content
         plan.decisions.append(
-            "\(mount.path) is the file \(file) here, and read-only; see whether it holds passwords before you commit it"
+            "\(mount.path) was copied to \(file) and is mounted read-only; check it for passwords before you commit it"
         )
         return "./\(file):\(mount.target):ro"
     }
@@ -56,7 +56,7 @@ extension Application {
                     document.set([key, name, "environment"], to: .text(variable(wanted, holding: value)))
                 } else {
                     obstacles.append(
-                        "the secret \(name) can be read only as text in /run/secrets of a task on this node"
+                        "the secret \(name) cannot be imported: it must be a text file in /run/secrets of a task on this node"
                     )
                 }
                 let earlier = document["services"]?[service.name]?[key]?.items ?? []

@@ -1,10 +1,12 @@
 import Escaping
 import Estate
 
-/// An application keeps the Compose files that people wrote, with one file over them for images, volumes and ports.
+/// Reuses an application's original Compose files, adding one override file for images, volumes and ports.
 extension Application {
-    /// - Parameter generated: the Compose file that was made of the running containers.
-    /// - Returns: nil where no files say exactly what runs.
+    /// Returns a version of the application that uses its original Compose files, or nil if they do not match the
+    /// running containers exactly.
+    ///
+    /// - Parameter generated: the Compose document that was generated from the running containers.
     func withOwnFiles(_ services: [OldService], _ generated: YAMLValue, _ old: OldServer, _ estate: Estate)
         -> Application?
     {
@@ -12,9 +14,9 @@ extension Application {
             [$0]
         }
         guard let wanted = meaning(in: estate, running: services) else { return nil }
-        // A password that is a part of a longer value, or quoted, may stay in a file.
+        // A password that is quoted or embedded in a longer value may escape replacement. Such files are not reused.
         let passwords = services.flatMap { $0.environment.filter(Self.isSecret).values }.filter { $0.count > 8 }
-        let overrides = "# What differs in this estate.\n" + Self.overrides(services, generated, wanted).block
+        let overrides = "# Overrides for this estate.\n" + Self.overrides(services, generated, wanted).block
         for paths in [services[0].composeFiles] + ofPortainer {
             guard !paths.isEmpty, paths.allSatisfy({ old.files[$0] != nil && Self.isComposeName($0) }) else { continue }
             var own = self
@@ -35,7 +37,7 @@ extension Application {
         [".yml", ".yaml"].contains(where: path.hasByteSuffix) && !Names.isObeyedFile(path)
     }
 
-    /// Takes the Compose files and the env files beside them, with variables in the place of passwords.
+    /// Copies the Compose files and the env files next to them, replacing passwords with variable references.
     private mutating func copy(_ paths: [String], from old: OldServer) {
         files["compose.yaml"] = nil
         let beside = old.files.filter {
@@ -79,7 +81,7 @@ extension Application {
         return changes
     }
 
-    /// Nil where its files have faults.
+    /// Returns the normalised configuration of each service, or nil if the application's files have errors.
     private func meaning(in estate: Estate, running: [OldService]) -> [String: ServiceMeaning]? {
         var fitted = self
         fitted.fit(to: estate)

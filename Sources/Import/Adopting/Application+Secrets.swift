@@ -2,7 +2,7 @@ import Escaping
 import Estate
 
 extension KnownSecrets {
-    /// The estate's secrets, and every password that was found on the old server.
+    /// Collects the estate's secrets and every password that was found on the old server.
     init(_ applications: [Application], of old: OldServer, besides estate: [String: Secret]) {
         let logins = applications.flatMap(\.logins)
         let passwords = logins.map(\.password) + CronLine.all(of: old).flatMap(\.passwords)
@@ -25,7 +25,8 @@ extension KnownSecrets {
 }
 
 extension Application {
-    /// The last step before it is written. Its files get placeholders, and its jobs get their passwords from variables.
+    /// Replaces the remaining passwords with placeholders in files and with variables in jobs. It is the last step
+    /// before the application is written.
     mutating func extract(_ known: KnownSecrets, in estate: Estate) {
         let parsed = read(in: estate).parsedFiles
         var extraction = SecretExtraction(spec: spec, secrets: secrets)
@@ -36,7 +37,7 @@ extension Application {
         for (index, job) in jobs.enumerated() {
             jobs[index].script = known.replacingMatches(in: job.script) { match in
                 let variable = extraction.variable(holding: match.spelling.inShell)
-                // The service may have a variable of the plain name, with another value.
+                // The `JOB_` prefix avoids overwriting a service variable that has the same name but another value.
                 jobVariables.set(
                     ["services", job.service, "environment", "JOB_\(variable)"],
                     to: .text("${\(variable)}")
@@ -44,7 +45,8 @@ extension Application {
                 return Quote.shellVariable("JOB_\(variable)", after: job.script.utf8.prefix(match.range.lowerBound))
             }
         }
-        // The move needs the exact line to find it. A digest of it would let anybody try out passwords.
+        // Store a cron line with a password as a secret. The migration must match it exactly, and a digest would allow
+        // password guessing.
         for line in plan.cron where !known.matches(in: line).isEmpty {
             plan.cron.removeAll { $0 == line }
             plan.secretCron = (plan.secretCron ?? []) + [extraction.variable(holding: line)]

@@ -1,13 +1,14 @@
 import Escaping
 import Estate
 
-/// A site that the web server serves itself becomes an image with the old server's own Apache and PHP. Its files stay as they are, so they can go back.
+/// Containerises a site that the old web server serves directly, using the same Apache and PHP packages. The site's
+/// files are not modified, so the migration can be reversed.
 extension Application {
     init(_ name: String, site: OldSite, root: String, of old: OldServer, in estate: Estate) {
         self.init(name)
         origin = "the site \(site.names[0]) of \(site.server)"
         let top = old.size(of: root) == nil ? Paths.directory(of: root) : root
-        if old.size(of: top) == nil { obstacles.append("its root \(root) is no directory") }
+        if old.size(of: top) == nil { obstacles.append("the document root \(root) is not a directory") }
         logins = old.databases.logins(
             in: old.files.filter { $0.key.hasBytePrefix(top + "/") }.map(\.value) + site.lines
         )
@@ -34,7 +35,7 @@ extension Application {
         if isApache {
             noteDependencies(ofApacheSite: site, outside: top, on: old)
         } else if site.has("location", "rewrite", "fastcgi") {
-            plan.decisions.append("Apache serves it here: write its rules of nginx into site.conf")
+            plan.decisions.append("Apache serves this site after the move: translate its nginx rules into site.conf")
         }
         addCronJobs(of: old, below: top)
     }
@@ -66,10 +67,10 @@ extension Application {
         let directives = ["include", "alias", "scriptalias", "authuserfile", "proxypass ", "assignuserid", "wsgi"]
         for line in site.lines where directives.contains(where: line.lowercased().hasPrefix) {
             let isHandled = line.contains(top) || line.contains("letsencrypt") || line.contains("trivet-moving")
-            if !isHandled { plan.decisions.append("`\(line)` names what does not move with it") }
+            if !isHandled { plan.decisions.append("`\(line)` refers to something that stays on the old server") }
         }
         if old.lines("host", "ports").contains(where: { $0.hasSuffix(" 25") }) {
-            plan.decisions.append("if it sends mail by the old server, give it a relay")
+            plan.decisions.append("if the site sends mail through the old server, configure a mail relay")
         }
     }
 

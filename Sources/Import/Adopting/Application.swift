@@ -1,12 +1,12 @@
 import Escaping
 import Estate
 
-/// One application of an old server, on its way to a stack.
+/// An application on an old server that is being converted to a stack.
 struct Application {
     struct CronJob {
         var service: String
         var schedule: String
-        /// The words before `sh -c`.
+        /// The command and arguments that precede `sh -c`, such as `runuser`.
         var launcher: [String]
         var script: String
 
@@ -19,14 +19,14 @@ struct Application {
 
     var spec: StackSpec
     var plan = MovePlan()
-    /// By their names in its directory.
+    /// The contents of the stack's files, keyed by their names in the stack's directory.
     var files: [String: String] = [:]
     var secrets: [String: Secret] = [:]
     var logins: [OldDatabases.Login] = []
     var jobs: [CronJob] = []
-    /// What it is made of.
+    /// Describes the containers, Compose files or site that the stack was created from, for the report.
     var origin = ""
-    /// Why it is not added.
+    /// The reasons why the application cannot be added.
     var obstacles: [String] = []
 
     init(_ name: String) {
@@ -38,7 +38,8 @@ struct Application {
 
     var placed: [String: String] { files.reduce(into: [:]) { $0["stacks/\(name)/\($1.key)"] = $1.value } }
 
-    /// Reads its files as the estate will. They may not name any other file, not even an optional one.
+    /// Converts the application's Compose files. Any reference to a file outside the stack's directory is an error,
+    /// even an optional one.
     func read(in estate: Estate) -> ComposeReading {
         var source = FileSource(placed)
         source.check = { [directory = "stacks/\(name)"] path in
@@ -58,7 +59,7 @@ struct Application {
             || login?.containsBytes("@") == true
     }
 
-    /// Equal values are one secret.
+    /// Stores a value as a secret and returns the secret's name. An existing secret with the same value is reused.
     mutating func secret(_ value: String, for variable: String) -> String {
         if let known = secrets.first(where: { $0.value.reveal() == value }) { return known.key }
         var name = "\(spec.name)-\(Paths.slug(String(variable.lowercased().suffix(30))))"
@@ -67,7 +68,7 @@ struct Application {
         return name
     }
 
-    /// - Returns: the variable that has this secret for the stack's files.
+    /// Stores a value as a secret, and returns the variable through which the stack's files can refer to it.
     mutating func variable(_ wanted: String, holding value: String) -> String {
         let held = EnvironmentValue.Value.secret(SecretReference(secret(value, for: wanted)))
         var name = Names.isVariable(wanted) ? wanted : "SECRET"
@@ -79,7 +80,7 @@ struct Application {
         return name
     }
 
-    /// - Returns: the volume's name in the stack.
+    /// Plans the copy of a directory into a volume, and returns the volume's name without the stack prefix.
     mutating func volume(for path: String, called wanted: String, isDatabase: Bool = false) -> String {
         if let known = plan.folders.first(where: { $0.path == path }) {
             return String(known.volume.dropFirst(name.count + 1))
@@ -95,17 +96,20 @@ struct Application {
     mutating func add(_ line: CronLine, to service: String, script: String, launcher: [String] = []) {
         plan.cron.append(line.text)
         guard let schedule = line.schedule else {
-            return plan.decisions.append("`jobs:` has no words for the times of `\(line.text)`; it stops with the move")
+            return plan.decisions.append(
+                "`jobs:` cannot express the schedule of `\(line.text)`, so this cron job stops after the move"
+            )
         }
         jobs.append(CronJob(service: service, schedule: schedule, launcher: launcher, script: script))
     }
 
-    /// A site that restricts its visitors is not opened to all by a slip.
+    /// Adds routes for a site. If that would drop the site's access restrictions, it leaves the decision to the
+    /// operator instead.
     mutating func route(_ site: OldSite, to service: String, port: Int, keepsRules: Bool = false) {
         plan.web = (plan.web + [site.server]).unique
         guard keepsRules || !site.restricts else {
             return plan.decisions.append(
-                "\(site.server) restricts who gets in, and a route would not; if that is fine, write `routes: { \(site.names[0]): \(service):\(port) }` before the move"
+                "\(site.server) restricts access to this site, but a route would be public; if that is acceptable, add `routes: { \(site.names[0]): \(service):\(port) }` before the move"
             )
         }
         spec.routes += site.names.map { Route(hostName: $0, service: service, port: port) }

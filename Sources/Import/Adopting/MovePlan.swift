@@ -1,12 +1,14 @@
 import Escaping
 package import Estate
 
-/// What belongs to one application on an old server: `moving.json` beside its Compose file. See docs/guides/migrate-server.md.
+/// Lists the resources on an old server that belong to one application. It is stored as `moving.json` next to the
+/// Compose file. See docs/guides/migrate-server.md.
 package struct MovePlan: Sendable, Equatable, Codable {
     package struct Folder: Sendable, Equatable, Codable {
         package var path: String
         package var volume: String
-        /// Its last pass compares contents, not times.
+        /// Whether the folder holds database files, which the final copy compares by checksum instead of modification
+        /// time.
         var isDatabase = false
     }
 
@@ -14,28 +16,28 @@ package struct MovePlan: Sendable, Equatable, Codable {
 
     package var folders: [Folder] = []
     package var databases: [String] = []
-    /// `apache2`, `nginx`: those that forward its visitors.
+    /// The old web servers that forward the application's requests after the move: `apache2`, `nginx` or both.
     package var web: [String] = []
-    /// With their restart policies.
+    /// The restart policy of each container to stop, keyed by container name.
     var containers: [String: String] = [:]
-    /// Those that get ten minutes to stop.
+    /// The database containers, which get ten minutes to shut down.
     var slow: [String] = []
-    /// Of a Swarm, with their replicas.
+    /// The replica count of each Swarm service to stop, keyed by service name.
     var services: [String: Int] = [:]
-    /// `USER@HOST` of MariaDB that no other application has.
+    /// The MariaDB accounts, as `USER@HOST`, that only this application uses.
     var accounts: [String] = []
     var cron: [String] = []
-    /// The variables of the stack's `env` whose secrets hold further lines of cron, because those have passwords.
+    /// The names of the stack variables that hold crontab lines as secrets, because those lines contain passwords.
     var secretCron: [String]?
-    /// Images that only the old server has: their IDs, by their names here.
+    /// The IDs of the images that exist only on the old server, keyed by their new names in the estate's registry.
     var images: [String: String] = [:]
-    /// The image that is built from the Dockerfile beside it.
+    /// The name of the image to build from the Dockerfile in the stack's directory.
     package var build: String?
     package var decisions: [String] = []
 
     package init() {}
 
-    /// Takes the lines of cron that have passwords from the secrets.
+    /// Adds the crontab lines that are stored as secrets back to `cron`.
     package mutating func revealCron(of stack: StackSpec, secrets: [String: Secret]) {
         for variable in stack.environment where secretCron?.contains(variable.name) == true {
             guard case .secret(let reference) = variable.value, let line = secrets[reference.name] else { continue }
@@ -44,7 +46,8 @@ package struct MovePlan: Sendable, Equatable, Codable {
         }
     }
 
-    /// The values that the scripts of a move would misread. They come from the old server, and travel as lists with an entry a line.
+    /// Error messages for values that the migration scripts would misparse. The values come from the untrusted old
+    /// server, and are passed as newline-separated lists.
     package var faults: [String] {
         let paths = folders.map(\.path).filter { !Paths.isAbsolute($0) || $0.containsByte(of: "\n\0") }
         let volumes = folders.map(\.volume).filter { !Names.isVolume($0) }
@@ -55,6 +58,6 @@ package struct MovePlan: Sendable, Equatable, Codable {
             + volumes.map { "\(Quote.json($0)) is not a valid volume name" }
             + databases.filter { !Names.isDatabase($0) }.map { "\(Quote.json($0)) is not a valid database name" }
             + ids.sorted().map { "\(Quote.json($0)) is not a valid image ID" }
-            + (secretCron ?? []).map { "the stack's `env` has no secret \($0) with a line of cron" }
+            + (secretCron ?? []).map { "the stack's `env` has no secret \($0) with a crontab line" }
     }
 }

@@ -1,9 +1,10 @@
 import Escaping
 import Estate
 
-/// A converted service without the differences of notation, to tell whether a Compose file says the same as a running container.
+/// A service's configuration in normalised form, used to test whether a Compose file matches a running container.
 struct ServiceMeaning: Equatable {
-    /// These are compared by other properties, or grant nothing and are not read from `docker inspect`.
+    /// The keys that the generic comparison skips. They are either compared separately, or grant no privileges and are
+    /// not read from `docker inspect`.
     private static let leftOut: Set = [
         "cap_add", "deploy", "environment", "hostname", "labels", "logging", "networks", "stdin_open",
     ]
@@ -39,7 +40,7 @@ struct ServiceMeaning: Equatable {
         }
     }
 
-    /// Empty for a value that asks for nothing.
+    /// Flattens a service key's value into comparable words. Returns an empty array if the value has no effect.
     private static func normalised(_ entry: YAMLNode.Entry, in estate: Estate) -> [String] {
         let value = entry.value
         return switch entry.key {
@@ -63,7 +64,7 @@ struct ServiceMeaning: Equatable {
         (node?.entries ?? []).reduce(into: [:]) { all, entry in all[entry.key] = entry.value.text }
     }
 
-    /// A command as one text has the same words as its list.
+    /// Flattens a value into words, so that the string and list forms of a command compare as equal.
     private static func words(_ node: YAMLNode) -> [String] {
         if let text = node.text { return text.splitBytes(atAnyOf: "'\"").joined().splitBytes(atAnyOf: " \t\r\n") }
         return node.items.flatMap(words) + node.entries.flatMap { [$0.key] + words($0.value) }

@@ -60,23 +60,23 @@ link() {
     printf '%s\n' "User $1" "HostName $2" "Port $3" "IdentityFile $home/key" "UserKnownHostsFile $home/known_hosts" 'HostKeyAlias old' 'StrictHostKeyChecking yes' \
         'BatchMode yes' 'ConnectTimeout 8' 'ServerAliveInterval 3' 'ServerAliveCountMax 4' 'LogLevel ERROR' 'ControlMaster auto' 'ControlPersist 60' \
         'ControlPath /run/trivet/moving-%C' > "$home/config"
-    there run true || fail "this host cannot log in at $2" "let it reach port $3 there"
+    there run true || fail "this host cannot log in at $2" "allow this host to reach port $3 on the old server"
     forward "$unit" "-R 127.0.0.1:9780:$LISTENER"
 }
 
 unlink() {
-    [ -z "$(find /etc/mysql -name '99-trivet-follow-*' 2> /dev/null)" ] || fail 'a database still follows' 'finish its move, or `trivet db follow … --stop`'
+    [ -z "$(find /etc/mysql -name '99-trivet-follow-*' 2> /dev/null)" ] || fail 'a database is still replicating' 'finish its move, or run `trivet db follow … --stop`'
     remove_units here "$unit.service"
     close_changes there
     close_changes here
     # shellcheck disable=SC2029
-    ssh -F "$home/config" old "sed -i '/ trivet-moving$/d' .ssh/authorized_keys" || say "$OLD does not answer: remove the key trivet-moving there, if it returns"
+    ssh -F "$home/config" old "sed -i '/ trivet-moving$/d' .ssh/authorized_keys" || say "$OLD does not respond: if it comes back, remove the SSH key trivet-moving from it"
     rm -rf "$home"
 }
 
 lock() {
     exec 9> /run/trivet/moving.lock
-    flock -n 9 || fail 'another move is under way' 'wait for its end, then run the same command again'
+    flock -n 9 || fail 'another move is under way' 'wait for it to finish, then run the same command again'
 }
 
 # retry COMMAND…: for about half a minute.
@@ -93,9 +93,9 @@ is_admitted() { [[ $(curl -s --noproxy '*' -m 20 -o /dev/null -w '%{http_code}' 
 admit_visitors() {
     [ "$TO" = here ] && [ -n "$NAMES" ] || return 0
     mark_forwarded
-    for name in $NAMES; do retry is_admitted "$name" || fail "the edge does not accept forwarded visitors of $name" '`trivet apply`, then run the same command again'; done
+    for name in $NAMES; do retry is_admitted "$name" || fail "the edge does not accept forwarded requests for $name" 'run `trivet apply`, then run the same command again'; done
     retry there run bash -c 'exec 3<> /dev/tcp/127.0.0.1/9780 && printf "GET / HTTP/1.0\r\n\r\n" >&3 && read -t 2 <&3' ||
-        fail "$OLD does not reach the estate through SSH" "allow TCP forwarding in its sshd; see journalctl -u $unit"
+        fail "$OLD cannot reach the estate through SSH" "allow TCP forwarding in its sshd; see journalctl -u $unit"
 }
 
 ## Databases
@@ -125,7 +125,7 @@ open_changes() {
     "$FROM" run systemctl enable -q --now "$relay.socket"
     retry "$TO" run bash -c "read -n 1 -t 2 < /dev/tcp/127.0.0.1/$(changes_port)" && return
     close_changes "$TO"
-    fail "the two databases do not reach each other through SSH" "allow forwarding in the sshd of $OLD; see journalctl -u $link -u $relay on both"
+    fail "the two database servers cannot reach each other through SSH" "allow forwarding in the sshd of $OLD; see journalctl -u $link -u $relay on both"
 }
 changes_port() { [ "$TO" = here ] && echo $port || echo 9781; }
 
@@ -152,7 +152,7 @@ unfollow() {
 load() {
     local name=$1 definer client
     if [ "$TO" = here ]; then
-        [ -e "$CLIENTS/$(owner_of "$name").cnf" ] || fail "the estate has no database $name" 'write it below `database.databases`, then `trivet apply`'
+        [ -e "$CLIENTS/$(owner_of "$name").cnf" ] || fail "the estate has no database $name" 'add it under `database.databases`, then run `trivet apply`'
         definer="\`$(owner_of "$name")\`@\`%\`" client=(as_owner "$name")
     else
         definer=$(there sql -e "SELECT CONCAT('\`', user, '\`@\`', host, '\`') FROM mysql.db WHERE '$name' LIKE db AND create_priv = 'Y' ORDER BY user <> '$name' LIMIT 1" | tr -cd '`@%._a-zA-Z0-9-')
@@ -176,7 +176,7 @@ follow() {
     unfollow "$name" "$TO"
     # A server has one connection to another.
     place=$("$TO" sql -e 'SHOW ALL SLAVES STATUS' | cut -f1)
-    [ -z "$place" ] || fail "the database $place is followed already" "finish its move, or \`trivet db follow $OLD:$place --stop\`"
+    [ -z "$place" ] || fail "the database $place is already being replicated" "finish its move, or run \`trivet db follow $OLD:$place --stop\`"
     [ "$FROM" = here ] || there log_changes
     password=$(od -An -N15 -tx1 /dev/urandom | tr -d ' \n')
     "$FROM" sql <<< "CREATE OR REPLACE USER 'follow_$name'@localhost IDENTIFIED BY '$password'; GRANT REPLICATION SLAVE ON *.* TO 'follow_$name'@localhost"
@@ -200,7 +200,7 @@ catch_up() {
         before=$reached
     done
     [[ $result =~ ^[0-9] ]] ||
-        fail "the database $1 does not catch up: $(slave "$TO" "$1" 'Last_[A-Z]*_Error')" 'fix that, then run the same command again'
+        fail "replication of the database $1 is not catching up: $(slave "$TO" "$1" 'Last_[A-Z]*_Error')" 'fix that, then run the same command again'
 }
 
 # sums SIDE DATABASE
@@ -226,7 +226,7 @@ compare_rows() {
         query="SET time_zone = '+00:00'; SELECT * FROM \`${table//\`/\`\`}\`"
         one=$(as_owner "$1" --quick "$1" -e "$query" | LC_ALL=C sort | sha256sum) && other=$(there sql --quick "$1" -e "$query" | LC_ALL=C sort | sha256sum) && [ "$one" = "$other" ] && continue
         unfollow "$1" "$TO"
-        fail "the table $1.$table differs" 'stop what else writes to it, then run the same command again'
+        fail "the table $1.$table differs between the old server and the estate" 'stop anything else that writes to it, then run the same command again'
     done 3<<< "$tables"
 }
 
@@ -280,7 +280,7 @@ last_pass() {
     local changes
     roughly "$@"
     changes=$(changes "$@")
-    [ -z "$changes" ] || fail "$2/${changes%%$'\n'*} still changes" 'stop what writes to it, then run the same command again'
+    [ -z "$changes" ] || fail "$2/${changes%%$'\n'*} is still changing" 'stop the process that writes to it, then run the same command again'
 }
 
 ## The application here
@@ -299,7 +299,7 @@ pause() {
     local end=$((SECONDS + 660))
     # Swarm forgets a task only once its container has ended.
     until [ "$(tasks 'Running|Starting|Preparing')" = 0 ]; do
-        [ $SECONDS -lt $end ] || fail "$APP does not stop here" "trivet ps $APP"
+        [ $SECONDS -lt $end ] || fail "$APP did not stop in the estate" "trivet ps $APP"
         sleep 0.1
     done
 }
@@ -311,13 +311,13 @@ await_pages() {
     local end=$((SECONDS + TIMEOUT)) wanted code
     wanted=$(services | awk '{ n += $2 } END { print n }')
     until [ "$(tasks Running)" -ge "$wanted" ]; do
-        [ $SECONDS -lt $end ] || fail "$APP does not start here: $(docker stack ps "$APP" --no-trunc --format '{{.Error}}' | grep -m 1 .)" "fix its stack, \`trivet deploy $APP\`, then run the same command again"
+        [ $SECONDS -lt $end ] || fail "$APP did not start in the estate: $(docker stack ps "$APP" --no-trunc --format '{{.Error}}' | grep -m 1 .)" "fix its stack, run \`trivet deploy $APP\`, then run the same command again"
         sleep 0.1
     done
     for name in $NAMES; do
         until code=$(curl -s --noproxy '*' -m 20 -o /dev/null -w '%{http_code}' -H "Host: $name" "http://127.0.0.1:$EDGE/") &&
             [[ $code == [23]* || $code == "${before[$name]:-}" || $code == 4* && -z ${before[$name]:-} ]]; do
-            [ $SECONDS -lt $end ] || fail "$name answers $code here, and ${before[$name]:-otherwise} there" "fix its stack, \`trivet deploy $APP\`, then run the same command again"
+            [ $SECONDS -lt $end ] || fail "$name responds with HTTP $code in the estate (old server: ${before[$name]:-unknown})" "fix its stack, run \`trivet deploy $APP\`, then run the same command again"
             sleep 0.1
         done
     done
@@ -333,13 +333,13 @@ locate() {
     state=$(there state)
     case $state/$(grep -c 'runs$' <<< "$all" || true) in
         /0) place=there ;;
-        /*) fail "$APP runs here and there, with different data" "to give up what it has here: \`trivet service pause\` for each of its services, then the same command" ;;
-        stopping/0) say "a move was cut off: $APP starts again at $OLD"; there start; place=there ;;
-        stopping/*) say "a move was cut off after all data had come"; resume; await_pages; switch; place=here ;;
+        /*) fail "$APP runs both in the estate and on the old server, with different data" "to discard its data in the estate, run \`trivet service pause\` for each of its services, then run the same command again" ;;
+        stopping/0) say "a move was interrupted: restarting $APP on $OLD"; there start; place=there ;;
+        stopping/*) say "a move was interrupted after all data was copied: finishing it"; resume; await_pages; switch; place=here ;;
         *)
             again=$(there running)
-            [ -z "$again" ] || say "started again at $OLD, and stopped now: ${again//$'\n'/, }. What it wrote there is not here."
-            grep -q 'runs$' <<< "$all" || say "$APP is paused here; \`trivet service resume\` starts its services"
+            [ -z "$again" ] || say "stopped containers that had been restarted on $OLD: ${again//$'\n'/, }. Any data that they wrote there is not in the estate."
+            grep -q 'runs$' <<< "$all" || say "$APP is paused in the estate; \`trivet service resume\` starts its services"
             there stop; switch; place=here ;;
     esac
 }
@@ -406,9 +406,9 @@ warm() {
     there hook
     folders first_pass
     for name in $DATABASES; do step "$name: loaded" follow "$name"; catch_up "$name" 3600 extend; done
-    say 'The outage is the stop, the start, and:'
+    say 'The outage will last as long as stopping and starting the application, plus these steps:'
     step 'last pass over the files' folders rehearse
-    for name in $DATABASES; do step "$name: last rows, comparison" differing "$name" | tail -n 1; done
+    for name in $DATABASES; do step "$name: final sync and comparison" differing "$name" | tail -n 1; done
 }
 
 last_rows() { for name in $DATABASES; do catch_up "$name" 30; compare_rows "$name"; unfollow "$name" "$TO"; done; }
@@ -425,8 +425,8 @@ finish_copy() {
 undo() {
     trap - EXIT
     (folders release) || true
-    if [ "$FROM" = here ]; then resume; else pause; there start || fail "$APP runs nowhere; $OLD has all its data" "run the same command again when $OLD answers"; fi
-    say "undone: $APP runs where it ran, with all its data"
+    if [ "$FROM" = here ]; then resume; else pause; there start || fail "$APP is not running anywhere; $OLD has all its data" "run the same command again when $OLD responds"; fi
+    say "the move was undone: $APP runs in its previous location, with all its data"
     exit 1
 }
 
@@ -439,21 +439,21 @@ cut_over() {
     for name in $NAMES; do before[$name]=$(there page "$name"); done
     trap undo EXIT
     if [ "$FROM" = here ]; then step stopped pause; else step stopped there stop; fi
-    step 'last files and rows, compared and equal' finish_copy
-    [ -z "$(there running)" ] || fail "somebody has started $APP at $OLD" 'run the same command again'
-    if [ "$TO" = here ]; then resume; step 'started, and its pages answer' await_pages; fi
+    step 'final changes copied and verified' finish_copy
+    [ -z "$(there running)" ] || fail "$APP was started on $OLD during the move" 'run the same command again'
+    if [ "$TO" = here ]; then resume; step 'started, and its pages respond' await_pages; fi
     # Visitors write at the new place from here on.
     trap - EXIT
-    if [ "$TO" = here ]; then step 'forwarded' switch; else step started there start; rm -f "$home/stacks/$APP"; fi
+    if [ "$TO" = here ]; then step 'requests forwarded to the estate' switch; else step started there start; rm -f "$home/stacks/$APP"; fi
     for name in $DATABASES; do "$FROM" sql -e "DROP USER IF EXISTS 'follow_$name'@localhost"; done
 }
 
 follow_alone() { lock; step "$DATABASES: loaded" follow "$DATABASES"; step "$DATABASES: caught up" catch_up "$DATABASES" 3600 extend; }
 stop_following() {
     lock
-    [ -n "$(slave "$TO" "$DATABASES" Master_Host)" ] || fail "$DATABASES follows nothing in this direction" 'add --back, or leave it out'
-    trap 'unfollow "$DATABASES" "$TO"; say "$DATABASES follows no more"' EXIT
+    [ -n "$(slave "$TO" "$DATABASES" Master_Host)" ] || fail "$DATABASES is not replicating in this direction" 'add --back, or leave it out'
+    trap 'unfollow "$DATABASES" "$TO"; say "$DATABASES is no longer replicating"' EXIT
     open_changes
-    step 'last rows, compared and equal' last_rows
+    step 'final rows copied and verified' last_rows
     "$FROM" sql -e "DROP USER IF EXISTS 'follow_$DATABASES'@localhost"
 }

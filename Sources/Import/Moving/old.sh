@@ -21,7 +21,7 @@ run() { "$@"; }
 
 # admit KEY: the estate's host may log in.
 admit() {
-    command -v rsync > /dev/null || { echo 'rsync is missing there: apt-get install rsync' >&2; exit 1; }
+    command -v rsync > /dev/null || { echo 'rsync is missing on the old server: run apt-get install rsync' >&2; exit 1; }
     keys=$(getent passwd "${SUDO_USER:-root}" | cut -d: -f6)/.ssh/authorized_keys
     grep -qxF "$1" "$keys" || printf '\n%s\n' "$1" >> "$keys"
     sed 's/^/old /' /etc/ssh/ssh_host_*.pub
@@ -58,7 +58,7 @@ hook() {
                 END { end() }' "$file" > "$own.edit"
             cmp -s "$own.edit" "$file" || cat "$own.edit" > "$file"
         done
-        grep -qF "$line" $files || { echo "$kind has no site of $APP that could forward; write \`$line\` as the first line of its block" >&2; exit 1; }
+        grep -qF "$line" $files || { echo "$kind has no site for $APP that can forward requests; add \`$line\` as the first line of the site configuration block" >&2; exit 1; }
     done
 }
 

@@ -6,7 +6,7 @@ struct CronLine: Equatable {
     var text: String
     var user: String
     var command: String
-    /// In the words of `jobs:`; nil where they have none for it.
+    /// The schedule in the syntax of the estate file's `jobs:`, or nil if that syntax cannot express it.
     var schedule: String?
 
     static func all(of old: OldServer) -> [CronLine] {
@@ -17,7 +17,9 @@ struct CronLine: Equatable {
         }.filter { !$0.command.contains("run-parts") }
     }
 
-    /// - Parameter user: nil where the line names one.
+    /// Parses a crontab line.
+    ///
+    /// - Parameter user: the crontab's owner, or nil for a system crontab, whose lines have a user field.
     init?(_ line: String, user: String?) {
         guard let first = line.first(where: { !$0.isWhitespace }), first.isNumber || "*@".contains(first) else {
             return nil
@@ -33,14 +35,14 @@ struct CronLine: Equatable {
             ? ["@hourly": "hourly", "@daily": "daily 00:00", "@weekly": "sunday 00:00"][words[0]] : Self.schedule(words)
     }
 
-    /// The first word of its command. Of a variable only the name is given, since its value may be a password.
+    /// The first word of the command. For a variable assignment it is only the name, since the value may be a password.
     var program: String { command.bytes(before: " ").bytes(before: "=") }
 
-    /// The passwords that its command gives as `-pWORD` to a client of MariaDB, as `--password=WORD`, in a variable or in a URL.
+    /// The passwords in the command: `-pWORD` for a MariaDB client, `--password=WORD`, and those in variables or URLs.
     var passwords: [String] {
         let marks = ["--password=", "PASSWORD=", "PASSPHRASE=", "_PWD=", "TOKEN=", "SECRET="]
         let named = marks.flatMap { command.splitBytes(at: $0, keepingEmpty: true).dropFirst() }
-        // For any other program, `-p` means something else.
+        // `-p` introduces a password only for MySQL and MariaDB clients.
         let pieces = command.splitBytes(at: " -p", keepingEmpty: true)
         let ofClients = zip(pieces, pieces.dropFirst()).compactMap { before, rest in
             let program = before.splitBytes(atAnyOf: ";|&").last ?? ""
@@ -52,7 +54,7 @@ struct CronLine: Equatable {
             let quote = ["'", "\""].first(where: rest.hasBytePrefix)
             let unquoted = String(decoding: rest.utf8.prefix { !" \t;|&<>)'\"".utf8.contains($0) }, as: UTF8.self)
             let word = quote.map { rest.trimmingBytePrefix($0).bytes(before: $0) } ?? unquoted
-            // Outside of single quotes, the shell would put something else in its place.
+            // Skip words that the shell would expand, because they are not the literal password.
             return word.isEmpty || quote != "'" && word.containsByte(of: "$`\\") ? nil : word
         }
     }

@@ -3,7 +3,7 @@ import Escaping
 import Estate
 import Planning
 
-/// The MariaDB or MySQL of an old server.
+/// The databases, accounts and settings that were found in an old server's MariaDB or MySQL.
 package struct OldDatabases: Sendable {
     /// One fact about the server. The meaning of `object` and `detail` depends on its kind.
     private struct Row {
@@ -49,7 +49,7 @@ package struct OldDatabases: Sendable {
         }
     }
 
-    /// Nil if root cannot connect to a database server.
+    /// The database server's version, or nil if root cannot connect to one.
     package var version: String? { rows.first { $0.kind == .server }?.object }
 
     /// Whether the binary log and server ID allow replication to start without a restart.
@@ -68,7 +68,7 @@ package struct OldDatabases: Sendable {
 
     /// Finds the database logins in an application's settings.
     ///
-    /// The server stores only hashes, so a password is recognised as a word of the settings that has such a hash.
+    /// The server stores only password hashes, so this hashes each word of the settings and looks for a match.
     func logins(in texts: [String]) -> [Login] {
         let words = Self.words(in: texts)
         var wordsByHash: [String: String] = [:]
@@ -137,10 +137,10 @@ package struct OldDatabases: Sendable {
                 )
             case .definer:
                 return finding(
-                    "its definer \(row.detail) is not here; `move` and `db follow` make it the database's user"
+                    "its definer \(row.detail) does not exist in the estate; `trivet move` and `trivet db follow` replace it with the database's user"
                 )
-            case .event: return finding("no events run here: write it below `jobs:`")
-            case .setting: return finding("it is `\(row.detail)` there, and MariaDB's default here")
+            case .event: return finding("MariaDB events do not run in the estate: add a job under `jobs:` instead")
+            case .setting: return finding("the old server uses `\(row.detail)`, but the estate uses MariaDB's default")
             case .server, .size, .user, .sequence: return nil
             }
         }

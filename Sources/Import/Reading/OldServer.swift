@@ -2,9 +2,9 @@ import EngineTypes
 import Estate
 import FoundationEssentials
 
-/// What was read on an old server. It holds passwords, and is never written down.
+/// The inventory of a server that is being migrated. It contains passwords, so it is never saved to disk.
 package struct OldServer: Sendable {
-    /// By kind and name.
+    /// The records that the inventory script printed, keyed by kind and then by name.
     var found: [String: [String: String]] = [:]
 
     func lines(_ kind: String, _ name: String) -> [String] {
@@ -22,7 +22,7 @@ package struct OldServer: Sendable {
         var files: Int
     }
 
-    /// Nil for what is no directory.
+    /// Returns a directory's size and file count, or nil if the path is not a known directory.
     func size(of path: String) -> DirectorySize? {
         let numbers =
             lines("directory", path).first?.split(separator: " ").compactMap { Int($0) }.filter((0..<1 << 40).contains)
@@ -34,7 +34,7 @@ package struct OldServer: Sendable {
 }
 
 extension OldServer {
-    /// Nil where the script did not come to its end.
+    /// Parses the output of the inventory script. Returns nil if the script did not finish.
     package init?(_ output: String) {
         for line in output.split(separator: "\n") {
             let parts = line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init)

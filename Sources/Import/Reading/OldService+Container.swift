@@ -2,7 +2,8 @@ import EngineTypes
 import Escaping
 import Estate
 
-/// Translates the output of `docker inspect` into Compose keys. The keys are written in the order in which they are set.
+/// Translates the output of `docker inspect` into Compose keys. The keys are written in the order in which they are
+/// set.
 extension OldService {
     private static let defaultSharedMemoryBytes: Int64 = 64 << 20
     private static let databaseImageWords = [
@@ -96,13 +97,13 @@ extension OldService {
     private static func obstacle(in host: JSONValue, mounts: [Mount]) -> String? {
         let hasDevices = !(host["Devices"].items + host["DeviceRequests"].items).isEmpty
         if host["Privileged"] == true || hasDevices || host["PidMode"] == "host" {
-            return "is privileged or has devices, which no Swarm gives"
+            return "is privileged or uses devices, which Swarm does not support"
         }
         if mounts.contains(where: { $0.path.hasSuffix("docker.sock") }) {
-            return "manages Docker, as Trivet does here"
+            return "manages Docker through its socket, which is Trivet's job in the estate"
         }
         if host["AutoRemove"] == true {
-            return "is removed when it stops, so there would be no way back; run it without --rm"
+            return "is removed when it stops, so the move could not be rolled back; run it without --rm"
         }
         return nil
     }

@@ -20,7 +20,7 @@ struct OldService {
         var isPublic: Bool
     }
 
-    /// Its Compose project, its stack, or its own name.
+    /// The name of the service's Compose project or Swarm stack. A standalone container uses its own name.
     var group: String
     var name: String
     var image: String
@@ -34,9 +34,9 @@ struct OldService {
     /// The restart policy of each container, by the container's name.
     var containers: [String: String] = [:]
     var composeFiles: [String] = []
-    /// Privileges that it has although the generated file does not name them.
+    /// The running container's privileges that the generated Compose file omits, such as its networks and log driver.
     var unnamedPrivileges: [Privilege] = []
-    /// The keys that it takes from its image. A Compose file may repeat them.
+    /// The settings that the container inherits from its image. The original Compose file may repeat them.
     var defaults = YAMLValue.mapping([])
     /// The spec of a Swarm service. It is null for a standalone container.
     var swarm = JSONValue.null
@@ -79,7 +79,10 @@ struct OldService {
         return services
     }
 
-    /// - Parameter tasks: its containers on this node, which know more than its spec.
+    /// Reads a Swarm service.
+    ///
+    /// - Parameter tasks: the service's containers on this node, whose `docker inspect` output has more detail than the
+    ///   spec.
     private init(service spec: JSONValue, tasks: [JSONValue], image inspectedImage: JSONValue) {
         let task = spec["TaskTemplate"]["ContainerSpec"]
         var container =
@@ -119,7 +122,8 @@ struct OldService {
         }
         if replicas == nil {
             obstacle =
-                obstacle ?? "runs on every node, and cannot be stopped for a move; `trivet add` takes its Compose file"
+                obstacle
+                ?? "runs on every node, and cannot be stopped for a move; import its Compose file with `trivet add`"
         }
     }
 }

@@ -1,11 +1,11 @@
 import Escaping
 import Estate
 
-/// A virtual host of Apache, or a server of nginx.
+/// An Apache virtual host or nginx server block on the old server.
 struct OldSite: Equatable {
-    /// `apache2` or `nginx`.
+    /// The web server: `apache2` or `nginx`.
     var server: String
-    /// Within its block, without comments.
+    /// The directives inside the site's configuration block, without comments.
     var lines: [String]
 
     static func all(of old: OldServer) -> [OldSite] {
@@ -32,7 +32,7 @@ struct OldSite: Equatable {
                 depth = 1
             }
         }
-        // Of a site's two blocks the one with the certificate serves.
+        // If a site has both an HTTP and an HTTPS block, use the HTTPS one.
         let serving = sites.filter { !$0.names.isEmpty && ($0.root != nil || !$0.ports.isEmpty) }
         return (serving.filter { $0.has("ssl") } + serving).reduce(into: []) { all, site in
             if all.allSatisfy({ Set($0.names).isDisjoint(with: site.names) }) { all.append(site) }
@@ -49,7 +49,7 @@ struct OldSite: Equatable {
         values("documentroot", "root").first.map { $0.hasByteSuffix("/") ? Paths.directory(of: $0) : $0 }
     }
 
-    /// Of this machine, to which it passes requests on.
+    /// The local ports to which the site proxies requests.
     var ports: [Int] {
         values("proxypass", "proxy_pass").compactMap { address in
             let parts = address.split { ":/".contains($0) }
@@ -57,7 +57,7 @@ struct OldSite: Equatable {
         }.unique
     }
 
-    /// Whether it lets only some visitors in.
+    /// Whether the site restricts access by password, IP address or client certificate.
     var restricts: Bool {
         has(
             "authtype",
