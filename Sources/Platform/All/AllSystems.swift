@@ -2,12 +2,13 @@ import Estate
 package import Planning
 package import Systems
 
-/// The systems, in the order in which they come to hosts.
+/// The list of all systems, such as the firewall and storage, in the order in which they are applied.
 package enum AllSystems {
-    /// Stages, one after the other: all hosts side by side, then the cluster steps of the stage in the order of its systems.
+    /// The stages of an apply, in order. Each stage first changes all hosts in parallel, and then runs its systems'
+    /// cluster-wide steps.
     private static let stages: [[any System.Type]] = [
         [BaseSystem.self, FirewallSystem.self, StorageSystem.self],
-        // Routers have their certificates before the databases ask for them.
+        // The routers must have their certificates before the databases require them.
         [VolumesSystem.self, SwarmSystem.self, LabelsSystem.self, DatabaseSystem.self, RouterSystem.self],
         [
             RegistrySystem.self, EdgeSystem.self, ConsoleSystem.self, ImageUpdatesSystem.self, AgentsSystem.self,
@@ -15,13 +16,14 @@ package enum AllSystems {
             MonitoringSystem.self, BackupsSystem.self, JobsSystem.self,
         ],
     ]
-    /// Whose cluster steps come after the stacks: a name must never lead to nothing, and old tasks need their old passwords.
+    /// The systems whose cluster-wide steps run after the stacks are deployed. A DNS name must not point to a missing
+    /// service, and old tasks still need their old database passwords.
     private static let last: [any System.Type] = [TunnelSystem.self, RouterSystem.self]
 
     package static let all: [any System.Type] = [ServersSystem.self] + stages.flatMap(\.self) + [StacksSystem.self]
     package static var names: [SystemName] { all.map { $0.name } }
 
-    /// All that stands against a plan.
+    /// Returns all reasons why the plan cannot be applied.
     package static func obstacles(to plan: Plan, in design: Design) -> [Failure] {
         plan.steps.compactMap { step in
             guard let host = step.host.flatMap(design.estate.host(named:)) else { return nil }
@@ -29,7 +31,7 @@ package enum AllSystems {
         } + PasswordChange(design).obstacles(to: plan)
     }
 
-    /// Pure: the same design gives the same blueprint.
+    /// Computes the desired state of all hosts. The result depends only on `design`.
     package static func blueprint(_ design: Design) -> Blueprint {
         var design = design
         design.scrapeTargets = all.flatMap { $0.scrapeTargets(in: design.estate) }

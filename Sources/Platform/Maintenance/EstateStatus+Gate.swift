@@ -1,17 +1,18 @@
 import EngineTypes
 import Systems
 
-/// When the estate may change itself, by an update or for balance.
+/// The conditions for automatic image updates and rebalancing.
 extension EstateStatus {
-    /// Why not now. One or two hosts can never spare one, and need only be well.
+    /// The reason to postpone automatic changes, or nil if they may run. Fault tolerance is not required with one or
+    /// two hosts, which can never have it.
     package var gate: String? {
-        if let host = hosts.first(where: { !$0.answered }) { return "\(host.name) does not answer" }
+        if let host = hosts.first(where: { !$0.answered }) { return "\(host.name) does not respond" }
         let nodes = hosts.compactMap(\.swarm).flatMap(\.nodes)
         if let node = nodes.first(where: { $0.availability != .active || $0.isRebooting == true }) {
             return "\(node.name) is drained"
         }
         if hosts.count > 2, !verdict.mayLoseAHost, database?.members.count != 1 || !verdict.well {
-            return "no host can fail right now"
+            return "the estate is not fault-tolerant"
         }
         let full = hosts.first { $0.disk.map { Double($0.used) > Double($0.total) * 0.8 } ?? false }
         return full.map { "the disk of \($0.name) is over 80 % full" }

@@ -2,35 +2,35 @@ package import Planning
 package import Systems
 
 extension HostDrain {
-    /// Why the estate should not do without a host now; nil when it can.
+    /// Returns the reason why draining the host is unsafe now, or nil if it is safe.
     package static func refusal(of host: String, status: EstateStatus, volumes: EstateVolumes?) -> Failure? {
         let drained = Quorum(hosts: status.hosts).drained
-        // What is begun may always be finished.
+        // A drain that has already started may always finish.
         guard !drained.contains(host) else { return nil }
         if let other = drained.first {
             return Failure(
                 .refused,
-                "\(other) is drained already, and one host at a time may be",
+                "\(other) is already drained, and only one host can be drained at a time",
                 host: host,
-                next: "`trivet host resume \(other)` first"
+                next: "run `trivet host resume \(other)` first"
             )
         }
         guard status.verdict.mayLoseAHost else {
             return Failure(
                 .refused,
-                "the estate cannot do without a host now",
+                "the estate is not fault-tolerant, so draining this host could cause an outage",
                 host: host,
                 words: status.verdict.line,
-                next: "`trivet status` and `trivet storage` tell more; `--force` drains it all the same"
+                next: "check `trivet status` and `trivet storage`, or add `--force` to drain it anyway"
             )
         }
         let bound = (volumes?.volumes ?? []).filter { $0.host == host && $0.users.contains(where: \.isRunning) }
         guard !bound.isEmpty else { return nil }
         return Failure(
             .refused,
-            "volumes in use lie on it alone: \(bound.map(\.name).sorted().joined(separator: ", "))",
+            "volumes in use exist only on this host: \(bound.map(\.name).sorted().joined(separator: ", "))",
             host: host,
-            next: "`--force` drains it all the same; elsewhere their services do not find these files"
+            next: "add `--force` to drain it anyway; on other hosts the services will not have these volumes' files"
         )
     }
 }

@@ -3,22 +3,22 @@ import Estate
 package import Planning
 package import Systems
 
-/// Moves what a host runs to other hosts, and follows it there. Pure: what Swarm says goes in, the next step comes out. It
-/// looks at what is, so a drain that was interrupted is gone on with by asking again.
+/// Decides the next step of draining a host. It performs no I/O and depends only on the Swarm's current state, so an
+/// interrupted drain continues when it is run again.
 package struct HostDrain: Sendable {
     package enum Step: Sendable, Equatable {
-        /// Tell Swarm to move everything away.
+        /// Set the node's availability to `drain`.
         case drain
-        /// What is still missing, for the progress line.
+        /// Wait for the described condition, which the progress line shows.
         case wait(String)
         case done
     }
 
     package struct Seen: Sendable, Equatable, Codable {
         package var isDrained: Bool
-        /// Tasks that have not ended there.
+        /// The names of the tasks that are still running on the host.
         package var running: [String]
-        /// Services with tasks there, now or before, that run fewer than they should, such as `site_web 1 of 2`.
+        /// The services that have or had tasks on the host and now lack replicas, such as `site_web 1 of 2`.
         package var short: [String]
 
         package init(isDrained: Bool, running: [String] = [], short: [String] = []) {
@@ -28,7 +28,7 @@ package struct HostDrain: Sendable {
         }
     }
 
-    /// Why tasks of services cannot be placed or do not come up.
+    /// Returns Swarm's error messages for tasks that cannot be scheduled or started.
     package static func complaints(in swarm: SwarmListing) -> [String] {
         swarm.tasks.filter { $0.desired == .running && !$0.error.isEmpty }.map { "\($0.name): \($0.error)" }.sorted()
     }
@@ -39,14 +39,14 @@ package struct HostDrain: Sendable {
 
     package static func next(_ seen: Seen) -> Step {
         guard seen.isDrained else { return .drain }
-        if !seen.running.isEmpty { return .wait("\(seen.running.joined(separator: ", ")) to end there") }
+        if !seen.running.isEmpty { return .wait("\(seen.running.joined(separator: ", ")) to stop on the host") }
         return seen.short.isEmpty ? .done : .wait("\(seen.short.joined(separator: ", ")) to run elsewhere")
     }
 
     package static func read(_ node: Docker.Node, in swarm: SwarmListing) -> Seen {
         let own = swarm.tasks.filter { $0.node?.id == node.id }
         let touched = Set(own.map(\.service))
-        // A global service has a task less while a host is drained.
+        // Only replicated services count, since a global service always loses its task on a drained host.
         let short = swarm.services.filter { touched.contains($0.spec.name) }.compactMap { service -> String? in
             guard service.spec.labels?[Labels.run] == nil else { return nil }
             let running = (service.tasks?.running ?? 0) + swarm.tasks(of: service).count(where: \.hasFinished)

@@ -1,8 +1,8 @@
 import Systems
 
 extension HostReboot {
-    /// In which order hosts go: first what was begun, last the Swarm's leader and before it the database's writer, so that
-    /// each of them moves once.
+    /// Sorts hosts for a rolling reboot. Unfinished reboots come first. The database writer and then the Swarm leader
+    /// come last, so that each role moves only once.
     package static func order(_ hosts: [String], in status: EstateStatus) -> [String] {
         let begun = Set(Quorum(hosts: status.hosts).rebooting)
         let leaders = Set(status.hosts.filter { $0.swarm?.leader == true }.map(\.name))

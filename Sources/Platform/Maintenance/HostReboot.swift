@@ -3,22 +3,23 @@ import FoundationEssentials
 package import Planning
 package import Systems
 
-/// Reboots a host, or upgrades it, without anybody missing it. Pure: what was seen goes in, the next step comes out. It looks at what is:
-/// a label on the host's node in the Swarm, written with the drain and gone with its end, says from which start of the host
-/// it is to be taken away. So a reboot that was interrupted anywhere is gone on with by asking again, from any machine.
+/// Decides the next step of draining and rebooting or upgrading a host. It performs no I/O.
+///
+/// For the duration of the drain, a label on the host's Swarm node records the boot ID from before the reboot. Any
+/// machine can therefore continue an interrupted reboot.
 /// See docs/internals/swarm.md, "Drain, reboot and upgrade".
 package enum HostReboot {
     package static let label = "trivet.reboot"
 
-    /// What the label says.
+    /// The content of the `trivet.reboot` node label, which marks a reboot in progress.
     package struct Note: Sendable, Equatable {
-        /// The start of the host that is to end.
+        /// The host's boot ID before the reboot.
         package var boot: String
-        /// Somebody had drained it before, and it stays so.
+        /// Whether the host was already drained, and must therefore stay drained afterwards.
         package var staysDrained: Bool
-        /// It gets Debian's newest packages first, and reboots only if they ask for it.
+        /// Whether the host upgrades its packages first, and reboots only if they require it.
         package var upgrades: Bool
-        /// Its own agent goes on with it, and no command.
+        /// Whether the host's own agent drives the reboot, rather than an operator's command.
         package var isItsOwn: Bool
 
         package init(boot: String, staysDrained: Bool = false, upgrades: Bool = false, isItsOwn: Bool = false) {
@@ -44,35 +45,35 @@ package enum HostReboot {
     }
 
     package enum Step: Sendable, Equatable {
-        /// Drain it, and note which start of it is to end.
+        /// Drain the host, and record its current boot ID in the node label.
         case begin(Note)
-        /// Ask APT what waits.
+        /// Query APT for pending updates.
         case look
         /// Fetch the packages while the host still serves.
         case download
-        /// Tell Ceph that its disks come back.
+        /// Set Ceph's `noout` flag for the host, so that its data is not replicated elsewhere.
         case hold
         case upgrade
         case reboot
         case release
-        /// The last one: the note goes, and with it the drain.
+        /// Remove the node label, and end the drain if `resuming` is true. This is the last step.
         case finish(resuming: Bool)
-        /// For what, in words.
+        /// Wait for the described condition.
         case wait(String)
     }
 
     package struct Seen: Sendable, Equatable {
         package var note: Note?
-        /// Nil while it does not answer.
+        /// The host's current boot ID, or nil while it does not respond.
         package var boot: String?
         package var drain: HostDrain.Seen
-        /// Whether the Swarm calls it ready.
+        /// Whether the Swarm reports the host's node as ready.
         package var isReady: Bool
-        /// What of the host is not back yet, such as its agent or its files.
+        /// The parts of the host that are not back yet, such as its agent or its CephFS mount.
         package var lacks: [String]
-        /// Nil without Ceph, and while nobody can speak for it.
+        /// The state of the host's Ceph daemons. It is nil if the estate has no Ceph, or Ceph cannot be queried.
         package var ceph: HostCephState?
-        /// Nil until APT was asked.
+        /// The pending package updates, or nil until APT has been queried.
         package var updates: PackageUpdates?
         /// Whether an upgrade has yet to fetch its packages.
         package var needsDownload = false
@@ -99,12 +100,12 @@ package enum HostReboot {
     }
 
     /// - Parameters:
-    ///   - hasCeph: whether the estate keeps its files on Ceph.
-    ///   - followsServices: whether what ran there must run elsewhere before the host goes.
-    ///   - upgrades: whether it gets Debian's newest packages.
+    ///   - hasCeph: whether the estate stores its volumes on Ceph.
+    ///   - followsServices: whether the host's tasks must run elsewhere before it reboots.
+    ///   - upgrades: whether to upgrade the host's packages.
     package static func next(_ seen: Seen, hasCeph: Bool, followsServices: Bool = true, upgrades: Bool = false) -> Step
     {
-        guard let boot = seen.boot else { return .wait("it to answer") }
+        guard let boot = seen.boot else { return .wait("the host to respond") }
         guard var note = seen.note else {
             if upgrades, let step = beforeDrain(seen) { return step }
             return .begin(Note(boot: boot, staysDrained: seen.drain.isDrained, upgrades: upgrades))
@@ -113,20 +114,20 @@ package enum HostReboot {
             note.upgrades = true
             return .begin(note)
         }
-        if hasCeph, seen.ceph == nil { return .wait("Ceph's monitors to agree") }
+        if hasCeph, seen.ceph == nil { return .wait("Ceph's monitors to reach a quorum") }
         guard boot != note.boot else { return leaving(seen, note, followsServices) }
         guard note.upgrades else { return back(seen, note) }
         guard let updates = seen.updates else { return .look }
         guard updates.isInstalled else {
-            // It was cut off in the middle, such as by a loss of power.
+            // The host restarted during the installation, for example after a power failure.
             note.boot = boot
             return .begin(note)
         }
         return back(seen, note)
     }
 
-    /// The part of an upgrade that happens while the host serves. A single host is drained only for packages that disturb its
-    /// services, and for a reboot.
+    /// Returns the next upgrade step that can run before the drain. A single host is drained only for packages that
+    /// disturb its services, and for a reboot.
     private static func beforeDrain(_ seen: Seen) -> Step? {
         if seen.needsDownload { return .download }
         guard seen.isAlone else { return nil }
@@ -139,7 +140,7 @@ package enum HostReboot {
         var drain = seen.drain
         if !followsServices { drain.short = [] }
         switch HostDrain.next(drain) {
-        // Somebody has resumed it meanwhile; the note stands, so it is drained again.
+        // The node was reactivated but still has the reboot label, so drain it again.
         case .drain: return .begin(Note(boot: note.boot, upgrades: note.upgrades))
         case .wait(let what): return .wait(what)
         case .done: break
@@ -153,7 +154,7 @@ package enum HostReboot {
     }
 
     private static func back(_ seen: Seen, _ note: Note) -> Step {
-        guard seen.isReady else { return .wait("the Swarm to call it ready") }
+        guard seen.isReady else { return .wait("the Swarm to report the host as ready") }
         if let ceph = seen.ceph {
             if !ceph.missing.isEmpty { return .wait(ceph.missing.joined(separator: ", ")) }
             if ceph.isHeld { return .release }
@@ -164,13 +165,13 @@ package enum HostReboot {
     }
 }
 
-/// The commands.
+/// The shell commands that carry out a reboot.
 extension HostReboot {
-    /// Prints which start of the host it is.
+    /// Prints the host's boot ID.
     package static let boot = Command("cat", ["/proc/sys/kernel/random/boot_id"], timeout: 10)
     package static let reboot = Command("systemctl", ["reboot"], timeout: 20)
 
-    /// - Returns: nil where the label is not.
+    /// Parses the node's reboot label. Returns nil if the node has none.
     package static func note(of node: Docker.Node) -> Note? { node.spec?.labels?[label].map(Note.init(label:)) }
 
     package static func begin(_ note: Note, node: String) -> Command {
@@ -184,14 +185,14 @@ extension HostReboot {
     }
 }
 
-/// What Ceph says of one host's daemons, and of the whole.
+/// The state of one host's Ceph daemons, and of the cluster's recovery.
 package struct HostCephState: Sendable, Equatable {
     package var hasDisks: Bool
-    /// Whether Ceph was told not to replace its disks.
+    /// Whether Ceph's `noout` flag is set for the host.
     package var isHeld: Bool
-    /// Its daemons that are not back.
+    /// The host's Ceph daemons that are still down.
     package var missing: [String]
-    /// What Ceph still works on.
+    /// Descriptions of the recovery work that Ceph has not finished.
     package var recovering: [String]
     /// Whether the host's daemons are back and the recovery advances, so that it may take as long as it needs.
     package var isProgressing = false
@@ -212,14 +213,15 @@ package struct HostCephState: Sendable, Equatable {
         self.init(
             hasDisks: !disks.isEmpty,
             isHeld: cluster.held.contains(host),
-            missing: (isAway ? ["its monitor"] : []) + down,
-            recovering: (unclean > 0 ? ["\(unclean) of \(cluster.groups) placement groups to be whole"] : [])
+            missing: (isAway ? ["its Ceph monitor"] : []) + down,
+            recovering: (unclean > 0 ? ["\(unclean) of \(cluster.groups) placement groups to become clean"] : [])
                 + (files.map { $0.isActive } ?? true ? [] : ["a metadata server"])
         )
         isProgressing = missing.isEmpty && !recovering.isEmpty && cluster.isProgressing
     }
 
-    /// Whether Ceph starts to make the copies of its disks again while it is away.
+    /// Builds the request that sets or clears `noout` for a host. The flag keeps Ceph from replicating the host's data
+    /// elsewhere while it is down.
     package static func holding(_ host: String, _ isHeld: Bool) -> CephOrder {
         CephOrder("osd \(isHeld ? "set" : "unset")-group", ["flags": .text("noout"), "who": .list([host])])
     }

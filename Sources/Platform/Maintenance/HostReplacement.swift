@@ -1,12 +1,12 @@
 package import Planning
 package import Systems
 
-/// Another machine in the place of a dead one. Pure: what was seen goes in; out comes what must be removed of the dead one,
-/// or why nothing may be removed. It looks at what is, so a replacement that was interrupted is gone on with by asking again.
+/// Decides whether a dead host can be replaced, and lists what remains of it in the Swarm and Ceph. It depends only on
+/// the current state, so an interrupted replacement can be run again.
 ///
-/// Nothing here removes anything: that, and all that the new machine needs, is the plan's.
+/// This type performs no I/O. The plan removes the old machine and sets up the new one.
 package struct HostReplacement: Sendable {
-    /// The machine that answers under the host's name.
+    /// The state of the machine that now responds under the host's name.
     package struct Machine: Sendable, Equatable {
         package var swarm: HostSwarm
         package var ceph: HostCeph
@@ -18,15 +18,15 @@ package struct HostReplacement: Sendable {
     }
 
     package struct Seen: Sendable, Equatable {
-        /// Of the Swarm, as a manager lists them; nil without a quorum.
+        /// The Swarm's nodes as listed by a manager, or nil if the Swarm has no quorum.
         package var nodes: [SwarmNode]?
-        /// The nodes of all hosts that answer, the machine's own among them.
+        /// The node IDs of all responding hosts, including the new machine.
         package var known: Set<String>
-        /// Other hosts that do not answer.
+        /// The names of the other hosts that do not respond.
         package var unseen: Set<String>
-        /// Nil without a quorum of the monitors, and without Ceph.
+        /// Ceph's state, or nil if the estate has no Ceph or its monitors have no quorum.
         package var cluster: CephCluster?
-        /// Nil while it is not trusted.
+        /// The new machine, or nil until its SSH host key is trusted.
         package var machine: Machine?
 
         package init(
@@ -52,35 +52,35 @@ package struct HostReplacement: Sendable {
         self.hasCeph = hasCeph
     }
 
-    /// What is left of the dead machine, in words; empty when all is removed.
+    /// Describes the Swarm nodes and Ceph daemons of the dead machine that have not been removed yet.
     package func remains(_ seen: Seen) -> [String] {
         let nodes = former(seen).map { "the Swarm's node \($0.name)\($0.manager ? ", a manager" : "")" }
         guard let cluster = seen.cluster else { return nodes }
         let monitor = cluster.monitors[host] != nil && !(seen.machine?.ceph.has(monitor: host) ?? false)
         let osds = disks(seen, cluster).map {
-            "osd.\($0.key) and the copies on it, which are made again from the other hosts"
+            "osd.\($0.key) and its replicas, which Ceph rebuilds from the other hosts"
         }
         return nodes + (monitor ? ["Ceph's monitor \(host)"] : []) + osds
     }
 
-    /// Why nothing of it may be removed; nil when it may.
+    /// Returns the reason why the old machine must not be removed, or nil if that is safe.
     package func refusal(_ seen: Seen) -> Failure? {
-        guard seen.nodes != nil else { return refused("the Swarm has no quorum without it", Self.waiting) }
+        guard seen.nodes != nil else { return refused("the Swarm has no quorum without this host", Self.waiting) }
         if let machine = seen.machine, let failure = notNew(machine) { return failure }
         if let node = former(seen).first(where: \.ready) {
-            return refused("it is alive: the Swarm calls its node \(node.name) ready", Self.off)
+            return refused("the old machine is alive: the Swarm reports its node \(node.name) as ready", Self.off)
         }
         guard hasCeph else { return nil }
-        guard let cluster = seen.cluster else { return refused("Ceph has no quorum without it", Self.waiting) }
+        guard let cluster = seen.cluster else { return refused("Ceph has no quorum without this host", Self.waiting) }
         return life(seen, cluster) ?? risk(seen, cluster)
     }
 
-    /// Nodes that are none of the hosts that answer. Of a host that does not, only the name tells.
+    /// Returns the Swarm nodes that belong to no current host. Unresponsive hosts can be matched only by name.
     private func former(_ seen: Seen) -> [SwarmNode] {
         (seen.nodes ?? []).filter { !seen.known.contains($0.id) && !seen.unseen.contains($0.name) }
     }
 
-    /// The OSDs that Ceph looks for on the host and that the machine has not.
+    /// Returns the OSDs that Ceph expects on the host, but that the new machine does not have.
     private func disks(_ seen: Seen, _ cluster: CephCluster) -> [(key: Int, value: CephCluster.OSD)] {
         let ceph = seen.machine?.ceph ?? HostCeph()
         let own = Set(
@@ -93,8 +93,8 @@ package struct HostReplacement: Sendable {
         switch machine.swarm {
         case .noEngine(hasState: true), .broken:
             refused(
-                "the machine that answers is no new one: it holds a Swarm's state, and its Docker does not run",
-                "`trivet apply` fixes it; to give it up, switch it off and let a new machine answer in its place"
+                "the responding machine is not new: it has Swarm state, but Docker is not running",
+                "run `trivet apply` to repair it, or power it off and put a new machine in its place"
             )
         default: nil
         }
@@ -102,22 +102,23 @@ package struct HostReplacement: Sendable {
 
     private func life(_ seen: Seen, _ cluster: CephCluster) -> Failure? {
         if cluster.quorum.contains(host), !(seen.machine?.ceph.has(monitor: host) ?? false) {
-            return refused("it is alive: its monitor is in Ceph's quorum", Self.off)
+            return refused("the old machine is alive: its monitor is in Ceph's quorum", Self.off)
         }
         let up = disks(seen, cluster).filter(\.value.isUp).map { "osd.\($0.key)" }
-        return up.isEmpty ? nil : refused("it is alive: Ceph calls \(up.joined(separator: ", ")) up", Self.off)
+        return up.isEmpty
+            ? nil : refused("the old machine is alive: Ceph reports \(up.joined(separator: ", ")) as up", Self.off)
     }
 
-    /// Of what dies with the old disks every part must be elsewhere.
+    /// Returns an error if the old disks may hold the only replica of some data.
     private func risk(_ seen: Seen, _ cluster: CephCluster) -> Failure? {
         let idle = cluster.groups - cluster.activeGroups
         guard !disks(seen, cluster).isEmpty, idle > 0 || cluster.lost > 0 else { return nil }
         let words =
-            (idle > 0 ? ["\(idle) of \(cluster.groups) placement groups do not serve without its disks"] : [])
-            + (cluster.lost > 0 ? ["of \(cluster.lost) objects no copy is found"] : [])
+            (idle > 0 ? ["\(idle) of \(cluster.groups) placement groups are inactive without its disks"] : [])
+            + (cluster.lost > 0 ? ["Ceph finds no replica of \(cluster.lost) objects"] : [])
         return refused(
-            "its copies may be the only ones",
-            "`trivet storage` tells more; bring the other hosts and disks back first",
+            "the host's disks may hold the only replicas of some data",
+            "check `trivet storage`, and bring the other hosts and disks back first",
             words: words.joined(separator: "\n")
         )
     }
@@ -126,17 +127,17 @@ package struct HostReplacement: Sendable {
         Failure(.refused, what, host: host, words: words, next: next)
     }
 
-    private static let waiting = "`trivet status` tells which hosts are missing; bring them back first"
-    private static let off = "switch the old machine off for good; some 20 s later run the same command again"
+    private static let waiting = "run `trivet status` to see which hosts are missing, and bring them back first"
+    private static let off = "power the old machine off permanently, wait about 20 s, then run the same command again"
 }
 
 extension HostReplacement {
-    /// Whether the estate's plan has nothing to do for the host: then it is a whole part of the estate.
+    /// Whether the replacement is complete, which means that the plan has no steps left for the host or the cluster.
     package func isDone(_ plan: Plan) -> Bool {
         plan.obstacles.isEmpty && !plan.steps.contains { $0.host == host || ($0.host == nil && $0.isOfCluster) }
     }
 
     package var isAlive: Failure {
-        refused("it answers and is a whole part of the estate: there is nothing to replace", "trivet status")
+        refused("the host responds and is fully set up: there is nothing to replace", "trivet status")
     }
 }

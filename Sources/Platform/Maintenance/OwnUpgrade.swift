@@ -1,11 +1,13 @@
-/// A host that upgrades itself at the estate's time. Pure.
-/// It does not set Ceph's `noout`, which needs a host with a monitor: Ceph waits ten minutes before it replaces disks.
+/// The rules for a host that upgrades its own packages during the maintenance window.
+///
+/// The upgrade does not set Ceph's `noout` flag, which needs a host with a monitor. Ceph waits ten minutes anyway
+/// before it marks disks as out.
 package enum OwnUpgrade {
-    /// What a host asks the Swarm's leader about its own node, which a worker can neither see nor change.
+    /// A host's request to the Swarm leader about its own node, because a worker can neither inspect nor change nodes.
     package struct Order: Sendable, Equatable, Codable {
         package enum Step: Sendable, Equatable, Codable {
             case look
-            /// The label of ``HostReboot/Note``; refused while another host is away.
+            /// Drain the node and set this reboot label. The leader refuses while another host is out of service.
             case begin(String)
             case finish(resuming: Bool)
         }
@@ -19,7 +21,7 @@ package enum OwnUpgrade {
         }
     }
 
-    /// The node as the leader sees it after that.
+    /// The state of the host's Swarm node after the leader has handled a request.
     package struct Node: Sendable, Equatable, Codable {
         package var label: String?
         package var isReady: Bool
@@ -34,7 +36,8 @@ package enum OwnUpgrade {
         package var note: HostReboot.Note? { label.map(HostReboot.Note.init(label:)) }
     }
 
-    /// Whether it is this host's turn: it has begun, or nobody else has, all others can do without it, and it is the next.
+    /// Whether the host may upgrade now. A host that has started may always continue. Otherwise it must be next in
+    /// line, no other host may be rebooting, and an estate with several hosts must be fault-tolerant.
     package static func isTurn(of host: String, in status: EstateStatus, isOpen: Bool) -> Bool {
         let begun = Quorum(hosts: status.hosts).rebooting
         if begun.contains(host) { return true }

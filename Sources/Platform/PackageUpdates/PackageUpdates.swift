@@ -2,11 +2,11 @@ package import FoundationEssentials
 package import Planning
 import SystemsCommon
 
-/// What a host lacks to run Debian's newest packages: updates that wait, and a reboot after those that came.
+/// A host's pending Debian package updates, and whether installed updates still need a reboot.
 package struct PackageUpdates: Sendable, Equatable, Codable {
     package struct Package: Sendable, Hashable, Codable {
         package var name: String
-        /// Nil for a new package that an update needs.
+        /// The installed version, or nil for a new dependency.
         package var installed: String?
         package var candidate: String
         package var isSecurity: Bool
@@ -20,12 +20,12 @@ package struct PackageUpdates: Sendable, Equatable, Codable {
     }
 
     package var packages: [Package]
-    /// What runs what an update has replaced: services, and `kernel`.
-    /// `needrestart` finds the same, but would restart engines by itself.
+    /// The systemd services that still run outdated code, and `kernel` if the kernel is outdated. Trivet avoids
+    /// `needrestart`, which would restart engines such as Docker on its own.
     package var outdated: [String]
-    /// APT's own words, where it cannot say what waits.
+    /// APT's error message if it could not list the pending updates.
     package var problem: String?
-    /// Since when a security update or a reboot has been waiting.
+    /// The time since which a security update or a reboot has been pending.
     package var since: Date?
     /// When Debian's package lists last changed.
     package var listsAt: Date?
@@ -56,19 +56,19 @@ package struct PackageUpdates: Sendable, Equatable, Codable {
     }
 }
 
-/// What people read.
+/// The messages about pending updates in `trivet status`.
 extension PackageUpdates {
-    /// So long a security update may wait before the estate is not well.
+    /// The number of seconds that a security update may stay pending before it counts as a problem.
     private static let patience = 14.0 * 86400
 
-    /// Such as `kestrel waits for 2 security updates (docker.io, runc) and a reboot`.
+    /// Returns a warning such as `kestrel needs 2 security updates (docker.io, runc) and a reboot`.
     func note(of host: String, now: Date) -> String? {
-        if let problem { return "APT on \(host) cannot say which updates wait: \(problem)" }
+        if let problem { return "APT on \(host) cannot list the pending updates: \(problem)" }
         if let listsAt, now.timeIntervalSince(listsAt) > Self.patience {
             let age = "the package lists of \(host) are \(days(since: listsAt, now)) days old"
-            return "\(age): `systemctl status apt-daily.timer` there says why"
+            return "\(age): check `systemctl status apt-daily.timer` on that host"
         }
-        return isLate(now) ? nil : waiting.map { "\(host) waits for \($0)" }
+        return isLate(now) ? nil : waiting.map { "\(host) needs \($0)" }
     }
 
     func problem(of host: String, now: Date) -> String? {
@@ -100,24 +100,24 @@ extension PackageUpdates {
     }
 }
 
-/// The commands.
+/// The shell commands that list, download and install updates.
 extension PackageUpdates {
-    /// On hold by Trivet. What the operator holds stays as it is.
+    /// The packages that Trivet holds with `apt-mark`. An upgrade overrides these holds, but not the operator's.
     static let held = AllSystems.all.flatMap { $0.held }
 
-    /// Changes nothing, takes no lock, and lets everything else go first.
+    /// Lists the pending updates. It changes nothing, takes no lock and runs at the lowest priority.
     package static let look = call("look", timeout: 300)
-    /// Reads Debian's lists.
+    /// Refreshes the package lists with `apt-get update`.
     package static let refresh = call("refresh", timeout: 900).whileProgressing
-    /// Fetches the packages that wait, and installs nothing.
+    /// Downloads the pending packages without installing them.
     package static let download = call("download", timeout: 3600).whileProgressing
-    /// Goes on where an installation was cut off.
+    /// Installs the pending packages, and completes an interrupted installation.
     package static let install = call("install", timeout: 3600).whileProgressing
 
     package static let downloadOutside = outside(download)
     package static let installOutside = outside(install)
 
-    /// Runs a command outside of the agent, which is a service with few rights and may be restarted meanwhile.
+    /// Runs a command in its own systemd unit, because the agent has few privileges and may restart during an upgrade.
     private static func outside(_ command: Command) -> Command {
         let options = ["--quiet", "--wait", "--pipe", "--collect", "--unit=trivet-upgrade", "--setenv=LC_ALL=C.UTF-8"]
         let waiting = "while systemctl is-active --quiet trivet-upgrade; do sleep 1; done; exec systemd-run \"$@\""
@@ -135,7 +135,7 @@ extension PackageUpdates {
         return command
     }
 
-    /// Reads the answer to ``look``.
+    /// Parses the output of ``look``.
     package init(_ result: CommandResult) {
         self.init()
         for line in result.lines {
@@ -143,7 +143,7 @@ extension PackageUpdates {
             guard words.count > 1 else { continue }
             switch words[0] {
             case "Outdated": outdated.append(String(words[1]))
-            // `Inst runc [1.1.15-2] (1.1.15-3 Debian-Security:13/stable-security [amd64])`
+            // APT prints lines like `Inst runc [1.1.15-2] (1.1.15-3 Debian-Security:13/stable-security [amd64])`.
             case "Inst", "Conf":
                 guard !packages.contains(where: { $0.name == words[1] }) else { continue }
                 let version = line.drop { $0 != "(" }.dropFirst().prefix { $0 != " " && $0 != ")" }

@@ -2,10 +2,10 @@ import Estate
 package import Planning
 package import Systems
 
-/// Finds hosts that have another name in the estate file than at their last apply. Pure.
+/// Detects hosts that were renamed in the estate file since their last apply.
 ///
-/// Ceph, the volumes' locks, the database routers and the agents' certificates identify a host by its name. A plan would treat a renamed
-/// host as one that has left and one that is new.
+/// Ceph, volume locks, the database routers and the agents' certificates identify a host by its name. A plan would
+/// treat a renamed host as one removed host and one new host.
 package struct HostRenames {
     private let design: Design
     /// The identities of the hosts that belong to this estate, by their names in the estate file.
@@ -20,20 +20,21 @@ package struct HostRenames {
         design.estate.hosts.compactMap { host in
             guard let facts = design.facts[host.name] else { return obstacle(toUnseen: host) }
             guard let identity = identities[host.name], identity.host != host.name else { return nil }
-            // If the agent and the monitor disagree, only the agent can change its name.
+            // Allow the name that the host's Ceph monitor already has. An agent can be renamed, but a monitor cannot.
             guard !facts.cephMonitors.contains(host.name), isKnownToOthers(identity) else { return nil }
             return .renamed(host: host.name, from: identity.host)
         }
     }
 
-    /// A host that was alone, or has left the estate, may take any name.
+    /// Whether other hosts know this host by its old name. A host that was alone or has left may take any name.
     private func isKnownToOthers(_ identity: Facts.Identity) -> Bool {
         let others = identities.values.filter { $0.host != identity.host }
         guard !others.isEmpty else { return !identity.peers.isEmpty }
         return others.contains { other in other.peers.contains { $0.name == identity.host } }
     }
 
-    /// The other hosts know a host that is off by its address. Under a new name, Ceph would remove its OSDs as those of a host that has left.
+    /// Detects the rename of an unreachable host by its address. The rename would remove the host's OSDs from Ceph, as
+    /// if it had left the estate.
     private func obstacle(toUnseen host: Host) -> Failure? {
         let names = identities.values.flatMap(\.peers).filter { $0.address == host.address }.map(\.name)
         guard let former = names.min(), !names.contains(host.name) else { return nil }
@@ -42,7 +43,7 @@ package struct HostRenames {
             "its address \(host.address) belongs to \(former) in this estate, and the host itself was not reached",
             host: host.name,
             next:
-                "write `\(former)` again under `hosts:` in the estate file. If \(host.name) is a new machine, make it reachable and run `trivet apply` for all hosts"
+                "restore the name `\(former)` under `hosts:` in the estate file. If \(host.name) is a new machine, make it reachable and run `trivet apply` for all hosts"
         )
     }
 }

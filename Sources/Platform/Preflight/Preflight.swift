@@ -2,13 +2,13 @@ package import Estate
 package import Planning
 package import Systems
 
-/// Decides whether a server can take what a plan brings to it for the first time. Pure.
+/// Checks that a server meets the requirements of the components that a plan installs on it.
 ///
-/// It judges only what is new on the host, so a host that already works is never refused.
+/// Only components that are new on the host are checked, so a working host is never refused.
 package struct Preflight: Sendable {
     private static let releases = ["bookworm", "trixie"]
     private static let gigabyte = 1_000_000_000
-    /// The engines' packages take 2 GB, and logs and the first images need the rest.
+    /// The free disk space that a new host needs. Packages take 2 GB, and logs and the first images need the rest.
     private static let freeSpace = 4 * gigabyte
 
     private let host: Host
@@ -18,7 +18,7 @@ package struct Preflight: Sendable {
     private let items: [Item]
     private let allowsLowMemory: Bool
 
-    /// - Parameter items: all that the host is to have.
+    /// - Parameter items: all resources that the host should have.
     package init?(_ host: Host, plan: Plan, items: [Item], design: Design) {
         guard let facts = design.facts[host.name] else { return nil }
         self.host = host
@@ -42,7 +42,7 @@ package struct Preflight: Sendable {
         }
     }
 
-    /// All reasons against the plan at once.
+    /// Returns every reason why the plan cannot be applied to this server.
     package func obstacles(_ server: ServerInventory) -> [Failure] {
         let conflicts = [otherDocker(server), removals(server), database(server), firewall(server)] + ports(server)
         let all = system(server).map { [$0] } ?? ([memory, disk(server)] + conflicts).compactMap(\.self)
@@ -70,7 +70,7 @@ extension Preflight {
         steps.contains { $0.resource.name == name } && !facts.manifest.contains { $0.resource.name == name }
     }
 
-    /// An interrupted apply may have left a system's program running. The system's files are in the manifest by then.
+    /// Returns `program` if Trivet already manages files of its system. An interrupted apply may have left it running.
     private func ownProgram(_ program: String, of system: SystemName) -> Set<String> {
         facts.manifest.contains { $0.system == system } ? [program] : []
     }
@@ -97,7 +97,7 @@ extension Preflight {
             )
         }
         if brings("trivet-router.socket") {
-            // A database member's own server moves to another port.
+            // A member's MariaDB may still use the router's port, since the apply moves it to another one.
             let members = estate.database.map { DatabaseSystem.members(of: estate, $0) } ?? []
             let own: Set<String> = members.contains(host) ? ["mariadbd"] : []
             ports.append(NewPort(number: RouterSystem.port, purpose: "the database router", takesOver: own))
@@ -106,7 +106,7 @@ extension Preflight {
     }
 }
 
-/// The obstacles.
+/// The individual checks. Each returns a failure if the server does not pass.
 extension Preflight {
     /// A second remedy, for a server whose applications are still needed.
     private var adopt: String {
@@ -117,7 +117,7 @@ extension Preflight {
         guard isNewHost, server.system != "debian" || !Self.releases.contains(facts.release) else { return nil }
         return Failure(
             .refused,
-            "it runs \(server.systemName.isEmpty ? "an unknown system" : server.systemName), and Trivet needs Debian 13 or 12",
+            "the server runs \(server.systemName.isEmpty ? "an unknown system" : server.systemName), and Trivet needs Debian 13 or 12",
             next:
                 "reinstall it from the provider's image of Debian 13, or boot a rescue system and run `trivet host install \(host.name)`"
         )
@@ -130,7 +130,7 @@ extension Preflight {
         guard isNewHost, isShort, !allowsLowMemory else { return nil }
         return Failure(
             .refused,
-            "it has \(ByteCount.text(facts.memoryBytes)) of memory, and needs \(needed) GB\(needed == 1 ? "" : " with its Ceph disks")",
+            "the server has \(ByteCount.text(facts.memoryBytes)) of memory, and needs \(needed) GB\(needed == 1 ? "" : " with its Ceph disks")",
             next: "use a larger server, or add --allow-low-memory"
         )
     }
@@ -139,7 +139,7 @@ extension Preflight {
         guard isNewHost, let free = server.freeBytes, free < Self.freeSpace else { return nil }
         return Failure(
             .refused,
-            "it has \(ByteCount.text(free)) of free disk space, and needs \(Self.freeSpace / Self.gigabyte) GB",
+            "the server has \(ByteCount.text(free)) of free disk space, and needs \(Self.freeSpace / Self.gigabyte) GB",
             next: "free some space or enlarge the disk. `df -h /usr /var/lib` on the host shows where it is short"
         )
     }
@@ -148,7 +148,7 @@ extension Preflight {
         guard packages.contains("docker.io"), !server.otherDocker.isEmpty else { return nil }
         return Failure(
             .refused,
-            "it has another Docker (\(server.otherDocker.joined(separator: ", "))), which installing Debian's would remove",
+            "the server has another Docker (\(server.otherDocker.joined(separator: ", "))), which installing Debian's would remove",
             next:
                 "if its containers can go, run `apt-get remove \(server.otherDocker.joined(separator: " "))` on the host. \(adopt)"
         )
@@ -164,7 +164,7 @@ extension Preflight {
         guard bringsDatabase, !server.databases.isEmpty else { return nil }
         return Failure(
             .refused,
-            "it has a database server with data that Trivet would take over: \(server.databases.joined(separator: ", "))",
+            "the host has a database server with data that Trivet would take over: \(server.databases.joined(separator: ", "))",
             next:
                 "dump the data for `trivet db load`, purge the server and move \(DatabaseNames.data) away. \(adopt)"
         )
@@ -181,7 +181,7 @@ extension Preflight {
             }
         return Failure(
             .refused,
-            "it has another firewall (\(firewall)), which would block what Trivet opens",
+            "the server has another firewall (\(firewall)), which would block what Trivet opens",
             next: "\(remedy). Trivet's firewall replaces it, with `network.admin` and `network.open`"
         )
     }

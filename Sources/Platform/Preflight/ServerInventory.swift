@@ -12,21 +12,23 @@ package struct ServerInventory: Sendable, Equatable {
 
     /// The `ID` in `/etc/os-release`, such as `debian`.
     package var system = ""
-    /// The system's name for people, such as `Ubuntu 24.04 LTS`.
+    /// The operating system's display name, such as `Ubuntu 24.04 LTS`.
     package var systemName = ""
     /// The installed packages of a Docker that is not Debian's.
     package var otherDocker: [String] = []
-    /// The free bytes where packages and their data go.
+    /// The free space of `/usr` or `/var/lib`, whichever is smaller.
     package var freeBytes: Int?
     package var listeners: [Listener] = []
     /// The databases of a MariaDB or MySQL that Trivet did not set up, without those that come with the server.
     package var databases: [String] = []
-    /// Another firewall that drops incoming connections by default: `ufw`, `firewalld`, `iptables` or a table of nftables.
+    /// Another firewall that drops incoming connections by default: `ufw`, `firewalld`, `iptables` or an nftables
+    /// table.
     package var firewall: String?
     /// The packages that APT would remove for the plan's installations.
     package var removals: [String] = []
 
-    /// APT's simulation finds conflicts only once the package lists have been read, so the usual ones are also asked for by name.
+    /// Docker packages that conflict with Debian's. They are checked by name, because APT's simulation finds conflicts
+    /// only after the package lists have been downloaded.
     private static let otherDockerPackages = [
         "docker-ce", "docker-ce-cli", "containerd.io", "moby-engine", "podman-docker",
     ]
@@ -57,7 +59,7 @@ package struct ServerInventory: Sendable, Equatable {
         removals = simulation.map(Apt.removals) ?? []
     }
 
-    /// Reads `LISTEN 0 511 [::]:80 [::]:* users:(("nginx",pid=7,fd=6))`.
+    /// Parses a line from `ss`, such as `LISTEN 0 511 [::]:80 [::]:* users:(("nginx",pid=7,fd=6))`.
     private static func listener(_ line: String) -> Listener? {
         let words = line.split(separator: " ")
         guard words.count > 3, let port = words[3].split(separator: ":").last.flatMap({ Int($0) }) else { return nil }
@@ -70,7 +72,8 @@ package struct ServerInventory: Sendable, Equatable {
             && !directory.hasPrefix(".")
     }
 
-    /// Finds a table whose input chain drops what no rule accepts. Tables that block single addresses, as fail2ban's, do no harm.
+    /// Finds an nftables table whose input chain drops packets by default. Tables that block single addresses, such as
+    /// fail2ban's, are harmless.
     private static func closedTable(in ruleset: [String]) -> String? {
         var table = ""
         var isInput = false

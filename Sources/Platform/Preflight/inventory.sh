@@ -1,10 +1,10 @@
 # shellcheck shell=sh
-# Lists what is on a server before Trivet installs something there. It changes nothing. Each line begins with its topic.
+# Inspects a server before Trivet installs anything. It changes nothing. Each output line starts with its topic.
 PATH=$PATH:/usr/sbin:/sbin
 
 topic() { sed "s/^/$1 /"; }
 
-# inventory PACKAGE…: says which of these packages are installed, among much else.
+# inventory PACKAGE…: prints the OS, free space, ports, databases, firewalls, and which of the packages are installed.
 inventory() {
     # shellcheck disable=SC1091 # the server's own file
     (. /etc/os-release && printf 'system %s\nname %s\n' "${ID:-}" "${PRETTY_NAME:-}")
@@ -19,7 +19,7 @@ inventory() {
     true
 } 2> /dev/null
 
-# The databases of a server that Trivet did not set up. Trivet's own has an account for its routers.
+# Lists the databases of a MariaDB that Trivet did not set up. The trivet_watch account marks one that it did.
 databases() {
     grep -qas trivet_watch /var/lib/mysql/mysql/global_priv.MAD || [ -e /var/lib/mysql/trivet.index ] ||
         find /var/lib/mysql/ -mindepth 1 -maxdepth 1 -type d -printf '%f\n'

@@ -1,9 +1,9 @@
 package import FoundationEssentials
 
-/// How full a disk was at some time.
+/// A measurement of a disk's usage at one point in time.
 package struct FillSample: Sendable, Equatable, Codable {
     package var time: Date
-    /// Bytes.
+    /// The used space in bytes.
     package var used: Int
 
     package init(time: Date, used: Int) {
@@ -12,18 +12,18 @@ package struct FillSample: Sendable, Equatable, Codable {
     }
 }
 
-/// When a disk will be full if it fills as it has filled. The slope is the median of those between all pairs of samples
-/// (Theil and Sen): one large file that came and went, or one tidying, does not move it.
+/// Predicts when a disk will be full. The growth rate is the median slope between all pairs of samples (the Theil-Sen
+/// estimator), so one large temporary file or one cleanup does not distort it.
 package enum Forecast {
-    /// Nothing further away is worth a word.
+    /// The number of seconds to look ahead. Later dates are not reported.
     package static let horizon: Double = 60 * 86400
     private static let day: Double = 86400
-    /// As many pairs as can be looked at in no time; a sample of each few hours says as much.
+    /// The maximum number of samples to use. Comparing all pairs stays fast, and one sample every few hours is enough.
     private static let most = 120
     private static let fewest = 12
 
-    /// - Parameter limit: bytes at which it counts as full.
-    /// - Returns: nil where it does not fill, not soon, or where there is too little to tell.
+    /// - Parameter limit: the usage in bytes at which the disk counts as full.
+    /// - Returns: the predicted time, or nil if the disk will not be full soon or there are too few samples.
     package static func full(_ samples: [FillSample], used: Int, limit: Int, now: Date) -> Date? {
         guard limit > 0 else { return nil }
         guard used < limit else { return now }
@@ -32,7 +32,7 @@ package enum Forecast {
         return seconds <= horizon ? now.addingTimeInterval(seconds) : nil
     }
 
-    /// Bytes a second.
+    /// Returns the growth rate in bytes per second.
     static func slope(_ samples: [FillSample]) -> Double? {
         let all = samples.sorted { $0.time < $1.time }
         guard all.count >= fewest, let first = all.first, let last = all.last,

@@ -4,12 +4,12 @@ package import Systems
 
 /// How full one of a host's disks is.
 package struct DiskStatus: Sendable, Equatable, Codable {
-    /// Where it is mounted, or the directory on it that matters: `/`, `/var/lib/docker`.
+    /// The mount point or a relevant directory on the disk, such as `/` or `/var/lib/docker`.
     package var path: String
     package var space: Amount
-    /// Counted in inodes. It is nil for a file system without a fixed number of them, and from an older agent.
+    /// The used and total inodes. It is nil if the file system has no fixed number, or the agent is too old.
     package var inodes: Amount?
-    /// When it will be full as it fills now; nil where that is far away or not known.
+    /// The predicted time at which the disk is full, or nil if that is far away or unknown.
     package var fullAt: Date?
 
     package init(path: String, space: Amount, inodes: Amount? = nil, fullAt: Date? = nil) {
@@ -24,7 +24,7 @@ package struct DiskStatus: Sendable, Equatable, Codable {
 
     var isLimitedByInodes: Bool { Self.share(of: inodes) > Self.share(of: space) }
 
-    /// Such as `93 % full`, or `93 % full (inodes)`.
+    /// The usage as text, such as `93 % full` or `93 % full (inodes)`.
     package var fullnessText: String { "\(percent) % full\(isLimitedByInodes ? " (inodes)" : "")" }
 
     private static func share(of amount: Amount?) -> Double {
@@ -32,15 +32,15 @@ package struct DiskStatus: Sendable, Equatable, Codable {
         return Double(amount.used) / Double(amount.total)
     }
 
-    /// Rounded down, so that what is not full never reads as full.
+    /// The usage in percent. It is rounded down, so that only a full disk shows 100.
     package var percent: Int { Int(fullness * 100) }
 }
 
-/// A host's disks, and what its guard does about them.
+/// The usage of a host's disks, with the thresholds for cleaning up and for blocking deployments.
 package struct SpaceStatus: Sendable, Equatable, Codable {
     package var disks: [DiskStatus]
     package var rules: SpaceRules
-    /// Why images cannot be removed though there is need.
+    /// The reason why unused images cannot be removed although space is low.
     package var hindrance: String?
 
     package init(disks: [DiskStatus], rules: SpaceRules = .standard, hindrance: String? = nil) {
@@ -51,17 +51,17 @@ package struct SpaceStatus: Sendable, Equatable, Codable {
 
     package var fullest: DiskStatus? { disks.max { $0.fullness < $1.fullness } }
 
-    /// Why nothing is deployed while this host is as full as it is; nil when there is room.
+    /// Returns an error if a disk of this host is too full for deployments.
     package func refusal(of host: String) -> Failure? {
         guard let disk = fullest, disk.fullness >= rules.refuseAt else { return nil }
-        let kept = hindrance.map { "unused images stay there: \($0)" }
+        let kept = hindrance.map { "unused images cannot be removed: \($0)" }
         return Failure(
             .refused,
-            "its disk (\(disk.path)) is \(disk.fullnessText), so no stack is deployed",
+            "the disk (\(disk.path)) is \(disk.fullnessText), so deployments are blocked",
             host: host,
             words: kept,
             next:
-                "`du -xh\(disk.isLimitedByInodes ? " --inodes" : "") -d 2 \(disk.path) | sort -h | tail` there shows what fills it; make room, then run the same again"
+                "find large directories with `du -xh\(disk.isLimitedByInodes ? " --inodes" : "") -d 2 \(disk.path) | sort -h | tail` on the host, free some space, then run the same command again"
         )
     }
 
@@ -71,30 +71,30 @@ package struct SpaceStatus: Sendable, Equatable, Codable {
         return health == SystemHealth() ? nil : health
     }
 
-    /// One sentence for each disk that is not well.
+    /// Returns a message for each disk that is nearly full.
     private func problems(of host: String) -> [String] {
         disks.filter { $0.fullness >= min(0.9, rules.refuseAt) }.map { disk in
             let what = disk.path == "/" ? "the disk of \(host)" : "the disk of \(host) with \(disk.path)"
-            let refused = disk.fullness >= rules.refuseAt ? ": nothing is deployed" : ""
+            let refused = disk.fullness >= rules.refuseAt ? ": deployments are blocked" : ""
             return "\(what) is \(disk.fullnessText)\(refused)"
         }
     }
 
-    /// What is worth knowing before it is a problem.
+    /// Returns early warnings for disks that are filling up.
     private func notes(of host: String) -> [String] {
         disks.filter { $0.fullness >= rules.tidyAt || $0.fullAt != nil }.map { disk in
-            let left = disk.fullAt.map { "; as it fills now it is full on \(SpaceWords.day($0))" } ?? ""
+            let left = disk.fullAt.map { "; at the current rate it will be full on \(SpaceWords.day($0))" } ?? ""
             return "the disk \(disk.path) of \(host) is \(disk.fullnessText)\(left)"
         }
     }
 }
 
-/// A day as people write it.
+/// Formats a date as `2026-12-31`.
 package enum SpaceWords {
     package static func day(_ date: Date) -> String { String(date.ISO8601Format().prefix(10)) }
 }
 
 extension StorageStatus {
-    /// Bytes at which Ceph takes no more.
+    /// The usage in bytes at which Ceph stops accepting writes.
     package var limit: Int? { space.map { Int(Double($0.total) * CephSettings.ratios.full) } }
 }

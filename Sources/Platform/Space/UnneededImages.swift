@@ -2,16 +2,16 @@ import Estate
 package import FoundationEssentials
 import Planning
 
-/// An image as it lies on a host.
+/// A Docker image that is stored on a host.
 package struct HostImage: Sendable, Equatable {
     package var id: String
     package var tags: [String]
-    /// `name@sha256:…`
+    /// The image's repository digests, in the form `name@sha256:…`.
     package var digests: [String]
     package var created: Date
-    /// Since when it is known to lie here.
+    /// When the image was first seen on this host.
     package var seen: Date
-    /// When a container was last known to use it.
+    /// When a container was last seen using the image.
     package var used: Date?
 
     package init(id: String, tags: [String], digests: [String], created: Date, seen: Date, used: Date? = nil) {
@@ -23,24 +23,25 @@ package struct HostImage: Sendable, Equatable {
         self.used = used
     }
 
-    /// What it is called, for people.
+    /// The image's display name.
     package var name: String { tags.first ?? digests.first ?? String(id.prefix(19)) }
 
-    /// What must go, one after the other, for the image to go.
+    /// The references that must all be removed, one at a time, to delete the image.
     package var references: [String] { tags.isEmpty && digests.count < 2 ? [id] : tags + digests }
 
-    /// Nothing is known of a use after this.
+    /// The time since which the image has been unused, as far as is known.
     var quietSince: Date { max(seen, used ?? seen) }
 }
 
-/// Which images may be removed: nothing on this host runs them or has run them, and no service of the Swarm names them,
-/// neither in what it is nor in what it would be rolled back to.
+/// Selects the images that are safe to remove. No container on this host may use them, and no Swarm service may refer
+/// to them in its current or rollback spec.
 package struct UnneededImages: Sendable, Equatable {
     /// Ids of the images of all containers, stopped ones too.
     package var used: Set<String>
-    /// As containers name their images: an image whose tag moved on has lost its own.
+    /// The image references that containers were created with. An image loses its tag when the tag moves to a newer
+    /// one.
     package var named: [String]
-    /// As the services name their images, now and before.
+    /// The image references in the services' current and previous specs.
     package var wanted: [String]
 
     package init(used: Set<String>, named: [String] = [], wanted: [String]) {
@@ -49,19 +50,19 @@ package struct UnneededImages: Sendable, Equatable {
         self.wanted = wanted
     }
 
-    /// The longest unused first.
+    /// Returns the removable images that have been unused for `grace` seconds, least recently used first.
     package func choose(from images: [HostImage], now: Date, grace: Int) -> [HostImage] {
         let references = (wanted + named).map(ImageReference.init)
         let tags = Set(references.compactMap(\.tag))
         let digests = Set(references.compactMap(\.digest))
         return images.filter { image in
             !used.contains(image.id) && !isNamed(image, tags, digests)
-                // A clock that was ahead makes a time of the future: that image stays until the clock has caught up.
+                // If a wrong clock recorded a future time, the image stays until that time has passed.
                 && now.timeIntervalSince(image.quietSince) >= Double(grace)
         }.sorted { ($0.quietSince, $0.created, $0.id) < ($1.quietSince, $1.created, $1.id) }
     }
 
-    /// One name of several is enough: then all of it stays.
+    /// Whether a container or service refers to the image by any of its tags or digests, or by its ID.
     private func isNamed(_ image: HostImage, _ tags: Set<String>, _ digests: Set<String>) -> Bool {
         let own = (image.tags + image.digests).map(ImageReference.init)
         if own.contains(where: { $0.tag.map(tags.contains) ?? false }) { return true }
@@ -71,7 +72,7 @@ package struct UnneededImages: Sendable, Equatable {
         return (wanted + named).contains { Self.isShortened($0, of: image.id) }
     }
 
-    /// `docker run 3f2a9c…`: Docker takes the beginning of an id for a name.
+    /// Whether `name` is a prefix of the image ID, which Docker accepts as in `docker run 3f2a9c`.
     private static func isShortened(_ name: String, of id: String) -> Bool {
         let digits = id.split(separator: ":").last ?? ""
         return name.count >= 4 && name.allSatisfy(\.isHexDigit) && digits.hasPrefix(name.lowercased())

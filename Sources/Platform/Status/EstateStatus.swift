@@ -1,20 +1,20 @@
 package import FoundationEssentials
 package import Systems
 
-/// The whole estate, as one agent sees it.
+/// The status of the whole estate, as seen by one agent.
 package struct EstateStatus: Sendable, Equatable, Codable {
     package var estate: String
     package var at: Date
-    /// In the order of their names.
+    /// The hosts, sorted by name.
     package var hosts: [HostStatus]
     package var services: [ServiceStatus]
     package var routes: [RouteStatus]
-    /// How the files are kept; nil where no agent knows of any.
+    /// The status of volume storage, or nil if no agent reports any.
     package var storage: StorageStatus?
-    /// How the databases are; nil in an estate without any.
+    /// The status of the database cluster, or nil if the estate has none.
     package var database: DatabaseStatus?
     package var verdict: Verdict
-    /// Whether its agent may be cut off from the others, who then know better.
+    /// Whether the reporting agent may be isolated, so that other hosts may have a more complete status.
     package var isPartial: Bool
 
     package init(
@@ -51,7 +51,8 @@ package struct EstateStatus: Sendable, Equatable, Codable {
 }
 
 extension EstateStatus {
-    /// Of several hosts' views the one that sees most: one that is cut off answers too, and knows the least.
+    /// Picks the most complete of several hosts' reports. An isolated host also responds, but sees little of the
+    /// estate.
     package static func best(of views: [EstateStatus]) -> EstateStatus? {
         func sight(_ view: EstateStatus) -> (Int, Int) {
             (Quorum(hosts: view.hosts).isLost ? 0 : 1, view.hosts.count(where: \.answered))

@@ -4,9 +4,9 @@ package import Planning
 package import RouterProtocol
 package import Systems
 
-/// What one host's agent says of its host, or what the others say of one that does not answer.
+/// A host's status as reported by its agent, or a placeholder if the agent does not respond.
 package struct HostStatus: Sendable, Equatable, Codable {
-    /// How the host's Docker sees its place in the Swarm.
+    /// The host's Swarm membership, as reported by its own Docker daemon.
     package struct Swarm: Sendable, Equatable, Codable {
         package enum Role: String, Sendable, Codable {
             case manager, worker
@@ -15,11 +15,11 @@ package struct HostStatus: Sendable, Equatable, Codable {
 
         package var role: Role
         package var leader: Bool
-        /// Managers reach this manager; always true for a worker that is part of the Swarm.
+        /// Whether the other managers can reach this manager. It is always true for a worker in the Swarm.
         package var reachable: Bool
-        /// Docker's own words where the Swarm does not work, such as a lost quorum.
+        /// Docker's error message if the Swarm does not work, for example after losing quorum.
         package var problem: String?
-        /// Empty on a worker, and where there is no quorum.
+        /// All nodes of the Swarm. The list is empty on a worker, and without quorum.
         package var nodes: [Node]
 
         package init(
@@ -37,7 +37,7 @@ package struct HostStatus: Sendable, Equatable, Codable {
         }
     }
 
-    /// A node as a manager sees it.
+    /// A Swarm node, as reported by a manager.
     package struct Node: Sendable, Equatable, Codable {
         package var id: String
         package var name: String
@@ -47,9 +47,9 @@ package struct HostStatus: Sendable, Equatable, Codable {
         package var reachable: Bool
         package var state: Docker.NodeState
         package var availability: Docker.Availability
-        /// Whether a reboot of it has begun and not ended; nil from an agent that does not look.
+        /// Whether a reboot of the node is in progress, or nil if the agent does not report that.
         package var isRebooting: Bool?
-        /// Whether that reboot is part of an upgrade.
+        /// Whether the node's current reboot is part of a package upgrade.
         package var isUpgrading: Bool?
 
         package init(
@@ -80,7 +80,7 @@ package struct HostStatus: Sendable, Equatable, Codable {
     package var name: String
     package var address: String
     package var answered: Bool
-    /// Why it did not answer, or what of it does not work.
+    /// The reason why the host did not respond, or a description of what is broken on it.
     package var problem: String?
     package var release: String?
     package var kernel: String?
@@ -88,34 +88,35 @@ package struct HostStatus: Sendable, Equatable, Codable {
     package var uptime: Int?
     /// Load averages of 1, 5 and 15 minutes.
     package var load: [Double]
-    /// Bytes.
+    /// The used and total memory in bytes.
     package var memory: Amount?
-    /// Bytes of the root file system.
+    /// The used and total bytes of the root file system.
     package var disk: Amount?
-    /// All disks that may fill up.
+    /// The usage of all disks that can fill up.
     package var space: SpaceStatus?
     /// The volumes that have reached their quota. Only the agent that measures volumes reports them.
     package var fullVolumes: [FullVolume]?
-    /// Nil when Docker does not answer.
+    /// Docker's version, or nil if Docker does not respond.
     package var docker: String?
     package var containersRunning: Int?
     package var swarm: Swarm?
-    /// What its systems say of themselves; one that says nothing is well.
+    /// The health report of each system on the host. A system without an entry is healthy.
     package var health: [SystemName: SystemHealth]
-    /// Always set, because agents of format 1 require it. Some released agents leave it out.
+    /// A legacy field that is always written, because agents of status format 1 require it. It is optional because some
+    /// released agents omit it.
     package var caddyAnswers: Bool?
-    /// Its mount of the estate's files; nil where each host has a directory of its own.
+    /// The state of the host's CephFS mount, or nil if volumes are local directories.
     package var files: FilesStatus?
-    /// Its member of the database; nil where it has none.
+    /// The state of the host's database member, or nil if it has none.
     package var database: HostDatabase?
-    /// What its router says of the writer; nil where none answers.
+    /// The database router's view of the current writer, or nil if no router responds.
     package var router: RouterReport?
-    /// What Debian has newer; nil from an agent that has not asked yet.
+    /// The pending package updates, or nil if the agent has not checked yet.
     package var updates: PackageUpdates?
-    /// By service; only the leader's agent tells of them.
+    /// The state of image updates, by service name. Only the agent on the Swarm leader reports it.
     package var images: [String: ServiceStatus.Images]?
     package var agent: String?
-    /// The host's clock when it answered.
+    /// The host's time when it responded.
     package var clock: Date?
 
     package init(

@@ -2,13 +2,13 @@ import Escaping
 import Planning
 package import Systems
 
-/// One log that an agent has, and whose lines of it are wanted.
+/// Identifies a service or container log to request from an agent, with optional filters.
 package struct LogTarget: Sendable, Hashable {
-    /// As agents take it: `service=site_web`.
+    /// The query string for the agent, such as `service=site_web`.
     package var query: String
-    /// Of this replica alone: `site_web.1`.
+    /// Limits the log to one replica, such as `site_web.1`.
     package var source: String?
-    /// Of tasks on this host alone.
+    /// Limits the log to the tasks on this host.
     package var host: String?
 
     package init(query: String, source: String? = nil, host: String? = nil) {
@@ -23,10 +23,11 @@ package struct LogTarget: Sendable, Hashable {
 
     package static func container(_ id: String) -> LogTarget { LogTarget(query: "container=\(Escape.url(id))") }
 
-    /// A container's log ends with it; a service's tasks come and go.
+    /// Whether the target is one container. Its log ends with the container, whereas a service's log outlives its
+    /// tasks.
     package var isContainer: Bool { query.hasPrefix("container=") }
 
-    /// That it cannot be read stands among its lines, as Docker's own remarks do.
+    /// Turns a read error into a log entry, so that it appears among the lines as Docker's own errors do.
     package func remark(_ error: any Error) -> LogEntry {
         let name = source ?? query.split(separator: "=").last.map(String.init) ?? ""
         let words = "\(error)".split(whereSeparator: \.isNewline).joined(separator: " ")
@@ -40,9 +41,9 @@ package struct LogTarget: Sendable, Hashable {
     }
 }
 
-/// Which lines of each log are wanted.
+/// Limits a log by time and by number of lines.
 package struct LogRange: Sendable, Equatable {
-    /// The last so many; nil for all.
+    /// The number of most recent lines to return, or nil for all.
     package var tail: Int?
     package var since: LogTime?
     package var until: LogTime?

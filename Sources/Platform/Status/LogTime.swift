@@ -1,9 +1,9 @@
 import Estate
 package import FoundationEssentials
 
-/// A moment to the nanosecond, as lines of logs have it. A `Date` is too coarse to tell two of them apart.
+/// A log timestamp with nanosecond precision. `Date` is too coarse to distinguish consecutive lines.
 package struct LogTime: Sendable, Hashable, Comparable {
-    /// Since 1970.
+    /// Nanoseconds since the Unix epoch.
     package var nanoseconds: Int
 
     package init(nanoseconds: Int) { self.nanoseconds = nanoseconds }
@@ -12,10 +12,11 @@ package struct LogTime: Sendable, Hashable, Comparable {
         nanoseconds = Int(max(0, min(date.timeIntervalSince1970, 9e9))) * Self.second
     }
 
-    /// `2026-12-22T14:30:00.25Z`, with or without seconds, a fraction or a time at all. Times are possible from 1970 to 2261.
+    /// Parses a timestamp such as `2026-12-22T14:30:00.25Z`. The time, seconds and fraction are optional. Years range
+    /// from 1970 to 2261.
     ///
-    /// - Parameter endsDay: whether a day without a time means its end.
-    /// - Parameter local: seconds since 1970 of what a clock on the wall shows, as if that were UTC; for text without a zone.
+    /// - Parameter endsDay: whether a date without a time means the end of that day.
+    /// - Parameter local: converts a time without a zone, counted in seconds as if it were UTC, to Unix time.
     package init?(_ text: some StringProtocol, endsDay: Bool = false, local: (Int) -> Int? = { _ in nil }) {
         var scanner = Scanner(text)
         guard let day = scanner.day() else { return nil }
@@ -34,7 +35,7 @@ package struct LogTime: Sendable, Hashable, Comparable {
         nanoseconds = max(0, seconds * Self.second + fraction)
     }
 
-    /// Of what an agent is asked with: seconds since 1970, `10m` ago, or a time with its zone.
+    /// Parses a time from a request to an agent: Unix time, a duration before now such as `10m`, or a zoned timestamp.
     package init?(asked text: String, now: Date) {
         var scanner = Scanner(text.drop { $0 == "@" })
         if let seconds = scanner.number(1...10), let fraction = scanner.fraction(), scanner.isAtEnd {
@@ -53,12 +54,12 @@ package struct LogTime: Sendable, Hashable, Comparable {
         LogTime(nanoseconds: max(0, nanoseconds + seconds * Self.second))
     }
 
-    /// `1797915600.000000250`, which is all that Docker understands.
+    /// The Unix time in the only format that Docker's API accepts, such as `1797915600.000000250`.
     package var seconds: String {
         "\(nanoseconds / Self.second)." + Self.padded(nanoseconds % Self.second, to: 9)
     }
 
-    /// `2026-12-22T14:30:00.250Z`
+    /// The time in ISO 8601 format with milliseconds, such as `2026-12-22T14:30:00.250Z`.
     package var text: String {
         let date = Date(timeIntervalSince1970: Double(nanoseconds / Self.second))
         return "\(date.ISO8601Format().dropLast()).\(Self.padded(nanoseconds % Self.second / 1_000_000, to: 3))Z"
@@ -71,7 +72,7 @@ package struct LogTime: Sendable, Hashable, Comparable {
     private static let second = 1_000_000_000
 }
 
-/// Numbers and signs of a time, one after the other. Millions of lines have one each.
+/// Parses a timestamp byte by byte. It must be fast, because a log can have millions of lines.
 private struct Scanner {
     private var rest: [UInt8].SubSequence
 
@@ -92,7 +93,7 @@ private struct Scanner {
         return found.reduce(0) { $0 * 10 + Int($1 - 0x30) }
     }
 
-    /// Days since 1970, in years that start in March, so that a leap day is the last.
+    /// Parses `YYYY-MM-DD`, and returns the days since 1970.
     mutating func day() -> Int? {
         guard let year = number(4...4), take("-"), let month = number(2...2), take("-"), let day = number(2...2),
             (1970...2261).contains(year), (1...12).contains(month), (1...Self.days(month, year)).contains(day)
@@ -109,7 +110,7 @@ private struct Scanner {
         return [4, 6, 9, 11].contains(month) ? 30 : 31
     }
 
-    /// Seconds since midnight.
+    /// Parses `HH:MM` or `HH:MM:SS`, and returns the seconds since midnight.
     mutating func time() -> Int? {
         guard let hour = number(2...2), take(":"), let minute = number(2...2), hour < 24, minute < 60 else {
             return nil
@@ -118,7 +119,7 @@ private struct Scanner {
         return number(2...2).flatMap { $0 <= 60 ? hour * 3600 + minute * 60 + $0 : nil }
     }
 
-    /// Nanoseconds; 0 where none is written.
+    /// Parses a fraction of a second as nanoseconds. Returns 0 if there is none.
     mutating func fraction() -> Int? {
         guard take(".") else { return 0 }
         let before = rest.count
@@ -126,7 +127,7 @@ private struct Scanner {
         return (before - rest.count..<9).reduce(number) { value, _ in value * 10 }
     }
 
-    /// Seconds that it is ahead of UTC.
+    /// Parses a time zone, and returns its offset from UTC in seconds.
     mutating func zone() -> Int? {
         if take("Z") || take("z") { return 0 }
         let isBehind = take("-")

@@ -1,10 +1,10 @@
 import EngineTypes
 
-/// The arithmetic of Swarm's managers: a majority of all of them, reachable or not, must see each other.
+/// The state of the Swarm's quorum, which requires that a majority of all managers can reach each other.
 package struct Quorum: Sendable, Equatable {
     package var managers: Int
     package var reachable: Int
-    /// Nodes that are neither down nor silent, of all nodes.
+    /// The hosts that respond, although the Swarm does not report their nodes as ready.
     package var down: [String]
     package var drained: [String]
     package var rebooting: [String]
@@ -12,7 +12,7 @@ package struct Quorum: Sendable, Equatable {
     private var upgrading: [String]
     package var hasLeader: Bool
     package var hosts: Int
-    /// Most hosts answer, and none of their managers knows a leader: that takes some seconds.
+    /// Whether the managers seem to be electing a leader: most hosts respond, but none knows a leader yet.
     package var isElecting: Bool
 
     package init(hosts: [HostStatus]) {
@@ -33,12 +33,12 @@ package struct Quorum: Sendable, Equatable {
             && hosts.count(where: \.answered) * 2 > hosts.count && hosts.count > 2
     }
 
-    /// No majority agrees on what runs: whatever is told of services and routes is what was last known.
+    /// Whether the Swarm has no quorum. The status of services and routes is then only the last known one.
     package var isLost: Bool { managers == 0 || !hasLeader || reachable < majority }
 
     package var majority: Int { managers / 2 + 1 }
 
-    /// Whichever host goes, the managers that are left are still a majority, and there is somewhere to move to.
+    /// Whether the Swarm would keep its quorum and an active node after the loss of any one host.
     package var mayLoseAHost: Bool {
         hosts > 1 && managers > 1 && hasLeader && down.isEmpty && reachable - 1 >= majority
             && hosts - drained.count > 1
@@ -48,9 +48,11 @@ package struct Quorum: Sendable, Equatable {
         var problems = down.map { "the Swarm sees \($0) as down" } + rebooting.map(continuation(of:))
         problems += drained.filter { !rebooting.contains($0) }.map(Self.resumption(of:))
         if isElecting {
-            problems.append("the Swarm is electing a leader: what runs keeps running, and soon all else goes on")
+            problems.append("the Swarm is electing a leader: containers keep running, and scheduling resumes shortly")
         } else if isLost {
-            problems.append("the Swarm has no quorum: what runs keeps running, nothing can be started or moved")
+            problems.append(
+                "the Swarm has lost its quorum: it cannot start or move tasks, but does not stop running ones"
+            )
         }
         return problems
     }
@@ -58,22 +60,22 @@ package struct Quorum: Sendable, Equatable {
     private func continuation(of host: String) -> String {
         upgrading.contains(host)
             ? "\(host) is being upgraded; `trivet host upgrade \(host)` continues if that was interrupted"
-            : "\(host) is being rebooted, `trivet host reboot \(host)` goes on with it"
+            : "\(host) is being rebooted; `trivet host reboot \(host)` continues if that was interrupted"
     }
 
     private static func resumption(of host: String) -> String {
-        "\(host) is drained, `trivet host resume \(host)` ends it"
+        "\(host) is drained; run `trivet host resume \(host)` to use it again"
     }
 
-    /// Why no host can fail.
+    /// Explains why the Swarm is not fault-tolerant.
     package func refusal(hosts: [HostStatus]) -> String {
-        if self.hosts == 1 { return "no host can fail: there is only one" }
-        if isElecting { return "no host can fail right now: the Swarm is electing a leader" }
-        if isLost { return "no host can fail: there is no quorum" }
+        if self.hosts == 1 { return "not fault-tolerant: there is only one host" }
+        if isElecting { return "not fault-tolerant: the Swarm is electing a leader" }
+        if isLost { return "the Swarm has lost its quorum" }
         if managers == 1, let only = hosts.first(where: { $0.swarm?.role == .manager }) {
-            return "\(only.name) must not fail: it is the only manager"
+            return "not fault-tolerant: \(only.name) is the only Swarm manager"
         }
-        if managers == 2 { return "no host can fail: with two managers both are needed" }
-        return "no host can fail right now: \(reachable) of \(managers) managers are reachable"
+        if managers == 2 { return "not fault-tolerant: both Swarm managers are needed for a quorum" }
+        return "not fault-tolerant: \(reachable) of \(managers) Swarm managers are reachable"
     }
 }

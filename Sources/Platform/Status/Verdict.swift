@@ -2,16 +2,16 @@ import EngineTypes
 import Planning
 package import Systems
 
-/// The first thing an operator wants to know: is all well, and can a host fail right now?
+/// Summarises whether the estate is healthy, and whether it can survive the loss of a host.
 package struct Verdict: Sendable, Equatable, Codable {
     package var well: Bool
     package var mayLoseAHost: Bool
-    /// One sentence each.
+    /// The current problems, one sentence each.
     package var problems: [String]
-    /// `all is well; any one host can fail`
+    /// The first line of `trivet status`. It starts with `all is well` if there are no problems.
     package var line: String
 
-    /// - Parameter servicesProblem: why no manager could tell of the services.
+    /// - Parameter servicesProblem: the reason why no Swarm manager could list the services.
     package static func judge(
         hosts: [HostStatus],
         services: [ServiceStatus],
@@ -21,11 +21,11 @@ package struct Verdict: Sendable, Equatable, Codable {
         servicesProblem: String? = nil
     ) -> Verdict {
         let quorum = Quorum(hosts: hosts)
-        // Much of what others lack follows from a host that is gone.
-        let silent = hosts.filter { !$0.answered }.map { "\($0.name) does not answer" }
+        // Unresponsive hosts come first, because they cause many of the other problems.
+        let silent = hosts.filter { !$0.answered }.map { "\($0.name) does not respond" }
         var problems = silent + hosts.filter(\.answered).flatMap(Self.problems(of:)) + quorum.problems
         if let servicesProblem, !quorum.isElecting {
-            problems.append("no manager tells of the services: \(servicesProblem)")
+            problems.append("no Swarm manager can list the services: \(servicesProblem)")
         }
         problems += services.compactMap(Self.problem(of:))
         let idle = Set(services.filter { $0.desired == 0 }.map(\.name))
@@ -33,19 +33,20 @@ package struct Verdict: Sendable, Equatable, Codable {
         problems += storage?.problems ?? []
         problems += database?.problems ?? []
         let servicesMove = quorum.mayLoseAHost && hosts.allSatisfy(\.answered)
-        let files = storage?.refusal ?? hosts.first { !$0.hasFiles }.map { "the files on \($0.name) cannot be used" }
+        let files =
+            storage?.refusal ?? hosts.first { !$0.hasFiles }.map { "shared storage is unavailable on \($0.name)" }
         let others = hosts.lazy.compactMap { host in host.ailments.lazy.compactMap(\.refusal).first }.first
         let data = files ?? (hosts.count > 1 ? database?.refusal : nil) ?? others
         let mayLose = servicesMove && data == nil
         let refusal =
             servicesMove
-            ? "\(storage?.refusalHead ?? "no host can fail right now"): \(data ?? "")" : quorum.refusal(hosts: hosts)
-        let first = problems.isEmpty ? "all is well" : "not well: \(summary(problems))"
+            ? "\(storage?.refusalHead ?? "not fault-tolerant"): \(data ?? "")" : quorum.refusal(hosts: hosts)
+        let first = problems.isEmpty ? "all is well" : "not healthy: \(summary(problems))"
         return Verdict(
             well: problems.isEmpty,
             mayLoseAHost: mayLose,
             problems: problems,
-            line: "\(first); \(mayLose ? "any one host can fail" : refusal)"
+            line: "\(first); \(mayLose ? "the estate can survive the loss of any one host" : refusal)"
         )
     }
 
@@ -63,7 +64,7 @@ package struct Verdict: Sendable, Equatable, Codable {
 
     private static func problems(of host: HostStatus) -> [String] {
         var problems: [String] = []
-        if host.docker == nil { problems.append("Docker on \(host.name) does not answer") }
+        if host.docker == nil { problems.append("Docker on \(host.name) does not respond") }
         if host.docker != nil, host.swarm?.role == .outside { problems.append("\(host.name) is not part of the Swarm") }
         if let problem = host.problem { problems.append("\(host.name): \(problem)") }
         if let problem = host.files?.problem(of: host.name, now: host.clock) { problems.append(problem) }
@@ -79,11 +80,11 @@ package struct Verdict: Sendable, Equatable, Codable {
     private static func problem(of service: ServiceStatus) -> String? {
         if let hold = service.hold { return "\(service.name) is stopped until \(hold.reason) has finished" }
         if service.running < service.desired, !service.isUpdating {
-            return "\(service.name) runs \(service.running) of \(service.desired)"
+            return "\(service.name) runs \(service.running) of \(service.desired) replicas"
         }
         switch service.update {
         case .paused: return "the update of \(service.name) is stuck"
-        // Once it is back, the version before serves in full: the listing tells of it, and nothing is amiss.
+        // A completed rollback is not a problem, since the previous version serves again. The service table shows it.
         case .rollbackStarted: return "the last update of \(service.name) is being rolled back"
         case .rollbackPaused: return "the rollback of \(service.name) is stuck"
         default: return nil
@@ -92,9 +93,9 @@ package struct Verdict: Sendable, Equatable, Codable {
 }
 
 extension HostStatus {
-    /// In the order of the systems' names.
+    /// The health reports of the host's systems, sorted by system name.
     var ailments: [SystemHealth] { health.sorted { $0.key.rawValue < $1.key.rawValue }.map(\.value) }
 
-    /// What moves here would find its files.
+    /// Whether a service that moves to this host could access its volumes.
     var hasFiles: Bool { files.map { $0.state == .working } ?? true }
 }
