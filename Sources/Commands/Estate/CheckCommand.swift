@@ -4,13 +4,13 @@ import Planning
 import Trust
 import Workspace
 
-/// `trivet check`
+/// Implements `trivet check`, which validates the configuration without contacting any host.
 struct CheckCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
-        abstract: "Find every fault of the estate file and its Compose files; touch nothing.",
+        abstract: "Validate the estate file and its Compose files without changing anything.",
         discussion: """
-            Faults carry file, line and column, what is wrong and what to write instead. Exit code 2 when there is one.
+            Each error shows its file, line and column, and suggests a fix. The exit code is 2 if there are errors.
 
             EXAMPLES
               trivet check
@@ -20,10 +20,13 @@ struct CheckCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var estate: EstateOption
-    @Option(help: "How to print it: text or json.") var format = OutputFormat.text
+    @Option(help: "Choose the output format.") var format = OutputFormat.text
 
     @Option(
-        help: ArgumentHelp("Print this stack as Docker gets it, without its secrets.", valueName: "stack"),
+        help: ArgumentHelp(
+            "Print the file that Docker receives for this stack, with secrets redacted.",
+            valueName: "stack"
+        ),
         completion: .estate(.stacks)
     )
     var show: String?
@@ -58,7 +61,7 @@ struct CheckCommand: AsyncParsableCommand {
             guard let estate = result.estate else { return }
             let services = result.stacks.flatMap(\.services).count
             print(
-                "\(estate.name): \(estate.hosts.count) host(s), \(result.stacks.count) stack(s), \(services) service(s): no fault"
+                "\(estate.name): \(estate.hosts.count) host(s), \(result.stacks.count) stack(s), \(services) service(s): no errors"
             )
         }
     }

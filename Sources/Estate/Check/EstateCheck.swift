@@ -1,17 +1,18 @@
-/// Everything `trivet check` has to say of an estate.
+/// The result of validating an estate file and its Compose files, as `trivet check` reports it.
 package struct CheckResult: Sendable, Equatable {
-    /// Nil when there is any fault in the estate file.
+    /// The parsed estate, or nil if the estate file has errors.
     package var estate: Estate?
-    /// Those without faults, sorted by name; secrets whose values were not given have stand-ins.
+    /// The valid stacks, sorted by name. Secrets whose values were not supplied have placeholder values.
     package var stacks: [Stack]
-    /// Of all files: the estate file's first.
+    /// The validation errors of all files, starting with those of the estate file.
     package var faults: [Fault]
     package var notes: [Note]
     package var secretUses: [SecretUse]
 }
 
 package enum EstateCheck {
-    /// Reads the estate and all its Compose files. With `secretNames`, a `!secret` that is not among them is a fault.
+    /// Parses and validates the estate file and all its Compose files. If `secretNames` is given, a reference to any
+    /// other secret is an error.
     package static func check(
         estateText: String,
         file: String,
@@ -35,7 +36,7 @@ package enum EstateCheck {
             notes: reading.notes,
             secretUses: reading.secretUses
         )
-        // An estate with faults is still good enough to find those of its stacks.
+        // Fall back to the partly parsed estate, so that errors in its Compose files are reported in the same run.
         guard let estate = reading.value ?? parsed.draft else { return result }
         result.faults += missingRootCertificate(of: estate, files: files, places: reading.places)
         let standIns = Dictionary(reading.secretUses.map { ($0.name, Secret("secret-\($0.name)")) }) { first, _ in first
@@ -63,13 +64,13 @@ package enum EstateCheck {
 
     private static func missingRootCertificate(of estate: Estate, files: FileSource, places: Places) -> [Fault] {
         guard let root = estate.edge.acme?.root, (try? files.read(root)) ?? nil == nil else { return [] }
-        let remedy = "write the path of a PEM file, beside the estate file or absolute"
+        let remedy = "use the path of a PEM file, either absolute or relative to the estate file"
         return [places.fault(at: "edge.acme.root", "there is no file `\(root)`", remedy)]
     }
 
     private static func jobs(of estate: Estate, _ stacks: [Stack], places: Places) -> [Fault] {
         let known = stacks.flatMap { stack in stack.services.map { "\(stack.name)/\($0.name)" } }
-        // A stack with faults may have the service all the same.
+        // If a stack failed to parse, its services are unknown and cannot be reported as missing.
         let unread = Set(estate.stacks.map(\.name)).subtracting(stacks.map(\.name))
         return estate.jobs.compactMap { job in
             let name = "\(job.stack)/\(job.service)"
@@ -82,7 +83,8 @@ package enum EstateCheck {
         }
     }
 
-    /// Two stacks may come to one volume, by `name:` or by the underscores of their names.
+    /// Reports volumes of different stacks that get the same Docker name, through `name:` or through underscores in
+    /// their names.
     private static func doubled(_ stacks: [Stack], places: Places) -> [Fault] {
         var owners: [String: String] = [:]
         return stacks.flatMap { stack in
@@ -93,17 +95,17 @@ package enum EstateCheck {
                 }
                 return places.fault(
                     at: "stacks.\(stack.name)",
-                    "its volume `\(volume.name)` is already a volume of `\(other)`",
-                    "name one of them otherwise, or make it `external: true` in one of the two"
+                    "the volume `\(volume.name)` already belongs to the stack `\(other)`",
+                    "rename one of the volumes, or mark it `external: true` in one of the stacks"
                 )
             }
         }
     }
 
-    /// A port that is open for nobody is a slip, or left over from a stack that went.
+    /// Reports ports in `network.open` that no service publishes. They are typos or leftovers from a removed stack.
     private static func unused(of estate: Estate, _ stacks: [Stack], places: Places) -> [Fault] {
         let services = stacks.flatMap(\.services)
-        // A stack with faults may publish it all the same.
+        // Skip the check if a stack failed to parse, because that stack might publish the port.
         guard stacks.count == estate.stacks.count, !services.contains(where: \.hasHostNetwork) else { return [] }
         return estate.network.open.filter { open in
             !services.contains { $0.fixedPorts.contains(where: open.overlaps) }
@@ -111,12 +113,13 @@ package enum EstateCheck {
             places.fault(
                 at: "network.open",
                 "no service publishes port \(open)",
-                "write `ports: [\"\(open.numbers):…\"]` for the service in its Compose file, or remove the port here"
+                "set `ports: [\"\(open.numbers):…\"]` for the service in its Compose file, or remove the port here"
             )
         }
     }
 
-    /// On CephFS another stack's exclusive volume would be wanted on two hosts; Docker does not tell who only reads.
+    /// Reports stacks that mount another stack's exclusive CephFS volume, since two hosts could then need it at once.
+    /// Read-only mounts count too, because Docker does not tell the volume driver about the mount mode.
     private static func borrowed(_ stacks: [Stack]) -> [Fault] {
         let exclusive = stacks.flatMap { stack in
             stack.volumes.filter(\.exclusive).map { ($0.name, stack.name) }
@@ -129,8 +132,9 @@ package enum EstateCheck {
                     line: use.line,
                     column: use.column,
                     path: use.path,
-                    problem: "`\(use.volume)` is an exclusive volume of `\(owner)`: the two may run on two hosts",
-                    remedy: "put these services into the stack `\(owner)`, or write `exclusive: false` for that volume"
+                    problem:
+                        "`\(use.volume)` is an exclusive volume of the stack `\(owner)`, which may run on another host",
+                    remedy: "move these services into the stack `\(owner)`, or set `exclusive: false` for that volume"
                         + " there if it holds no database, such as SQLite"
                 )
             }

@@ -2,11 +2,13 @@ import Escaping
 
 /// Merges Compose files by the rules of the Compose specification.
 package enum ComposeMerge {
-    /// - Parameter path: keys from the top of the document.
+    /// Merges the override `over` into `base`.
+    ///
+    /// - Parameter path: the keys from the document root to these nodes.
     static func merge(_ base: YAMLNode?, _ over: YAMLNode, at path: [String] = []) -> YAMLNode? {
         guard let base, !base.isNull, !isTagged(over) else { return untagged(over) }
         guard !over.isNull else { return base }
-        // Behind `services.NAME`, `volumes.NAME` and the like.
+        // The merge rule depends on the key path below `services.NAME`, `volumes.NAME` and so on.
         switch path.dropFirst(2).joined(separator: ".") {
         case "command", "entrypoint", "healthcheck.test": return untagged(over)
         case "logging" where Set([base, over].compactMap { $0["driver"]?.text }).count > 1: return untagged(over)
@@ -25,7 +27,7 @@ package enum ComposeMerge {
 
     private static func isTagged(_ node: YAMLNode) -> Bool { node.tag == "!reset" || node.tag == "!override" }
 
-    /// Without what `!reset` takes away, and without the tag `!override`.
+    /// Recursively removes values tagged `!reset`, and strips `!override` tags.
     private static func untagged(_ node: YAMLNode) -> YAMLNode? {
         guard node.tag != "!reset" else { return nil }
         var node = node
@@ -54,7 +56,7 @@ package enum ComposeMerge {
         return merged
     }
 
-    /// A later item takes the place of an earlier one of the same key.
+    /// Concatenates two lists. An item from `over` replaces an earlier item that has the same key.
     private static func items(_ base: YAMLNode, _ over: YAMLNode, by key: (YAMLNode) -> String?) -> YAMLNode? {
         guard case .list(var items) = base.content, case .list(let more) = over.content else { return untagged(over) }
         var indices = Dictionary(zip(items.map(key), 0...)) { first, _ in first }
@@ -74,7 +76,7 @@ package enum ComposeMerge {
             ?? mount.text?.split(separator: ":").prefix(2).last.map(String.init)
     }
 
-    /// A list of `KEY=value` or `KEY` as a mapping.
+    /// Converts a list of `KEY=value` or `KEY` items to a mapping. Other nodes are returned unchanged.
     package static func keyed(_ node: YAMLNode) -> YAMLNode {
         guard case .list(let items) = node.content, items.allSatisfy({ $0.text != nil }) else { return node }
         let entries = items.map { item in

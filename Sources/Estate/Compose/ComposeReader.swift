@@ -1,7 +1,8 @@
-/// Reads a stack's Compose file and brings it to what `docker stack deploy` accepts.
+/// Reads a stack's Compose files and converts them to the format that `docker stack deploy` accepts.
 package enum ComposeReader {
-    /// Faults and notes carry the Compose file's line and column; `places` (of the estate's reading) gives those of the
-    /// estate file, for routes and variables that the Compose file does not answer to.
+    /// Converts one stack, and returns it with its errors and notes.
+    ///
+    /// `places` supplies line numbers for errors in the estate file, such as a route to a service that does not exist.
     package static func read(
         stack: StackSpec,
         of estate: Estate,
@@ -24,7 +25,8 @@ package enum ComposeReader {
 }
 
 extension StackConversion {
-    /// Each once: what several services extend is read several times.
+    /// All validation errors, with secrets redacted. Duplicates are removed, because a service is parsed again each
+    /// time another one extends it.
     package var allFaults: [Fault] {
         var seen: Set<String> = []
         return (faults.sorted + otherFaults).map(withoutSecrets).filter {
@@ -32,7 +34,7 @@ extension StackConversion {
         }
     }
 
-    /// Nil when the file cannot be read at all.
+    /// Loads and converts the stack's Compose files. Returns nil if they cannot be parsed.
     package func run() -> Stack? {
         loadVariables()
         return document().flatMap { convert(Cursor(node: $0, path: "", faults: faults)) }

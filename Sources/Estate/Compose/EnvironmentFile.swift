@@ -1,9 +1,9 @@
 import Escaping
 
-/// `NAME=value` lines as Compose reads them: comments, quotes, escapes, `export`, and variables in values.
+/// Parses an env file as Compose does, including comments, quotes, escapes, `export` and variable expansion.
 ///
-/// Compose's own reader is the measure but for two things: `NAME= # note` is empty and not `# note`, and a line break in
-/// quotes is the same however the file was saved.
+/// It differs from Compose in two ways. `NAME= # note` sets an empty value instead of `# note`, and CRLF inside quotes
+/// becomes LF.
 package struct EnvironmentFile {
     private var values: [String: String]
     private let variables: (String) -> String?
@@ -11,8 +11,8 @@ package struct EnvironmentFile {
     private var rest: Substring.UnicodeScalarView
     private var position = Position(line: 1, column: 1)
 
-    /// Adds what the file sets to `values`, which hold what was set before it. Variables in its values are asked of
-    /// `variables` first.
+    /// Parses an env file and adds its variables to `values`. References to variables are looked up in `variables`
+    /// first, then in `values`.
     package static func read(
         _ text: String,
         into values: inout [String: String],
@@ -20,7 +20,7 @@ package struct EnvironmentFile {
         variables: @escaping (String) -> String?
     ) {
         var file = EnvironmentFile(text, values, faults, variables)
-        // With a second reference, the first change would copy all values.
+        // Drop this reference to the dictionary, to avoid a copy on the first write.
         values = [:]
         file.read()
         values = file.values
@@ -67,10 +67,14 @@ package struct EnvironmentFile {
         if !hasValue, name.elementsEqual("export".unicodeScalars) { return }
         guard Self.isName(name) else {
             if isBehindAnother {
-                let remedy = "write `\\` before a quote that belongs to the value"
-                faults.add("the value goes on behind its closing quote", remedy, at: start)
+                let remedy = "escape quotes inside the value with `\\`"
+                faults.add("unexpected text after the closing quote", remedy, at: start)
             } else {
-                faults.add("this is no `NAME=value`", "write `NAME=value`, or begin a comment with `#`", at: start)
+                faults.add(
+                    "this line does not have the form `NAME=value`",
+                    "use `NAME=value`, or begin a comment with `#`",
+                    at: start
+                )
             }
             takeLine()
             return
@@ -80,14 +84,19 @@ package struct EnvironmentFile {
         values[String(name)] = value(of: String(name), at: start)
     }
 
-    /// A name alone takes its value from the variables. The line may be a part of a secret, so no note repeats it.
+    /// Handles a line without `=` by looking the name up in `variables`. Messages never quote the line, because it may
+    /// be part of a secret.
     private mutating func inherit(_ name: String, isBehindAnother: Bool, at start: Position) {
         if let value = variables(name) {
             if faults.spend(value.utf8.count, of: .bytes, at: start) { values[name] = value }
         } else if isBehindAnother {
-            faults.note("what stands behind the closing quote is no part of the value", path: "", at: start)
+            faults.note("the text after the closing quote is not part of the value", path: "", at: start)
         } else if values[name] == nil {
-            faults.note("a name without a value is left out", path: "", at: start)
+            faults.note(
+                "this line is ignored because it has a name but no value a value is left out",
+                path: "",
+                at: start
+            )
         }
     }
 
@@ -95,7 +104,7 @@ package struct EnvironmentFile {
         let blanks = take(rest.prefix { $0 != "\n" && $0.value <= 0xa0 && $0.properties.isWhitespace }.count)
         if let quote = rest.first, quote == "\"" || quote == "'" {
             guard let inside = takeQuoted(by: quote) else {
-                let remedy = "close them; a quote behind a backslash belongs to the value"
+                let remedy = "add the closing quote; a quote after a backslash is part of the value"
                 faults.add("the quotes are not closed", remedy, at: start)
                 rest = rest[rest.endIndex...]
                 return ""
@@ -104,13 +113,17 @@ package struct EnvironmentFile {
         }
         let line = takeLine()
         if !blanks.isEmpty, line.first == "#", line.dropFirst().first?.properties.isWhitespace != false {
-            faults.note("`\(name)` is empty: Compose would take the comment for its value", path: "", at: start)
+            faults.note(
+                "`\(name)` is set to an empty value, whereas Compose would use the comment as its value",
+                path: "",
+                at: start
+            )
             return ""
         }
         return expand(String(Self.trimEnd(withoutComment(line, at: start))), at: start)
     }
 
-    /// A comment begins with a space and `#`.
+    /// Removes a trailing comment, which starts with a space followed by `#`.
     private func withoutComment(_ line: Substring.UnicodeScalarView, at start: Position) -> Substring.UnicodeScalarView
     {
         guard Substring(line).containsBytes("#") else { return line }
@@ -118,7 +131,8 @@ package struct EnvironmentFile {
         for index in line.indices {
             if line[index] == "#", previous == " " { return line[..<line.index(before: index)] }
             if line[index] == "#", previous == "\t" {
-                let text = "`#` behind a tab belongs to the value, as in Compose: write a space before a comment"
+                let text =
+                    "a `#` after a tab is part of the value, as in Compose: put a space before it to start a comment"
                 faults.note(text, path: "", at: start)
             }
             previous = line[index]
@@ -130,16 +144,17 @@ package struct EnvironmentFile {
         Interpolation(spend: { faults.spend($0, of: .bytes, at: start) }, lookup: { variables($0) ?? values[$0] }) {
             problem in
             if case .required(let name, let message) = problem {
-                faults.add("`\(name)` is required: \(message)", "write `\(name)=…` above", at: start)
+                faults.add("`\(name)` is required: \(message)", "add `\(name)=…` above this line", at: start)
             } else if case .unset(let name) = problem {
-                faults.note("`\(name)` is not set, nothing stands in its place", path: "", at: start)
+                faults.note("`\(name)` is not set, so it expands to an empty string", path: "", at: start)
             }
         }.expand(text)
     }
 }
 
 extension EnvironmentFile {
-    /// Lines whose text stands as it is, `format: raw`: no quotes, no comments behind values, no variables.
+    /// Parses an env file with `format: raw`. Values are literal: quotes, trailing comments and variables are not
+    /// interpreted.
     static func readRaw(
         _ text: String,
         into values: inout [String: String],
@@ -158,7 +173,11 @@ extension EnvironmentFile {
             let position = Position(line: number + 1, column: 1)
             guard faults.spend(1, of: .values, at: position) else { return }
             guard isName(name) else {
-                faults.add("this is no `NAME=value`", "write no blank before the `=`", at: position)
+                faults.add(
+                    "this line does not have the form `NAME=value`",
+                    "remove spaces and quotes before the `=`",
+                    at: position
+                )
                 continue
             }
             let isAlone = name.endIndex == line.endIndex
@@ -201,8 +220,8 @@ extension EnvironmentFile {
         return rest[..<end]
     }
 
-    /// What stands between two quotes, over several lines if need be; nil when nothing closes them. Behind a backslash the quote
-    /// itself belongs to the value.
+    /// Consumes a quoted value, which may span lines and contain backslash-escaped quotes. Returns nil if the closing
+    /// quote is missing.
     private mutating func takeQuoted(by quote: Unicode.Scalar) -> String.UnicodeScalarView? {
         var inside = String.UnicodeScalarView()
         var isEscaped = false
@@ -251,7 +270,7 @@ extension EnvironmentFile {
 }
 
 extension FileText {
-    /// The variables of a file such as `.env`, as far as they can be read.
+    /// Returns the variables of an env file, ignoring syntax errors.
     package static func variables(in text: String) -> [String: String] {
         var values: [String: String] = [:]
         EnvironmentFile.read(text, into: &values, faults: FaultList(file: "")) { _ in nil }

@@ -1,8 +1,8 @@
 import Escaping
 
-/// Expands variables as Compose does; what is malformed is reported and stays as it stands.
+/// Expands `$VAR`, `${VAR}`, `${VAR:-default}`, `${VAR:?message}`, `${VAR:+other}` and `$$` as Compose does.
 ///
-/// `$VAR`, `${VAR}`, `${VAR:-default}`, `${VAR:?message}`, `${VAR:+other}` and `$$`. A dollar before no name is a dollar.
+/// Malformed references are reported and left unchanged. A dollar sign that is not followed by a name is literal.
 package struct Interpolation {
     package enum Problem: Equatable {
         case unset(String)
@@ -10,12 +10,13 @@ package struct Interpolation {
         case malformed(String)
     }
 
-    /// Defaults within defaults; nobody writes more.
+    /// The maximum nesting depth of defaults such as `${A:-${B}}`. Real files stay far below it.
     private static let deepest = 20
-    /// In bytes. Even an empty variable takes time.
+    /// The bytes that each variable reference counts towards the input size limit, since even an empty variable takes
+    /// time to expand.
     private static let costOfVariable = 32
 
-    /// Charges for bytes that are inserted or searched, and says whether the expansion may go on.
+    /// Counts inserted or scanned bytes towards the input size limit. Returns false when the expansion must stop.
     let spend: (Int) -> Bool
     let lookup: (String) -> String?
     let report: (Problem) -> Void
@@ -75,7 +76,7 @@ package struct Interpolation {
         return ""
     }
 
-    /// What stands between the braces.
+    /// Evaluates the expression inside `${…}`.
     private func substitute(_ inside: String) -> String {
         let name = String(inside.unicodeScalars.prefix(while: isNameScalar))
         var rest = inside.unicodeScalars.dropFirst(name.unicodeScalars.count)
@@ -105,7 +106,8 @@ package struct Interpolation {
 
     private var inner: Interpolation { Interpolation(spend: spend, lookup: lookup, report: report, depth: depth + 1) }
 
-    /// The brace that closes, past pairs such as JSON's in a default. One without a partner is text: then only nested `${…}` count.
+    /// Finds the brace that closes a `${…}` expression. With `countingAll`, it skips every nested pair of braces, such
+    /// as JSON in a default value. Otherwise it skips only nested `${…}`.
     private func closing(_ text: Substring.UnicodeScalarView, countingAll: Bool) -> String.Index? {
         var depth = 0
         var previous: Unicode.Scalar?

@@ -8,20 +8,20 @@ package struct OwnImage: Sendable, Equatable {
 
         package static let noRegistry = Trouble(
             problem: "the estate has no registry of its own (`registry: off`)",
-            remedy: "remove `registry: off` from the estate file, then `trivet apply`"
+            remedy: "remove `registry: off` from the estate file, then run `trivet apply`"
         )
     }
 
-    /// As Compose files name it: `registry.internal:5000/site/web:1`.
+    /// The full image name as used in Compose files, such as `registry.internal:5000/site/web:1`.
     package let name: String
 
-    /// - Parameter text: the name with or without the registry in front.
+    /// - Parameter text: the image name, with or without the registry prefix.
     package init(_ text: String, in estate: Estate) throws(Trouble) {
         guard let own = estate.registry else { throw .noRegistry }
         guard !text.contains("@") else {
             throw Trouble(
-                problem: "`\(text)` is one version of an image for ever, and nothing can be pushed to it",
-                remedy: "write `name:tag`"
+                problem: "`\(text)` is pinned to a digest, so you cannot push to it",
+                remedy: "use `name:tag`"
             )
         }
         let given = ImageReference.parts(of: text)
@@ -40,16 +40,18 @@ package struct OwnImage: Sendable, Equatable {
 }
 
 extension ServiceConversion {
-    /// Where `build` stands without an image: what to write, and the command that makes it.
+    /// Returns advice for a service that has `build` but no `image`: the image name to set, and the command that builds
+    /// it.
     func remedy(for build: Cursor) -> String {
         let name = "\(stack.spec.name)/\(name)".lowercased()
         guard let image = try? OwnImage(name, in: stack.estate), let command = command(for: build, as: name) else {
-            return "build it, push it to a registry, and write `image: name:tag`"
+            return "build it, push it to a registry, and set `image: name:tag`"
         }
-        return "write `image: \(image.name)` beside it, and run `\(command)`"
+        return "add `image: \(image.name)` to the service, and run `\(command)`"
     }
 
-    /// The command that brings a new version of the service's image; nil for one of another registry.
+    /// Returns the command that rebuilds and pushes the service's image, or nil if the image is in an external
+    /// registry.
     func command(for build: Cursor) -> String? {
         guard let own = stack.estate.registry, image.hasBytePrefix("\(own.server)/"), !image.contains("@") else {
             return nil
@@ -57,9 +59,10 @@ extension ServiceConversion {
         return command(for: build, as: String(image.dropFirst(own.server.count + 1)))
     }
 
-    /// Nil for what is not a directory, such as a repository's address.
+    /// Translates a `build` section to a `trivet image build` command. Returns nil if the context is not a directory,
+    /// such as a Git URL.
     private func command(for build: Cursor, as tag: String) -> String? {
-        // What is wrong in it is nobody's fault here: Swarm never sees it.
+        // Discard validation errors in the `build` section, because it is never passed to Swarm.
         let build = Cursor(node: build.node, path: "", faults: FaultList(file: ""))
         let parts = build.isMapping ? build.mapping("") : nil
         let context = parts == nil ? build.text("") : parts?["context"]?.text("") ?? "."
@@ -71,7 +74,7 @@ extension ServiceConversion {
         }
         if let target = parts?["target"]?.text("") { words += ["--target", target] }
         for (key, value) in (parts?["args"]?.pairs() ?? [:]).sorted(by: { $0.key < $1.key }) {
-            // A secret stays unseen: its value is taken from the environment then.
+            // Omit a value that contains a secret. The build then reads the argument from the environment.
             let shown = value.flatMap { stack.secrets.shown($0) == $0 ? "=\($0)" : nil }
             words += ["--build-arg", key + (shown ?? "")]
         }

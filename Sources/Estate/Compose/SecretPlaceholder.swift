@@ -1,7 +1,7 @@
 import Escaping
 
-/// `${trivet:NAME}` in any file that a stack reads stands for the value of `NAME` in the stack's `env`. It keeps a password out of a
-/// configuration file, in which Compose expands no variables.
+/// The `${trivet:NAME}` placeholder, which expands to `NAME` from the stack's `env` in any file that the stack reads.
+/// It keeps passwords out of configuration files, where Compose does not expand variables.
 package enum SecretPlaceholder {
     private static let start = "${trivet:"
 

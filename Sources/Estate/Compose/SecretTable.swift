@@ -1,7 +1,8 @@
 import Crypto
 import Escaping
 
-/// Stands in for secret values while a Compose file is worked on: the text holds marks, the values stay here.
+/// Holds secret values while a Compose file is converted. The document itself contains only markers that refer to this
+/// table.
 package final class SecretTable {
     private struct Entry {
         var name: String
@@ -10,12 +11,12 @@ package final class SecretTable {
 
     private var secrets: [Entry] = []
     private var indices: [[String]: Int] = [:]
-    /// Charged for each value that takes the place of a mark.
+    /// Enforces the stack's size limit when markers are replaced with secret values.
     private let faults: FaultList
 
     init(faults: FaultList) { self.faults = faults }
 
-    /// Letters of a private use plane.
+    /// The character that starts a secret marker. Both delimiters come from a Unicode private use plane.
     static let open: Unicode.Scalar = "\u{F0000}"
     private static let close: Unicode.Scalar = "\u{F0001}"
 
@@ -30,14 +31,15 @@ package final class SecretTable {
         return String(mark)
     }
 
-    /// The text with its secrets, each value passed through `transform` first.
+    /// Replaces the secret markers in a string with their values, passing each value through `transform`.
     package func seal(_ text: String, transform: (String) -> String = { $0 }) -> SealedText {
         guard !secrets.isEmpty, text.containsBytes(String(Self.open)) else { return SealedText(text) }
         let pieces = text.splitBytes(at: String(Self.open), keepingEmpty: true)
         var parts: [SealedText.Part] = []
         var clear = pieces[0]
         for piece in pieces.dropFirst() {
-            // A file can have these letters too. If they vanished, Docker would get another text than the one that was checked.
+            // The input may contain the marker delimiter itself. Keep it, so that Docker gets exactly the text that was
+            // validated.
             guard let index = Int(piece.bytes(before: String(Self.close))), secrets.indices.contains(index),
                 let rest = piece.bytes(after: String(Self.close))
             else {
@@ -54,7 +56,7 @@ package final class SecretTable {
         return SealedText(parts: parts)
     }
 
-    /// The text with `change` made to what stands between its secrets, and to each of them.
+    /// Applies `change` separately to each secret value in the string and to the plain text between them.
     func changing(_ text: String, _ change: (String) -> String) -> String {
         seal(text).parts.map { part in
             switch part {
@@ -64,10 +66,10 @@ package final class SecretTable {
         }.joined()
     }
 
-    /// Safe to print.
+    /// Replaces secret markers with `[secret NAME]`, so that the string is safe to print.
     func shown(_ text: String) -> String { seal(text).shown }
 
-    /// Of the text with its secrets, so that a changed secret changes it.
+    /// Hashes the string with its secret values filled in, so that the digest changes when a secret does.
     func digest(of text: String, length: Int) -> String {
         let bytes = SHA256.hash(data: Array(seal(text).reveal().utf8))
         let digits = bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()

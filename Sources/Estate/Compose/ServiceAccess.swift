@@ -1,10 +1,10 @@
 import Escaping
 
-/// Everything that a service is attached to, by Docker's names. It is read both from a Compose file and from a running service, so that
-/// the plan can compare their privileges.
+/// The mounts, capabilities, networks and other resources that a service can access. It is built from either a Compose
+/// file or a running service, so that the plan can compare their privileges.
 package struct ServiceAccess: Sendable {
     package struct Mount: Sendable {
-        /// `bind`, `volume` or `tmpfs`.
+        /// The mount type: `bind`, `volume` or `tmpfs`.
         var kind: String
         var source: String
         var isReadOnly: Bool
@@ -76,13 +76,14 @@ package struct ServiceAccess: Sendable {
             + (["/", "/run", "/var/run"].contains(path) ? [socket] : [])
     }
 
-    /// With `name:`, a file can reach another stack's volume or network without calling it external.
+    /// Whether a resource belongs outside this stack. The name is checked too, because `name:` can refer to another
+    /// stack's volume or network without `external: true`.
     private func isExternal(_ kind: ExternalPart.Kind, _ name: String) -> Bool {
         if externals.contains(ExternalPart(kind, name)) { return true }
         switch kind {
         case .network, .volume: return !name.hasBytePrefix("\(stack)_") || name.containsBytes("{{")
         case .config, .secret:
-            // The names of a stack's own end with a digest of their content.
+            // The names of a stack's own configs and secrets end with a digest of their content.
             let digest = name.splitBytes(at: "_").last ?? ""
             return digest.count != 12 || !digest.allSatisfy(\.isHexDigit)
         }

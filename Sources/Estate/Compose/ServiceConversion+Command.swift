@@ -1,16 +1,17 @@
 extension ServiceConversion {
-    /// `command` and `entrypoint` as Docker is to read them: it splits a text into words otherwise than Compose.
+    /// Converts `command` and `entrypoint`. Strings need escaping, because `docker stack deploy` splits them into
+    /// arguments differently from Compose.
     func invocation(_ mapping: MappingCursor) {
         for key in ["command", "entrypoint"] {
             guard let cursor = mapping[key], !cursor.isList, let text = output[key]?.text else { continue }
             guard ShellWords.escapingHashes(in: stack.secrets.seal(text).reveal()) != nil else {
                 cursor.fault(
-                    "a quote or a backslash at its end is left open",
-                    "close the quote, or write a list of words"
+                    "the command has an unclosed quote or ends with a backslash",
+                    "close the quote, or use a list of arguments"
                 )
                 continue
             }
-            // A secret may begin with one.
+            // A secret's value may also start with `#`.
             let escaped = ShellWords.escapingHashes(in: text) { [secrets = stack.secrets] in
                 $0.first == "#"
                     || !($0.first?.isASCII ?? true) && secrets.seal(String($0.prefix(12))).reveal().first == "#"
@@ -20,14 +21,15 @@ extension ServiceConversion {
         clearEntryPoint(mapping["entrypoint"])
     }
 
-    /// Swarm leaves an empty entry point out, and the image's own would run.
+    /// Emulates an empty `entrypoint` by using `command` as the entry point. Swarm would ignore the empty value and run
+    /// the image's entry point.
     private func clearEntryPoint(_ cursor: Cursor?) {
         guard let cursor, let entryPoint = output["entrypoint"], Self.isBlank(entryPoint) else { return }
         output["entrypoint"] = nil
         guard let command = output["command"], !Self.isBlank(command) else {
-            return cursor.fault("Swarm cannot clear the image's entry point", "write what is to run as `entrypoint`")
+            return cursor.fault("Swarm cannot clear the image's entry point", "set `entrypoint` to the command to run")
         }
-        cursor.note("`command` is made the entry point: Swarm cannot clear the image's own")
+        cursor.note("`command` is used as the entry point, because Swarm cannot clear the image's own")
         output["entrypoint"] = command
         output["command"] = nil
     }
@@ -37,10 +39,10 @@ extension ServiceConversion {
     }
 }
 
-/// A command that is written as one text.
+/// Escapes a Compose command that is given as a string instead of a list.
 enum ShellWords {
-    /// With a backslash before each `#` that begins a word: Docker would take the rest for a comment, Compose does not. Nil where a
-    /// quote or a backslash is left open.
+    /// Escapes each `#` at the start of a word, because Docker, unlike Compose, would treat it as a comment. Returns
+    /// nil if a quote is unclosed or the string ends with a backslash.
     static func escapingHashes(
         in text: String,
         where isHash: (Substring.UnicodeScalarView) -> Bool = { $0.first == "#" }

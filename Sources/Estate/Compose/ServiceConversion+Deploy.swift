@@ -31,7 +31,7 @@ extension ServiceConversion {
         ]),
     ]
 
-    /// Of those that people write beside `image` instead.
+    /// Whether a key is valid only under `deploy`. Users often put such keys directly under the service by mistake.
     static func isOfDeploy(_ key: String) -> Bool { shapes[key] != nil && !ServiceKeys.known.contains(key) }
 
     func deployment(_ mapping: MappingCursor) {
@@ -39,13 +39,13 @@ extension ServiceConversion {
         constraints(mapping["deploy"]?.mappingValue("placement")?.mappingValue("constraints"))
         if deploy["endpoint_mode"]?.text == "vip" {
             mapping["deploy"]?.mappingValue("endpoint_mode")?.note(
-                "made `dnsrr`: Trivet's services do without Swarm's virtual addresses"
+                "changed to `dnsrr`: Trivet does not use Swarm's virtual IP addresses"
             )
         }
         deploy["endpoint_mode"] = .text("dnsrr")
         if let scale = mapping["scale"] {
             if deploy["replicas"] == nil { deploy["replicas"] = scale.value(.count) }
-            scale.note("made `deploy.replicas`")
+            scale.note("converted to `deploy.replicas`")
         }
         limits(mapping)
         restart(mapping["restart"])
@@ -55,7 +55,8 @@ extension ServiceConversion {
         }
     }
 
-    /// Swarm waits without a word until there is a host that meets them.
+    /// Validates placement constraints and warns if no host satisfies one, because Swarm would leave the task pending
+    /// silently.
     private func constraints(_ cursor: Cursor?) {
         guard let cursor, cursor.isList else { return }
         let hosts = stack.estate.hosts
@@ -63,14 +64,16 @@ extension ServiceConversion {
             guard let text = item.node.text else { continue }
             guard let constraint = Constraint(text) else {
                 item.fault(
-                    "`\(text)` is no constraint",
-                    "write `node.labels.disk == ssd`, or `!=`, without quotes around the value"
+                    "`\(text)` is not a valid constraint",
+                    "use `node.labels.disk == ssd`, or `!=`, without quotes around the value"
                 )
                 continue
             }
-            // The plan knows labels that were given by hand too.
+            // This is not an error, because nodes may have manually added labels, which only `trivet plan` can see.
             if !hosts.contains(where: { constraint.isMet(hostname: $0.name, labels: $0.labels) }) {
-                item.note("no host of the estate meets it; \(constraint.remedy(hosts: hosts.map(\.name)))")
+                item.note(
+                    "no host in the estate file satisfies this constraint; \(constraint.remedy(hosts: hosts.map(\.name)))"
+                )
             }
         }
     }
@@ -83,7 +86,7 @@ extension ServiceConversion {
         var name: String
     }
 
-    /// Compose's older keys for what stands under `deploy.resources` today.
+    /// Converts older Compose keys such as `mem_limit` to their equivalents under `deploy.resources`.
     private func limits(_ mapping: MappingCursor) {
         let keys: [LegacyLimit] = [
             LegacyLimit(key: "cpus", shape: .numberText, part: "limits", name: "cpus"),
@@ -98,7 +101,7 @@ extension ServiceConversion {
             group.setDefault(limit.name, value)
             resources[limit.part] = group
             deploy["resources"] = resources
-            cursor.note("made `deploy.resources.\(limit.part).\(limit.name)`")
+            cursor.note("converted to `deploy.resources.\(limit.part).\(limit.name)`")
         }
     }
 
@@ -106,7 +109,7 @@ extension ServiceConversion {
         let conditions = [
             "always": "any", "unless-stopped": "any", "on-failure": "on-failure", "no": "none", "false": "none",
         ]
-        // Compose takes these words there too.
+        // Compose also accepts the values of `restart` in `restart_policy.condition`.
         if let condition = deploy["restart_policy"]?["condition"]?.text.flatMap({ conditions[$0] }) {
             deploy["restart_policy"]?["condition"] = .text(condition)
         }
@@ -114,12 +117,12 @@ extension ServiceConversion {
         let parts = text.split(separator: ":").map(String.init)
         guard let condition = parts.first.flatMap({ conditions[$0] }) else {
             return cursor.fault(
-                "`\(text)` is not known here",
-                "write `always`, `unless-stopped`, `on-failure` or `\"no\"`"
+                "`\(text)` is not a valid restart policy",
+                "use `always`, `unless-stopped`, `on-failure` or `\"no\"`"
             )
         }
         guard deploy["restart_policy"]?["condition"] == nil else {
-            return cursor.note("ignored: `deploy.restart_policy` says otherwise")
+            return cursor.note("ignored: `deploy.restart_policy` takes precedence")
         }
         var policy = deploy["restart_policy"] ?? .mapping([])
         policy["condition"] = .text(condition)
@@ -127,18 +130,19 @@ extension ServiceConversion {
             policy.setDefault("max_attempts", .number(String(attempts)))
         }
         deploy["restart_policy"] = policy
-        cursor.note("made `deploy.restart_policy.condition: \(condition)`")
+        cursor.note("converted to `deploy.restart_policy.condition: \(condition)`")
     }
 
-    /// What the file does not say, once ports and volumes are known.
+    /// Fills in defaults for updates, rollbacks and restarts. Call it after ports and volumes are converted, since they
+    /// determine the update order.
     func settleUpdates() {
         guard !isJob else { return settleJob() }
         let chosen = deploy["update_config"]?["order"]?.text
         let order = chosen ?? (stopFirst == nil ? "start-first" : "stop-first")
-        if let reason = stopFirst, chosen == nil { cursor.note("updated with `order: stop-first`: \(reason)") }
+        if let reason = stopFirst, chosen == nil { cursor.note("updates use `order: stop-first`, because \(reason)") }
         if chosen == "start-first", !published.isEmpty {
             cursor.note(
-                "`order: start-first` needs a host that is free of the service: its fixed port can be had once a host"
+                "`order: start-first` needs a host that does not run the service yet, because only one task per host can publish its fixed port"
             )
         }
         var update = deploy["update_config"] ?? .mapping([])
@@ -149,15 +153,15 @@ extension ServiceConversion {
         deploy["update_config"] = update
         var rollback = deploy["rollback_config"] ?? .mapping([])
         rollback.setDefault("order", .text(order))
-        // Swarm's own choice is to stop at the first task that fails, as when a host is lost meanwhile: half of the service would
-        // stay with the version that is no good until somebody comes.
+        // By default, Swarm pauses a rollback when a task fails, for example because a host is lost. The remaining
+        // tasks would keep the broken version until an operator intervenes.
         rollback.setDefault("failure_action", .text("continue"))
         deploy["rollback_config"] = rollback
         settleRestarts()
     }
 
-    /// Swarm waits its delay also before it starts a dead host's task elsewhere, and its default of 5 s is an outage.
-    /// Price: a program that crashes at once is restarted about once a second.
+    /// Shortens the default restart delay. Swarm also waits this long before it reschedules a dead host's tasks, so its
+    /// default of 5 s would extend the outage. In exchange, a crash-looping task restarts about once a second.
     private func settleRestarts() {
         var restart = deploy["restart_policy"] ?? .mapping([])
         guard restart["condition"]?.text != "none" else { return }
@@ -165,10 +169,12 @@ extension ServiceConversion {
         deploy["restart_policy"] = restart
     }
 
-    /// What shortens a failover. After a false alarm the old task runs beside the new one for some seconds, so only a service that may
-    /// run twice, or writes behind the fence alone, leaves a host that is marked as lost.
+    /// Enables fast failover by adding a constraint that moves tasks off a host as soon as it is marked as lost.
     ///
-    /// - Returns: whether it does.
+    /// After a false alarm, the old and new tasks overlap for a few seconds. A service therefore qualifies only if it
+    /// can run twice, or if it writes only to volumes that are protected by fencing.
+    ///
+    /// - Returns: whether the constraint was added.
     func settleFailover() -> Bool {
         let restart = deploy["restart_policy"]
         guard stack.estate.hosts.count > 2, !isJob, replicas != nil, restart?["condition"]?.text != "none",
@@ -189,13 +195,13 @@ extension ServiceConversion {
         return true
     }
 
-    /// Why the old task must be gone before the new one starts; nil when it need not.
+    /// The reason why updates must stop the old task before starting the new one, or nil if the two can overlap.
     private var stopFirst: String? {
-        if !published.isEmpty { return "a fixed port can be had once a host" }
-        if sharesData { return "two copies must not write to one volume" }
-        if let use = held.first { return "`\(use.volume)` is exclusive, on one host at a time" }
+        if !published.isEmpty { return "only one task per host can publish a fixed port" }
+        if sharesData { return "two tasks must not write to the same volume" }
+        if let use = held.first { return "only one host at a time can mount the exclusive volume `\(use.volume)`" }
         let limit = deploy["placement"]?["max_replicas_per_node"]?.text.flatMap { Int($0) } ?? 0
         guard limit > 0, let replicas, replicas >= limit * stack.estate.hosts.count else { return nil }
-        return "every host already runs as many as `max_replicas_per_node` allows"
+        return "every host already runs as many tasks as `max_replicas_per_node` allows"
     }
 }

@@ -1,7 +1,8 @@
 import Escaping
 
 extension ServiceConversion {
-    /// Files first, in their order; `environment` wins.
+    /// Builds the service's environment from its `env_file` entries in order, then from `environment`, which takes
+    /// precedence.
     func environment(_ mapping: MappingCursor) {
         let given = mapping["environment"].map(given) ?? [:]
         var values: [String: String] = [:]
@@ -28,7 +29,7 @@ extension ServiceConversion {
         if !values.isEmpty { output["environment"] = .texts(values) }
     }
 
-    /// What `environment` says; nil for what is to be left out.
+    /// Parses the `environment` key. A nil value means that the variable must be left unset.
     private func given(_ cursor: Cursor) -> [String: String?] {
         noteTraps(cursor)
         let pairs = cursor.pairs() ?? [:]
@@ -38,14 +39,14 @@ extension ServiceConversion {
         for name in values.keys.sorted() where values[name] == .some(nil) {
             let colon = name.firstIndex(of: ":").map { name[..<$0] }
             cursor.note(
-                colon.map { "`\($0)` has no value and is left out: in a list write `\($0)=…`" }
-                    ?? "`\(name)` has no value and is left out; your own environment is never used"
+                colon.map { "`\($0)` has no value and is left out: in a list, use `\($0)=…`" }
+                    ?? "`\(name)` has no value and is left out; Trivet never takes values from your shell's environment"
             )
         }
         return values
     }
 
-    /// `- TZ="Europe/Stockholm"`: what looks like YAML's quotes is inside of the text.
+    /// Warns about entries such as `- TZ="Europe/Stockholm"`, where the quotes become part of the value.
     private func noteTraps(_ cursor: Cursor) {
         guard case .list(let items) = cursor.node.content else { return }
         for (index, item) in items.enumerated() {
@@ -54,7 +55,7 @@ extension ServiceConversion {
             guard value.count > 1, let quote = value.first, quote == value.last, "\"'".contains(quote) else { continue }
             Cursor(node: item, path: "\(cursor.path)[\(index)]", faults: cursor.faults)
                 .note(
-                    "the quotes belong to the value of `\(text[..<cut])`, as in Compose: remove them if they are not meant"
+                    "the quotes are part of the value of `\(text[..<cut])`, as in Compose: remove them if that is not intended"
                 )
         }
     }
@@ -74,7 +75,7 @@ extension ServiceConversion {
                 return item.text("a path such as `app.env`").map { NamedFile(path: $0, cursor: item) }
             }
             guard let mapping = item.mapping("`{ path: app.env }`", known: ["path", "required", "format"]),
-                let path = mapping.require("path", "write `path: app.env`")?.text("a path such as `app.env`")
+                let path = mapping.require("path", "add `path: app.env`")?.text("a path such as `app.env`")
             else { return nil }
             let isRaw = mapping["format"]?.choice(["raw"]) == "raw"
             return NamedFile(path: path, isRequired: mapping["required"]?.flag() ?? true, isRaw: isRaw, cursor: item)

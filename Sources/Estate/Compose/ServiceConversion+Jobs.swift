@@ -1,4 +1,4 @@
-/// Services that end. See docs/internals/swarm.md, "Jobs".
+/// Converts jobs, which are services that run to completion. See docs/internals/swarm.md, "Jobs".
 extension ServiceConversion {
     package var isJob: Bool { deploy["mode"]?.text?.hasSuffix("-job") ?? false }
 
@@ -14,7 +14,7 @@ extension ServiceConversion {
         }
     }
 
-    /// A job that fails is tried again only where the file says so, and not for ever.
+    /// Sets a job's restart policy. A failed job is retried only with `on-failure`, and then three times by default.
     func settleJob() {
         deploy["update_config"] = nil
         deploy["rollback_config"] = nil
@@ -24,9 +24,10 @@ extension ServiceConversion {
         deploy["restart_policy"]?.setDefault("max_attempts", .number("3"))
     }
 
-    /// Without `restart` Compose starts nothing again. Here that holds for a program that ends well and has no sign of a server.
+    /// Defaults the restart condition to `on-failure` for a service that does not look like a server: one replica, no
+    /// ports and no health check. As in Compose, it then stays stopped after a successful exit.
     ///
-    /// - Returns: whether it is restarted after failures alone.
+    /// - Returns: whether the restart condition is `on-failure`.
     func settleEnding() -> Bool {
         guard !isJob else { return false }
         let hasCheck = output["healthcheck"].map { $0["disable"] != .flag(true) } ?? false
@@ -50,16 +51,21 @@ extension StackConversion {
         for service in services {
             let cursor = service.cursor.entries.first { $0.key == "depends_on" }?.name
             if service.isJob, Stack.needs(of: service.name, in: needs).contains(service.name) {
-                cursor?.fault("the job `\(service.name)` waits for itself", "remove one `depends_on` of the circle")
+                cursor?.fault(
+                    "the job `\(service.name)` depends on itself",
+                    "remove one `depends_on` to break the cycle"
+                )
             } else if !service.isJob, !waiting.contains(service.name) {
-                cursor?.note("ignored: Swarm starts all services at once; let the service wait or retry")
+                cursor?.note(
+                    "ignored: Swarm starts all services at once, so the service must wait for its dependencies or retry"
+                )
             }
         }
     }
 }
 
 extension Stack {
-    /// All that a service waits for, through others too.
+    /// Returns the direct and transitive dependencies of a service.
     package static func needs(of name: String, in needs: [String: [String]]) -> Set<String> {
         reachable(from: needs[name] ?? [], by: needs)
     }
@@ -80,7 +86,8 @@ extension Stack {
         return all
     }
 
-    /// Its services in the order of a deployment: each job alone, after all that do not wait for a job that is yet to run.
+    /// The services, grouped into batches in deployment order. Each job is its own batch, and runs after all services
+    /// that do not depend on a pending job.
     package var rounds: [[Service]] {
         let direct = services.reduce(into: [:]) { $0[$1.name] = $1.needs }
         var rest = services

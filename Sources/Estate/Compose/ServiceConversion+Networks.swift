@@ -21,7 +21,7 @@ extension ServiceConversion {
 
     private func use(_ name: String, _ cursor: Cursor) -> Bool {
         guard name == "default" || parts.networks[name] != nil else {
-            cursor.fault("the network `\(name)` is not declared", "write `networks: { \(name): {} }` at the top level")
+            cursor.fault("the network `\(name)` is not declared", "add `networks: { \(name): {} }` at the top level")
             return false
         }
         usedNetworks.insert(name)
@@ -35,7 +35,7 @@ extension ServiceConversion {
         ]
         guard !cursor.node.isNull, let mapping = cursor.mapping("`{ aliases: [name] }`", known: ["aliases"] + ignored)
         else { return .mapping([]) }
-        for key in ignored { mapping[key]?.note("ignored: Swarm gives containers their addresses") }
+        for key in ignored { mapping[key]?.note("ignored: Swarm assigns container addresses itself") }
         var options = YAMLValue.mapping([])
         options["aliases"] = mapping["aliases"]?.value(.list(.text))
         return options
@@ -48,20 +48,20 @@ extension ServiceConversion {
             cursor.note("ignored: the service is on the stack's network")
             usedNetworks.insert("default")
         case "host":
-            mapping["networks"]?.fault("`networks` and `network_mode` exclude each other", "remove one of the two")
+            mapping["networks"]?.fault("`networks` and `network_mode` cannot be used together", "remove one of the two")
             usedNetworks.insert(mode)
             output["networks"] = .mapping([.init(key: mode, value: .mapping([]))])
         default:
             cursor.fault(
                 "Swarm cannot honour `network_mode: \(mode)`",
                 mode == "none"
-                    ? "write `networks: [alone]` instead, and `networks: { alone: { internal: true } }` at the top level"
+                    ? "use `networks: [alone]` instead, and `networks: { alone: { internal: true } }` at the top level"
                     : "remove it: services of a stack share its network"
             )
         }
     }
 
-    /// The configs or secrets of the service, in long form.
+    /// Converts the service's `configs` or `secrets` to Compose's long syntax.
     func attached(_ cursor: Cursor?, kind: StackConversion.AttachmentKind) -> YAMLValue? {
         let known = ["source", "target", "uid", "gid", "mode"]
         let declared = kind == .config ? parts.configs : parts.secrets
@@ -69,7 +69,7 @@ extension ServiceConversion {
             var attachment = YAMLValue.mapping([])
             if item.isMapping {
                 guard let mapping = item.mapping("`{ source: name, target: /path }`", known: known),
-                    let source = mapping.require("source", "write `source: name`")?.value(.text)
+                    let source = mapping.require("source", "add `source: name`")?.value(.text)
                 else { return nil }
                 attachment["source"] = source
                 for key in ["target", "uid", "gid"] { attachment[key] = mapping[key]?.value(.text) }
@@ -81,7 +81,7 @@ extension ServiceConversion {
             guard declared[source] != nil else {
                 item.fault(
                     "the \(kind.rawValue) `\(source)` is not declared",
-                    "write `\(kind.folder): { \(source): { file: ./\(source) } }` at the top level"
+                    "add `\(kind.folder): { \(source): { file: ./\(source) } }` at the top level"
                 )
                 return nil
             }
@@ -91,18 +91,24 @@ extension ServiceConversion {
         return items.flatMap { $0.isEmpty ? nil : .list($0) }
     }
 
-    /// `0440` is octal, as in Compose; the number is written in decimal, and `440` is one.
+    /// Parses a file mode as Compose does: `0440` is octal and `440` is decimal. The result is always decimal.
     private func fileMode(_ cursor: Cursor) -> YAMLValue? {
         let parse = { (text: String) -> Int? in
             let digits = text.hasPrefix("0o") ? String(text.dropFirst(2)) : text
             return Int(digits, radix: text.hasPrefix("0") ? 8 : 10)
         }
         guard
-            let text = cursor.text("a mode such as `0440`", where: { parse($0) != nil }, { "`\($0)` is no file mode" }),
+            let text = cursor.text(
+                "a mode such as `0440`",
+                where: { parse($0) != nil },
+                { "`\($0)` is not a valid file mode" }
+            ),
             let mode = parse(text)
         else { return nil }
         if !text.hasPrefix("0"), Int(text, radix: 8) != nil {
-            cursor.note("`\(text)` means the rights 0\(String(mode, radix: 8)), as in Compose: write `0\(text)`")
+            cursor.note(
+                "`\(text)` is decimal and means the file mode 0\(String(mode, radix: 8)), as in Compose: use `0\(text)`"
+            )
         }
         return .number(String(mode))
     }

@@ -1,13 +1,15 @@
 import Escaping
 
-/// Paths beside the Compose file are on the operator's machine: a file becomes a config, and a directory a volume.
+/// Converts bind mounts with relative paths, which exist only on the operator's machine. A file becomes a Swarm config,
+/// and a directory becomes a volume.
 extension ServiceConversion {
     private static let fileEndings: Set<Substring> = [
         "cfg", "cnf", "conf", "crt", "css", "env", "html", "ini", "js", "json", "key", "pem", "php", "properties", "py",
         "sh", "sql", "toml", "txt", "xml", "yaml", "yml",
     ]
 
-    /// Nil for a file, and after a fault.
+    /// Converts a relative bind mount and returns the name of the volume that replaces it. Returns nil on an error, or
+    /// if the source is a file, which becomes a config.
     func volume(for source: String, at target: String, _ isReadOnly: Bool, _ cursor: Cursor) -> String? {
         let path = stack.beside(source, at: cursor)
         let isDirectory: Bool
@@ -25,7 +27,7 @@ extension ServiceConversion {
         guard parts.directories[name] != path else { return name }
         guard parts.volumes.rendered[name] == nil else {
             cursor.fault(
-                "`\(source)` would be the volume `\(name)`, and there is another of this name",
+                "`\(source)` would become the volume `\(name)`, but that name is already in use",
                 "rename the directory"
             )
             return nil
@@ -35,14 +37,17 @@ extension ServiceConversion {
             $0.hasBytePrefix(below) || path.hasBytePrefix($0) && Paths.isWithin(path, $0)
         }
         for other in nested.sorted() {
-            cursor.note("`\(path)` and `\(other)` are two volumes here: neither shows what is written to the other")
+            cursor.note(
+                "`\(path)` and `\(other)` become separate volumes: files written to one do not appear in the other"
+            )
         }
         declare(name, for: source, seed: isDirectory ? path : nil, cursor)
         parts.directories[name] = path
         return name
     }
 
-    /// Compose would make an empty directory of a file that is missing.
+    /// Guesses from its name whether a path is a file, so that a missing file is reported. Compose would silently
+    /// create an empty directory instead.
     private static func looksLikeFile(_ path: String) -> Bool {
         let name = Paths.name(of: path)
         return name == "Caddyfile" || name.contains(".") && fileEndings.contains(name.split(separator: ".").last ?? "")
@@ -63,25 +68,27 @@ extension ServiceConversion {
         }
         parts.volumes.own[name] = volume
         parts.volumes.rendered[name] = .texts(["driver": StackConversion.driver])
-        parts.remarks.insert("\(source) is the volume \(volume.name)")
+        parts.remarks.insert("\(source) becomes the volume \(volume.name)")
         let filling = volume.seed.map {
-            "filled from the directory when it is made; later by `trivet volume copy \(volume.name) --from \(Quote.shell($0))`"
+            "which is filled from the directory only once; copy later changes with `trivet volume copy \(volume.name) --from \(Quote.shell($0))`"
         }
-        cursor.note("made the volume `\(volume.name)`, \(filling ?? "which begins empty")")
+        cursor.note("converted to the volume `\(volume.name)`, \(filling ?? "which starts empty")")
         if stack.estate.storage.engine == .directory, stack.estate.hosts.count > 1 {
-            cursor.note("each host has its own files: they do not follow the service")
+            cursor.note(
+                "this volume is stored separately on each host: its data does not follow the service to another host"
+            )
         }
     }
 
     func addConfig(_ content: String, named source: String, at target: String, isReadOnly: Bool, _ cursor: Cursor) {
-        // Swarm takes no empty config.
+        // Swarm rejects empty configs.
         let content = content.isEmpty && Self.looksLikeFile(source) ? "\n" : content
         let sealed = stack.secrets.seal(content)
         let bytes = FileText.bytes(of: sealed.reveal())
         guard stack.faults.spend(bytes.count, of: .attachedBytes, at: cursor.position) else { return }
         guard (1..<StackConversion.AttachmentKind.config.limit).contains(bytes.count) else {
             return cursor.fault(
-                "`\(source)` is \(bytes.isEmpty ? "empty" : "too large"): a single file becomes a config, which has 1 byte to 1000 KiB and is read-only",
+                "`\(source)` is \(bytes.isEmpty ? "empty" : "too large"): a single file becomes a config, which is read-only and must be between 1 byte and 1000 KiB",
                 "mount its directory instead, which becomes a volume"
             )
         }
@@ -91,22 +98,22 @@ extension ServiceConversion {
             let name = "\(stack.spec.name)_\(key.suffix(62 - min(40, stack.spec.name.count)))"
             parts.configs[key] = .texts(["name": name, "file": "./configs/\(key)"])
         }
-        // By its content: a file that was downloaded or recovered has lost its mode.
+        // Detect executables by content, because a downloaded or recovered file has lost its permissions.
         let isProgram = bytes.starts(with: "#!".utf8) || bytes.starts(with: "\u{7f}ELF".utf8)
         var config = YAMLValue.texts(["source": key, "target": target])
         config["mode"] = .number(String(isProgram ? 0o555 : 0o444))
         fileMounts.append(config)
         usedConfigs.insert(key)
-        parts.remarks.insert("\(source) is a config")
+        parts.remarks.insert("\(source) becomes a config")
         cursor.note(
-            "made a config: a change of the file is deployed"
+            "converted to a Swarm config: changes to the file take effect at the next deployment"
                 + (isReadOnly ? "" : ", and the service cannot write to it")
         )
     }
 }
 
 extension StackConversion {
-    /// `data-db` for `./data/db`, wherever the Compose file lies.
+    /// Derives a volume or config name from a path relative to the Compose file, such as `data-db` from `./data/db`.
     fileprivate func name(of path: String) -> String {
         let slug = Paths.slug(
             String(Paths.rest(of: path, behind: Paths.join(Paths.directory(of: spec.compose), "")).suffix(60))
@@ -114,7 +121,7 @@ extension StackConversion {
         return slug.isEmpty ? "files" : slug
     }
 
-    /// A directory that no service writes to may be read on all hosts at once.
+    /// Lets several hosts mount a volume at once if it replaces a bind-mounted directory that no service writes to.
     func settleDirectories(_ parts: StackParts, _ services: [ServiceConversion]) {
         let written = Set(services.flatMap(\.volumeUses).filter { !$0.isReadOnly }.map(\.volume))
         for name in parts.directories.keys where !written.contains(name) { parts.volumes.own[name]?.exclusive = false }

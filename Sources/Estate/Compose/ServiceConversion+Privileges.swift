@@ -3,7 +3,7 @@ import Escaping
 extension ServiceConversion {
     func privileges(externals: Set<ExternalPart>) -> [Privilege] {
         var access = ServiceAccess(stack: stack.spec.name, externals: externals)
-        // A stranger can choose the value of a secret, so mounts are judged as Docker gets them.
+        // An untrusted source can choose a secret's value, so evaluate mounts with their secrets filled in.
         var revealed: [SealedText.Part] = []
         let sources = mounts.map { mount in YAMLValue.mapping(mount.entries.filter { $0.key != "target" }) }.unique
         access.mounts = sources.map { mount in
@@ -26,7 +26,8 @@ extension ServiceConversion {
         }
     }
 
-    /// Services usually ask for `SYS_ADMIN` in order to mount something.
+    /// Warns that AppArmor blocks mounts even with `SYS_ADMIN`, since mounting is the usual reason to add that
+    /// capability.
     func noteDeniedMounts(_ capabilities: Cursor?) {
         for item in capabilities?.items ?? [] {
             let name = (item.node.text ?? "").uppercased().trimmingBytePrefix("CAP_")
@@ -59,7 +60,8 @@ extension ServiceConversion {
 }
 
 extension Cursor {
-    /// The agents obey labels that start with `trivet.`. A stack that set them could take another's visitors or updates.
+    /// Parses labels and rejects those that start with `trivet.`. Agents act on such labels, so a stack could use them
+    /// to hijack another stack's traffic or updates.
     func labels() -> YAMLValue? {
         for entry in ComposeMerge.keyed(node).entries where entry.key.lowercased().hasBytePrefix(Labels.prefix) {
             faults.add(
@@ -72,7 +74,8 @@ extension Cursor {
         return options()
     }
 
-    /// Pairs whose keys are checked. A secret in a key is filled in later, and could turn it into any other.
+    /// Parses key-value pairs and rejects keys that contain a secret. Secrets are filled in later, so such a key would
+    /// bypass validation.
     func options() -> YAMLValue? {
         let pairs = value(.pairs)
         for entry in pairs?.entries ?? [] where entry.key.containsBytes(String(SecretTable.open)) {

@@ -1,9 +1,10 @@
 import Escaping
 
-/// A site that a Compose file configures for another proxy. Without a route, nobody could reach the service.
+/// A site that a Compose file configures for another reverse proxy, such as Traefik. It is unreachable until it has a
+/// Trivet route.
 package struct ForeignRoute: Sendable, Hashable {
     package var service: String
-    /// Nil if the other proxy would use the port that the image exposes.
+    /// The container port, or nil if the proxy would use the port that the image exposes.
     package var port: Int?
     package var hostName: String?
     /// A warning about a feature of the other proxy that a route lacks, such as a login.
@@ -49,7 +50,7 @@ extension ServiceConversion {
         let place =
             nginx.isEmpty ? mapping["deploy"]?.mappingValue("labels") ?? mapping["labels"] : mapping["environment"]
         let text =
-            "this is for another proxy: write `routes: { \(lines.joined(separator: ", ")) }` for `\(stack.spec.name)` in the estate file"
+            "these settings are for another reverse proxy: set `routes: { \(lines.joined(separator: ", ")) }` for `\(stack.spec.name)` in the estate file"
         (place ?? cursor).note(([text] + missing.compactMap(\.caution).unique).joined(separator: "; "))
     }
 
@@ -89,8 +90,8 @@ extension ServiceConversion {
     }
 
     private static func caution(hasLogin: Bool, hasPath: Bool) -> String? {
-        if hasLogin { return "the other proxy restricts who gets in, and a route lets everybody in" }
-        return hasPath ? "the other proxy sends some paths there, and a route sends all" : nil
+        if hasLogin { return "the original proxy restricts access, but a Trivet route is open to everyone" }
+        return hasPath ? "the original proxy forwards only some paths, but a Trivet route forwards all of them" : nil
     }
 
     private static func suggestsAccessControl(_ text: String) -> Bool {
@@ -138,7 +139,8 @@ extension ServiceConversion {
         return matchers.map { matcher in matcher.prefix { $0 != ")" && $0 != ";" } }.joined(separator: ",")
     }
 
-    /// Reads `caddy: a.example` and `caddy.reverse_proxy: "{{upstreams 80}}"`, or `caddy_1` and so on.
+    /// The sites defined by labels such as `caddy: a.example` and `caddy.reverse_proxy: "{{upstreams 80}}"`, including
+    /// numbered ones such as `caddy_1`.
     private var caddy: [ForeignRoute] {
         let all = labels.sorted { $0.key < $1.key }
         let bySite = Dictionary(grouping: all) { $0.key.bytes(before: ".") }

@@ -1,7 +1,7 @@
 import Escaping
 
 extension ServiceConversion {
-    /// Its catalogue writes a file's content into the mount.
+    /// Non-standard mount keys with which Coolify templates embed a file's content in the mount.
     private static let keysOfCoolify = ["content", "is_directory", "isDirectory", "mode"]
 
     func volumes(_ mapping: MappingCursor) {
@@ -16,7 +16,7 @@ extension ServiceConversion {
         else {
             return
         }
-        size.note("made a mount of \(text) at /dev/shm: Swarm has no `shm_size`")
+        size.note("converted to a tmpfs mount of \(text) at /dev/shm: Swarm has no `shm_size`")
         mounts.append(Self.temporary("/dev/shm", bytes: bytes))
     }
 
@@ -28,23 +28,23 @@ extension ServiceConversion {
         return mount
     }
 
-    /// `/run` or `/run:size=64m,mode=1777`.
+    /// Parses a `tmpfs` entry such as `/run` or `/run:size=64m,mode=1777`.
     private func temporary(_ cursor: Cursor) -> YAMLValue? {
         guard let text = cursor.text("a directory such as `/run`") else { return nil }
         let halves = text.split(separator: ":", maxSplits: 1).map(String.init)
         guard let target = halves.first, Paths.isAbsolute(target) else {
-            cursor.fault("`\(text)` is no directory of the container", "write a path such as `/run`")
+            cursor.fault("`\(text)` is not an absolute path in the container", "use a path such as `/run`")
             return nil
         }
         let options = halves.count == 2 ? halves[1].split(separator: ",").map(String.init) : []
         let size = options.first { $0.hasPrefix("size=") }.flatMap { ByteCount.parse(String($0.dropFirst(5))) }
         if options.contains(where: { !$0.hasPrefix("size=") }) {
-            cursor.note("only the size is kept: stacks know no other option of `tmpfs`")
+            cursor.note("only the size is kept: Swarm stacks support no other `tmpfs` option")
         }
         return Self.temporary(target, bytes: size)
     }
 
-    /// `[source:]target[:options]`
+    /// Parses a mount in Compose's short syntax, `[source:]target[:options]`.
     private func shortVolume(_ cursor: Cursor) -> YAMLValue? {
         guard let text = cursor.text("`data:/var/lib/data`") else { return nil }
         var parts = text.splitBytes(at: ":", keepingEmpty: true)
@@ -56,7 +56,7 @@ extension ServiceConversion {
             "shared", "rslave", "slave",
         ]
         guard Paths.isAbsolute(target), source != "", parts.count <= 1, options.allSatisfy(known.contains) else {
-            cursor.fault("`\(text)` is no volume", "write `name:/path`, or `/host/path:/path:ro`")
+            cursor.fault("`\(text)` is not a valid volume mount", "use `name:/path`, or `/host/path:/path:ro`")
             return nil
         }
         let isBind = source.map { Paths.isAbsolute($0) || $0.hasBytePrefix(".") || $0.hasBytePrefix("~") } ?? false
@@ -77,13 +77,13 @@ extension ServiceConversion {
         let known =
             ["type", "source", "target", "read_only", "bind", "volume", "tmpfs", "consistency"] + Self.keysOfCoolify
         guard let mapping = cursor.mapping("`{ type: volume, source: data, target: /data }`", known: known),
-            let type = mapping.require("type", "write `type: volume`")?.choice(["volume", "bind", "tmpfs"]),
-            let target = mapping.require("target", "write `target: /data`")?
+            let type = mapping.require("type", "add `type: volume`")?.choice(["volume", "bind", "tmpfs"]),
+            let target = mapping.require("target", "add `target: /data`")?
                 .text("an absolute path", where: { Paths.isAbsolute($0) }, { "`\($0)` is not absolute" })
         else { return nil }
         if type == "tmpfs" {
             let options = mapping["tmpfs"]?.mapping("`{ size: 64M }`", known: ["size", "mode"])
-            options?["mode"]?.note("ignored: stacks know only the size")
+            options?["mode"]?.note("ignored: Swarm stacks support only the size of a tmpfs mount")
             return Self.temporary(target, bytes: options?["size"]?.value(.size)?.text.flatMap(ByteCount.parse))
         }
         let isReadOnly = mapping["read_only"]?.flag() ?? false
@@ -100,7 +100,10 @@ extension ServiceConversion {
             }
         } else {
             let options = mapping["volume"]?.mapping("`{ nocopy: true }`", known: ["nocopy", "subpath", "labels"])
-            options?["subpath"]?.fault("stacks do not know `subpath`", "make it a volume of its own")
+            options?["subpath"]?.fault(
+                "Swarm stacks do not support `subpath`",
+                "use a separate volume for the subdirectory"
+            )
             if let nocopy = options?["nocopy"]?.value(.flag) {
                 mount["volume"] = .mapping([.init(key: "nocopy", value: nocopy)])
             }
@@ -127,16 +130,17 @@ extension ServiceConversion {
                 undeclaredVolumes.append(source)
                 let declared = parts.volumes.rendered.keys
                 let meant = declared.count > 100 ? nil : Spelling.nearest(to: source, among: declared.sorted())
-                let guess = meant.map { "did you mean `\($0)`? Else " } ?? ""
+                let guess = meant.map { "did you mean `\($0)`? Otherwise, " } ?? ""
                 cursor.fault(
                     "the volume `\(source)` is not declared",
-                    "\(guess)write `volumes: { \(source): {} }` at the top level"
+                    "\(guess)add `volumes: { \(source): {} }` at the top level"
                 )
                 return nil
             }
             usedVolumes.insert(source)
             volumeUses.append(VolumeUse(volume: source, isReadOnly: isReadOnly, cursor: cursor))
-            // Who shares a volume on purpose also shares it with the next task.
+            // A volume with `exclusive: false` allows concurrent writers, so old and new tasks may overlap in an
+            // update.
             if !isReadOnly, parts.volumes.own[source]?.exclusive != false { sharesData = true }
         }
         var mount = YAMLValue.mapping([.init(key: "type", value: .text(type))])
@@ -149,8 +153,8 @@ extension ServiceConversion {
     private func checkBind(_ source: String?, _ isReadOnly: Bool, _ cursor: Cursor) -> Bool {
         guard let source, Paths.isAbsolute(source) else {
             cursor.fault(
-                "`\(source ?? "")` is on this machine, the service runs on another",
-                "write a path beside the Compose file such as `./data`, a named volume, or an absolute path of the hosts"
+                "`\(source ?? "")` is a path on this machine, but the service runs on the hosts",
+                "use a path relative to the Compose file such as `./data`, a named volume, or an absolute path on the hosts"
             )
             return false
         }
@@ -161,13 +165,13 @@ extension ServiceConversion {
         let isOfTheSystem =
             ofTheSystem.contains(source) || source.hasBytePrefix("/sys/") || source.hasBytePrefix("/proc/")
         if source == "/etc/timezone" {
-            cursor.note("a new Debian 13 has no such file, and the service would not start: remove the line")
+            cursor.note("a fresh Debian 13 has no /etc/timezone, so the service would not start: remove this mount")
         }
         if !isOfTheSystem {
             if !isReadOnly { sharesData = true }
             if stack.estate.hosts.count > 1 {
                 cursor.note(
-                    "`\(source)` is each host's own and must be there: it does not follow the service"
+                    "`\(source)` must exist on every host, and its data does not follow the service to another host"
                 )
             }
         }

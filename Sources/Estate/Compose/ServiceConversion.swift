@@ -1,19 +1,19 @@
-/// One service on its way from Compose's form to Swarm's.
+/// Converts one Compose service to the format that Swarm accepts.
 package final class ServiceConversion {
     package let name: String
     let cursor: Cursor
     package let parts: StackParts
     package let stack: StackConversion
-    /// Routes that lead here.
+    /// The routes that forward requests to this service.
     package let routes: [Route]
-    /// Where it gives its own numbers.
+    /// The service's Prometheus endpoint, if the estate file declares one.
     let metrics: ServiceMetrics?
     private let entry: MappingCursor.Entry
 
     package var output = YAMLValue.mapping([])
     package var deploy = YAMLValue.mapping([])
     package var mounts: [YAMLValue] = []
-    /// The configs that stand for mounts of single files.
+    /// The Swarm configs that replace bind mounts of single files.
     var fileMounts: [YAMLValue] = []
     package var ports: [ServicePort] = []
     package var usedNetworks: Set<String> = []
@@ -22,7 +22,7 @@ package final class ServiceConversion {
     var volumeUses: [VolumeUse] = []
     var usedConfigs: Set<String> = []
     var usedSecrets: Set<String> = []
-    /// Two copies of the service at once would write to the same place.
+    /// Whether two concurrent tasks of this service would write to the same volume or host path.
     var sharesData = false
 
     init(entry: MappingCursor.Entry, parts: StackParts, stack: StackConversion) {
@@ -37,16 +37,17 @@ package final class ServiceConversion {
 
     package var image: String { output["image"]?.text ?? "" }
     package var published: [ServicePort] { ports.filter { $0.published != 0 } }
-    /// Nil for a service that runs once on every host.
+    /// The number of replicas, or nil for a global service.
     package var replicas: Int? {
         deploy["mode"]?.text?.hasPrefix("global") == true ? nil : deploy["replicas"]?.text.flatMap { Int($0) } ?? 1
     }
 
-    /// False for a service that is not deployed.
+    /// Converts the service. Returns false if it is not deployed, for example because its profile is inactive.
     func convert() -> Bool {
         if !Names.isService(name, in: stack.spec.name) {
-            let remedy = "use letters, digits, `-` and `_` inside; at most 63 together with the stack's name"
-            entry.name.fault("`\(name)` cannot name a service", remedy)
+            let remedy =
+                "use letters and digits, with `-` or `_` between them, up to 63 characters including the stack's name"
+            entry.name.fault("`\(name)` is not a valid service name", remedy)
         }
         guard let mapping = cursor.mapping("`\(name): { image: … }`") else { return false }
         guard isDeployed(mapping) else { return false }
@@ -78,8 +79,8 @@ package final class ServiceConversion {
         }
         let asked = (stack.environment["COMPOSE_PROFILES"] ?? "").split(separator: ",").map { $0.filter { $0 != " " } }
         guard !asked.contains("*"), !items.contains(where: { asked.contains($0.text ?? "") }) else { return true }
-        let remedy = "`env: { COMPOSE_PROFILES: \(items[0].text ?? "…") }` in the estate file asks for it"
-        profiles.note("`\(name)` is left out: Compose starts it only when its profile is asked for; \(remedy)")
+        let remedy = "set `env: { COMPOSE_PROFILES: \(items[0].text ?? "…") }` in the estate file to deploy it"
+        profiles.note("`\(name)` is not deployed because its profile is not active; \(remedy)")
         return false
     }
 
@@ -92,7 +93,7 @@ package final class ServiceConversion {
                 guard !entry.value.asksForNothing else { continue }
                 entry.name.fault("Swarm cannot honour `\(key)`", remedy)
             } else if Self.isOfDeploy(key) {
-                entry.name.fault("`\(key)` stands below `deploy`", "write `deploy: { \(key): … }`")
+                entry.name.fault("`\(key)` belongs under `deploy`", "use `deploy: { \(key): … }`")
             } else if !ServiceKeys.known.contains(key) {
                 entry.name.fault("unknown key `\(key)`", Spelling.remedy(for: key, among: ServiceKeys.known))
             }
@@ -101,15 +102,15 @@ package final class ServiceConversion {
 
     private func checkImage(_ mapping: MappingCursor) {
         let build = mapping.entries.first { $0.key == "build" }
-        // The service that it extends, which was not found, may have the image.
+        // An unresolved `extends` has already been reported, and the missing base service may define the image.
         guard mapping["extends"] == nil else { return }
         guard let cursor = mapping["image"] else {
-            guard let build else { return entry.name.fault("the service has no image", "write `image: name:tag`") }
-            return build.name.fault("a cluster cannot build images", remedy(for: build.value))
+            guard let build else { return entry.name.fault("the service has no image", "add `image: name:tag`") }
+            return build.name.fault("Swarm cannot build images", remedy(for: build.value))
         }
         if let build {
-            let next = command(for: build.value).map { "; `\($0)` brings a new one there" } ?? ""
-            build.name.note("ignored: the image `\(image)` is used as it is in its registry\(next)")
+            let next = command(for: build.value).map { "; `\($0)` builds and pushes a new one" } ?? ""
+            build.name.note("ignored: the image `\(image)` is pulled from its registry\(next)")
         }
         if let trouble = ImageReference.trouble(with: image, in: stack.estate) {
             cursor.fault(trouble.problem, trouble.remedy)
@@ -123,25 +124,25 @@ package final class ServiceConversion {
             "retries": .count, "disable": .flag,
         ]
         guard let cursor, var health = cursor.value(.object(shapes)) else { return }
-        // Whoever waits for a task that starts, waits for its first check.
+        // A task counts as started only after its first health check, so check often during the start period.
         if health["start_interval"] == nil, health["start_period"] != nil {
             health["start_interval"] = .text("500ms")
         }
         let kinds = ["NONE", "CMD", "CMD-SHELL"]
         if let first = health["test"]?.items.first?.text, !kinds.contains(first) {
             cursor.mappingValue("test")?.fault(
-                "a list begins with `CMD`, `CMD-SHELL` or `NONE`",
-                "write `test: [CMD, \(first), …]`"
+                "a health check's `test` list must start with `CMD`, `CMD-SHELL` or `NONE`",
+                "use `test: [CMD, \(first), …]`"
             )
         }
         output["healthcheck"] = health
     }
 
-    /// Seconds that a health check has to answer at least.
+    /// The minimum health check timeout, in seconds.
     private static let patience = 10.0
 
-    /// Docker counts a check that has not answered in time like one that says no, and ends the container after the last try. On a machine
-    /// without a processor to spare that would end what is well. A "no" counts at once all the same.
+    /// Raises a short health check timeout to the minimum. Docker treats a timeout as a failed check, so it would kill
+    /// healthy containers on a host with a saturated CPU. Checks that fail outright still count immediately.
     func settleHealth() {
         guard let seconds = output["healthcheck"]?["timeout"]?.text.flatMap(Durations.seconds), seconds > 0,
             seconds < Self.patience
@@ -156,7 +157,7 @@ package final class ServiceConversion {
             for item in cursor.list("a list of `name:address`") ?? [] {
                 guard let text = item.text("`name:address`") else { continue }
                 guard let cut = text.firstIndex(where: { $0 == ":" || $0 == "=" }) else {
-                    item.fault("`\(text)` is no `name:address`", "write `name:10.0.0.9`")
+                    item.fault("`\(text)` does not have the form `name:address`", "use `name:10.0.0.9`")
                     continue
                 }
                 var address = text[text.index(after: cut)...]
@@ -171,7 +172,7 @@ package final class ServiceConversion {
         for (index, line) in lines.enumerated() where line.hasSuffix(":host-gateway") {
             lines[index] = line.dropLast("host-gateway".count) + stack.estate.network.service
             cursor.note(
-                "made `\(lines[index])`: containers reach the database and the edge of their host there, and no other port"
+                "converted to `\(lines[index])`: at this address, containers can reach only the database and the edge proxy on their host"
             )
         }
         output["extra_hosts"] = .list(lines.map(YAMLValue.text).unique)
@@ -186,7 +187,7 @@ package final class ServiceConversion {
 }
 
 extension Cursor {
-    /// `false`, `[]` or `{}`.
+    /// Whether the value is `false` or empty, so that its key has no effect.
     fileprivate var asksForNothing: Bool {
         switch node.content {
         case .scalar(let text, _): text == "false" || text.isEmpty

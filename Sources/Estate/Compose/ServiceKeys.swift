@@ -1,6 +1,6 @@
-/// What becomes of each key of a service that needs no more than a table.
+/// Classifies the keys of a Compose service as kept, ignored, translated or refused.
 enum ServiceKeys {
-    /// Handed on as they are.
+    /// The keys that are passed to Swarm unchanged, with their expected types.
     static let kept: [String: Shape] = [
         "cap_add": .set, "cap_drop": .set, "command": .words, "dns": .textsAsList,
         "dns_search": .textsAsList, "entrypoint": .words, "hostname": .text, "image": .text, "init": .flag,
@@ -11,29 +11,29 @@ enum ServiceKeys {
         "ulimits": .map(.either(.integer, .object(["soft": .integer, "hard": .integer]))),
     ]
 
-    /// Left out, with the reason.
+    /// The keys that are dropped, each with the reason that is shown to the operator.
     static let ignored: [String: String] = [
         "annotations": "Swarm has no annotations",
-        "attach": "it is for a terminal only",
+        "attach": "it only affects the terminal output of `docker compose up`",
         "blkio_config": "Swarm has no block I/O weights",
-        "container_name": "Swarm names containers itself; other services reach it by the service's name",
+        "container_name": "Swarm names containers itself; other services can connect using the service's name",
         "cpu_count": notInSwarm, "cpu_percent": notInSwarm, "cpu_period": notInSwarm, "cpu_quota": notInSwarm,
         "cpu_rt_period": notInSwarm, "cpu_rt_runtime": notInSwarm, "cpu_shares": notInSwarm, "cpuset": notInSwarm,
         "develop": "it is for development only",
         "dns_opt": notInSwarm, "domainname": notInSwarm,
-        "exclude_from_hc": "it is Coolify's",
-        "expose": "services of a network reach each other on every port",
+        "exclude_from_hc": "only Coolify uses this key",
+        "expose": "services on the same network reach each other on every port",
         "isolation": notInSwarm,
-        "links": "services of a network reach each other by name, and by the aliases that are written here",
+        "links": "services on the same network reach each other by name, and by the aliases listed here",
         "mac_address": notInSwarm, "mem_swappiness": notInSwarm, "memswap_limit": notInSwarm,
         "oom_kill_disable": notInSwarm, "oom_score_adj": notInSwarm,
         "platform": "the image for the host's own platform is used",
-        "pull_policy": "Swarm fixes the image's digest when the stack is deployed, and pulls what is missing",
-        "security_opt": "Swarm does not hand it to containers",
+        "pull_policy": "Swarm pins the image's digest when the stack is deployed, and pulls missing images",
+        "security_opt": "Swarm does not pass security options to containers",
         "storage_opt": notInSwarm,
     ]
 
-    /// Done elsewhere in the conversion.
+    /// The keys that have their own conversion code in ``ServiceConversion``.
     static let translated: Set<String> = [
         "build", "configs", "cpus", "depends_on", "deploy", "env_file", "environment", "extends", "extra_hosts",
         "healthcheck", "mem_limit",
@@ -41,7 +41,7 @@ enum ServiceKeys {
         "shm_size", "tmpfs", "volumes",
     ]
 
-    /// What Swarm cannot honour, and what to do instead.
+    /// The keys that are errors because Swarm does not support them, each with a suggested fix.
     static let refused: [String: String] = [
         "cgroup": "remove it; a container cannot choose its control group in Swarm",
         "cgroup_parent": "remove it; limit the service with `deploy.resources`",
@@ -49,19 +49,19 @@ enum ServiceKeys {
         "device_cgroup_rules": devices, "devices": devices, "gpus": devices,
         "external_links": "put both services into one stack, or on one external overlay network",
         "group_add": "use `user: \"uid:gid\"`",
-        "ipc": "remove it; Swarm cannot share it between containers",
-        "label_file": "write the labels under `labels`",
-        "models": "remove it; Swarm runs no models",
-        "pid": "remove it; Swarm cannot share it between containers",
-        "post_start": "do it in the image's entry point",
+        "ipc": "remove it; Swarm cannot share an IPC namespace between containers",
+        "label_file": "list the labels under `labels`",
+        "models": "remove it; Swarm cannot run AI models",
+        "pid": "remove it; Swarm cannot share a PID namespace between containers",
+        "post_start": "run the command in the image's entry point",
         "pre_stop": "handle `stop_signal` in the program",
-        "privileged": "remove it, and name single capabilities with `cap_add`",
+        "privileged": "remove it, and grant individual capabilities with `cap_add`",
         "provider": "remove it; run the provider as a service",
-        "runtime": "make it the default runtime of the hosts' Docker, then remove it",
+        "runtime": "make it Docker's default runtime on the hosts, then remove this key",
         "use_api_socket": "mount `/var/run/docker.sock` instead",
         "userns_mode": "remove it",
         "uts": "remove it; set `hostname` instead",
-        "volume_driver": "name the driver under the top-level `volumes`",
+        "volume_driver": "set the driver under the top-level `volumes`",
         "volumes_from": "give both services the same named volume",
     ]
 
@@ -69,5 +69,5 @@ enum ServiceKeys {
 
     private static let notInSwarm = "Swarm does not support it"
     static let devices =
-        "run what needs the device outside of the cluster: Swarm cannot hand a device to a container"
+        "run this container outside the cluster: Swarm cannot pass devices to containers"
 }

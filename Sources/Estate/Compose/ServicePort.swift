@@ -1,17 +1,17 @@
 import Escaping
 
-/// A port of a service, always on the hosts that run it: Swarm's mesh is not used.
+/// A port that a service publishes in host mode. Trivet does not use Swarm's routing mesh.
 package struct ServicePort {
     package var target: Int
-    /// 0: Docker chooses one.
+    /// The host port, or 0 to let Docker choose one.
     package var published = 0
-    /// `tcp`, `udp` or `sctp`.
+    /// The protocol: `tcp`, `udp` or `sctp`.
     package var transport = "tcp"
-    /// The file wants it on the host's loopback address.
+    /// Whether the Compose file binds the port to the host's loopback address.
     var isLocal = false
     var cursor: Cursor
 
-    /// As the hosts have it; for a published one.
+    /// The host port and its protocol. It is meaningful only if `published` is not 0.
     package var onHost: OpenPorts { OpenPorts(published...published, transport) }
 
     var rendered: YAMLValue {
@@ -34,19 +34,20 @@ extension ServiceConversion {
         noteLostPorts()
         if !ports.isEmpty, usedNetworks.contains("host") {
             cursor?.fault(
-                "a service on the host's network publishes no ports",
+                "a service on the host's network cannot publish ports",
                 "remove `ports`, or `network_mode: host`"
             )
         }
         guard let hosts = hostCount, let replicas, replicas > hosts, let first = published.first else { return }
         let limit = "\(stack.estate.hosts.count) host\(stack.estate.hosts.count == 1 ? "" : "s")"
         first.cursor.fault(
-            "\(replicas) replicas cannot all have port \(first.published) on \(limit)",
+            "\(replicas) replicas cannot all publish port \(first.published) on \(limit)",
             "use a route instead of a fixed port, or at most \(hosts) replica\(hosts == 1 ? "" : "s")"
         )
     }
 
-    /// Swarm keeps one port of the host for each of the container's, and drops the others without a word.
+    /// Warns if a container port is mapped to several host ports. Swarm keeps one mapping and silently drops the
+    /// others.
     private func noteLostPorts() {
         var first: [String: ServicePort] = [:]
         for port in ports where port.published != 0 {
@@ -54,28 +55,29 @@ extension ServiceConversion {
             first["\(port.target)/\(port.transport)"] = kept
             guard kept.published != port.published else { continue }
             port.cursor.note(
-                "Swarm publishes port \(port.target) once: of \(kept.published) and \(port.published) one leads nowhere"
+                "Swarm publishes port \(port.target) only once: either host port \(kept.published) or \(port.published) will not work"
             )
         }
     }
 
-    /// The firewall drops what it was not told to let in, and a visitor of a port waits in vain.
+    /// Reports who can reach the published ports. The firewall silently drops external traffic to ports that are not in
+    /// `network.open`.
     private func tellWhoReaches(_ ports: [ServicePort]) {
         let fixed = ports.filter { $0.published != 0 && !$0.isLocal && stack.estate.owner(of: $0.onHost) == nil }
         guard let first = fixed.first, let last = fixed.last else { return }
         let written = OpenPorts(first.published...last.published, first.transport)
         let open = stack.estate.network.open
         if open.contains(where: written.overlaps) {
-            first.cursor.note("visitors reach port \(written) on the hosts that run the service, not on all")
+            first.cursor.note("port \(written) is reachable only on the hosts that run the service")
         } else if routes.contains(where: { $0.port == first.target }) {
-            first.cursor.note("only the estate's hosts reach port \(written): visitors come by the route")
+            first.cursor.note("port \(written) is reachable only from the estate's hosts; visitors use the route")
         } else {
             let line =
                 open.isEmpty
-                ? "write `open: [\(written)]` below `network:` in the estate file"
+                ? "add `open: [\(written)]` under `network:` in the estate file"
                 : "add `\(written)` to `network.open` in the estate file"
             first.cursor.note(
-                "the firewall lets no visitor reach port \(written): \(line), or for a web page a route",
+                "the firewall blocks external access to port \(written): \(line), or add a route if it serves HTTP",
                 keepsVisitorsOut: true
             )
         }
@@ -83,7 +85,8 @@ extension ServiceConversion {
 
     private var hostCount: Int? { stack.estate.hosts.isEmpty ? nil : stack.estate.hosts.count }
 
-    /// Routes and metrics lead to a port that Docker chooses, unless the service publishes the target itself.
+    /// Publishes each container port that a route or metrics endpoint needs on a random host port, unless it is already
+    /// published.
     func addOwnPorts() {
         let wanted = Set(routes.map(\.port) + [metrics?.port].compactMap(\.self)).sorted()
         if !wanted.isEmpty, usedNetworks.contains("host") {
@@ -103,7 +106,7 @@ extension ServiceConversion {
     private func longPort(_ cursor: Cursor) -> [ServicePort] {
         let known = ["target", "published", "protocol", "mode", "host_ip", "name", "app_protocol"]
         guard let mapping = cursor.mapping("`{ target: 80, published: 8080 }`", known: known),
-            let target = mapping.require("target", "write `target: 80`")?.port("a port from 1 to 65535")
+            let target = mapping.require("target", "add `target: 80`")?.port("a port from 1 to 65535")
         else { return [] }
         mapping["host_ip"]?.note(Self.everyAddress)
         _ = mapping["mode"]?.choice(["host", "ingress"])
@@ -118,7 +121,7 @@ extension ServiceConversion {
         ]
     }
 
-    /// `[[address:]published:]target[/protocol]`, each a port or a range.
+    /// Parses Compose's short port syntax, `[[address:]published:]target[/protocol]`. Ports may be ranges.
     private func shortPorts(_ cursor: Cursor) -> [ServicePort] {
         guard let text = cursor.text("`\"8080:80\"`") else { return [] }
         let halves = text.splitBytes(at: "/", keepingEmpty: true)
@@ -128,8 +131,8 @@ extension ServiceConversion {
         let published = parts.popLast() ?? ""
         if let target = targets.first, targets.count == 1, Self.range(published).count > 1 {
             cursor.fault(
-                "several ports of the host lead to port \(target)",
-                "write one of them: `\"\(Self.range(published)[0]):\(target)\"`"
+                "several host ports are mapped to container port \(target)",
+                "use one of them: `\"\(Self.range(published)[0]):\(target)\"`"
             )
             return []
         }
@@ -137,8 +140,8 @@ extension ServiceConversion {
             published.isEmpty || Self.range(published).count == targets.count
         else {
             cursor.fault(
-                "`\(text)` is no port",
-                "write `\"8080:80\"`: the host's port, then the container's, each from 1 to 65535"
+                "`\(text)` is not a valid port",
+                "use `\"8080:80\"`: the host's port, then the container's, each from 1 to 65535"
             )
             return []
         }
@@ -163,5 +166,5 @@ extension ServiceConversion {
     }
 
     private static let everyAddress =
-        "published on every address of the host: Swarm cannot choose one; the firewall keeps out whom `network.open` does not let in"
+        "the port is published on all host addresses, because Swarm cannot bind to just one; the firewall blocks external access unless `network.open` allows it"
 }

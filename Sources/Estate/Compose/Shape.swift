@@ -1,50 +1,51 @@
 import Escaping
 
-/// What a key of a Compose file holds, where it is handed on as it is.
+/// The expected type of a Compose value that is validated and then passed to Docker.
 indirect enum Shape: Sendable {
     case text
     case integer
-    /// A whole number from 0.
+    /// A non-negative integer.
     case count
     case number
-    /// A number that Docker wants as a text.
+    /// A number that Docker expects as a string.
     case numberText
     case flag
-    /// `1m30s`
+    /// A duration such as `1m30s`.
     case duration
-    /// `64M`, or a number of bytes.
+    /// A size such as `64M`, or a number of bytes.
     case size
     case oneOf([String])
     case list(Shape)
-    /// One text, or a list of them.
+    /// A string or a list of strings.
     case words
     case textsAsList
-    /// A list in which Docker wants each text once.
+    /// A list of strings, with duplicates removed because Docker rejects them.
     case set
-    /// A mapping of texts, or a list of `key=value`.
+    /// A mapping of strings, or a list of `key=value` items.
     case pairs
-    /// Pairs without Trivet's own labels.
+    /// Key-value pairs whose keys must not start with the reserved prefix `trivet.`.
     case labels
     case map(Shape)
     case object([String: Shape])
     case either(Shape, Shape)
-    /// What Swarm cannot do: a problem and its remedy.
+    /// A key that Swarm does not support, with the error message and suggested fix.
     case refused(String, String)
 }
 
 extension Cursor {
-    /// Nil after a fault; a null is passed over by whoever reads the mapping.
+    /// Parses the value as the given type, or records an error and returns nil. Callers must skip null values
+    /// themselves.
     func value(_ shape: Shape) -> YAMLValue? {
         switch shape {
-        case .text: return text("a text").map(YAMLValue.text)
+        case .text: return text("a string").map(YAMLValue.text)
         case .integer:
             return text("a whole number", where: { Int($0) != nil }, { "`\($0)` is not a whole number" })
                 .flatMap { Int($0) }.map { .number(String($0)) }
         case .count:
             return text(
-                "a whole number from 0",
+                "a whole number of 0 or more",
                 where: { Int($0).map { $0 >= 0 } == true },
-                { "`\($0)` is not a whole number from 0" }
+                { "`\($0)` is not a whole number of 0 or more" }
             )
             .flatMap { Int($0) }.map { .number(String($0)) }
         case .number:
@@ -89,17 +90,17 @@ extension Cursor {
         case "true", "yes", "on", "y": return true
         case "false", "no", "off", "n": return false
         default:
-            fault("`\(text)` is neither true nor false", "write `true` or `false`")
+            fault("`\(text)` is neither true nor false", "use `true` or `false`")
             return nil
         }
     }
 
     func choice(_ choices: [String]) -> String? {
         let all = choices.map { "`\($0)`" }.joined(separator: ", ")
-        return text("one of \(all)", where: { choices.contains($0) }, { "`\($0)` is not known here" })
+        return text("one of \(all)", where: { choices.contains($0) }, { "`\($0)` is not a valid value" })
     }
 
-    /// A mapping, or a list of `key=value`; a key without a value is nil.
+    /// Parses a mapping or a list of `key=value` items. A key without a value maps to nil.
     func pairs() -> [String: String?]? {
         var pairs: [String: String?] = [:]
         if isList {
@@ -111,7 +112,7 @@ extension Cursor {
         }
         guard let mapping = mapping("a mapping `KEY: value`") else { return nil }
         for entry in mapping.entries {
-            let value = entry.value.node.isNull ? nil : entry.value.text("a text for `\(entry.key)`")
+            let value = entry.value.node.isNull ? nil : entry.value.text("a string for `\(entry.key)`")
             pairs.updateValue(value, forKey: entry.key)
         }
         return pairs
@@ -143,7 +144,7 @@ extension Cursor {
 }
 
 extension MappingCursor {
-    /// Without extensions (`x-…`) and keys that have no value.
+    /// The entries, excluding Compose extensions (`x-…`) and keys with a null value.
     var given: [Entry] { entries.filter { !$0.value.node.isNull && !$0.key.hasPrefix("x-") } }
 
     func refuseUnknown(among known: [String]) {
@@ -168,7 +169,7 @@ extension [YAMLValue] {
 enum Durations {
     private static let units = ["ns": 1e-9, "us": 1e-6, "µs": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600]
 
-    /// As Go reads them: `300ms`, `1h15m30.5s`. Nil for what is no duration.
+    /// Parses a Go duration such as `300ms` or `1h15m30.5s`. Returns nil if it is invalid.
     static func seconds(_ text: String) -> Double? {
         if text == "0" { return 0 }
         var rest = text.unicodeScalars[...]

@@ -1,37 +1,38 @@
-/// A Compose file made fit for `docker stack deploy`.
+/// A Compose application that has been validated and converted for `docker stack deploy`.
 package struct Stack: Codable, Sendable, Equatable {
     package var name: String
-    /// What `docker stack deploy --compose-file` gets.
+    /// The YAML that is passed to `docker stack deploy --compose-file`.
     package var text: SealedText
-    /// What the YAML refers to: the contents of configs and secrets.
+    /// The config and secret files that the YAML refers to.
     package var attachments: [Stack.Attachment]
-    /// Sorted by name.
+    /// The stack's services, sorted by name.
     package var services: [Stack.Service]
-    /// Those of its volumes that are Trivet's; sorted by name.
+    /// The volumes that use Trivet's volume driver, sorted by name.
     package var volumes: [DeployableVolume]
-    /// Where its services use volumes that it does not make itself.
+    /// The services' mounts of external volumes.
     package var externalUses: [ExternalUse]
-    /// What its services use and somebody else makes.
+    /// The external networks, volumes, configs and secrets that the services use.
     package var externals: [ExternalPart] = []
-    /// External networks that lead to another proxy. Where one does not exist, the stack has one of its own in its place.
+    /// The external networks that connect services to another reverse proxy. If one does not exist, the stack creates
+    /// its own network instead.
     package var proxyNetworks: [String] = []
-    /// As Docker knows them.
+    /// The Docker names of the networks that the stack creates.
     package var networks: [String] = []
-    /// What the plan says of it, such as what became of each path beside the Compose file.
+    /// Remarks to show in the plan, such as which bind mounts became volumes or configs.
     package var remarks: [String] = []
-    /// The files and directories outside the estate's directory that it reads on the operator's machine.
+    /// The paths on the operator's machine that the stack reads outside the estate's directory.
     package var outsidePaths: [String] = []
-    /// It has yet to move in: its new services are made paused.
+    /// Whether new services are created paused, because the stack still has to be migrated from an old server.
     package var beginsPaused = false
-    /// Seconds for which a deployment waits for each job.
+    /// How long a deployment waits for each job, in seconds.
     package var timeout = 300
     /// Docker's `config.json` with the logins of the estate's registries.
     package var logins: SealedText?
-    /// The value of ``Labels/login`` for each registry with a login.
+    /// A digest of each registry's credentials, stored on services in the label ``Labels/login``.
     package var loginDigests: [String: String]?
     /// The name and port of the estate's own registry.
     package var ownRegistry: String?
-    /// The MTU of the private network, where the stack's networks must name it.
+    /// The MTU of the private network, if it must be set explicitly on the stack's networks.
     package var networkMTU: Int?
 
     package init(
@@ -52,9 +53,9 @@ package struct Stack: Codable, Sendable, Equatable {
 }
 
 extension Stack {
-    /// A file beside the YAML of a stack.
+    /// A config or secret file that is deployed along with the stack's YAML.
     package struct Attachment: Codable, Sendable, Equatable {
-        /// Relative to the YAML, such as `configs/site.conf`.
+        /// The path relative to the stack's YAML file, such as `configs/site.conf`.
         package var path: String
         package var content: SealedText
 
@@ -64,37 +65,41 @@ extension Stack {
         }
     }
 
-    /// What a plan needs to know of a service.
+    /// The properties of a service that are needed to plan its deployment.
     package struct Service: Codable, Sendable, Equatable {
         package var name: String
         package var image: String
-        /// Nil for a service that runs once on every host.
+        /// The number of replicas, or nil for a global service.
         package var replicas: Int?
         /// Digest of the service as rendered, with the networks, volumes, configs and secrets it uses.
         package var configuration: String
         package var routes: [Route]
-        /// Those of its ports, such as `80/tcp`, for which Docker chooses one of the host.
+        /// The container ports, such as `80/tcp`, that are published on a host port chosen by Docker.
         package var chosenPorts: [String]
-        /// Those that it has on the hosts that run it, such as `25` and `53/udp`.
+        /// The fixed host ports that the service publishes, such as `25` and `53/udp`.
         package var fixedPorts: [OpenPorts]
-        /// Its ports are the hosts' own, and no file says which they are.
+        /// Whether the service uses the host's network, in which case its ports are unknown.
         package var hasHostNetwork: Bool
         package var privileges: [Privilege] = []
-        /// Swarm's, such as `node.labels.disk == ssd`.
+        /// The Swarm placement constraints, such as `node.labels.disk == ssd`.
         package var constraints: [String] = []
-        /// The volumes whose ``VolumeLabel`` it requires. Nil if there are none.
+        /// The shared volumes that pin the service to one node through a ``VolumeLabel`` constraint, or nil if there
+        /// are none.
         package var groupVolumes: [String]?
-        /// It has the constraint ``Labels/notLost``.
+        /// Whether the service has the constraint ``Labels/notLost``, which moves its tasks off a lost host
+        /// immediately.
         package var leavesLostHost = false
-        /// It runs to its end in each deployment of its stack.
+        /// Whether the service is a job that runs to completion on each deployment of its stack.
         package var isJob = false
-        /// The services in its `depends_on`.
+        /// The services that are listed in this service's `depends_on`.
         package var needs: [String] = []
-        /// The tags that updates may have moved it to.
+        /// The range of image tags that automatic updates may switch the service to.
         package var tags: TagRange?
-        /// Whether each plan asks the registry what the tag leads to. Of other images it is asked when the stack is deployed anyway.
+        /// Whether every plan resolves the image's tag at the registry. Otherwise, the tag is resolved only when the
+        /// stack is deployed for another reason.
         package var isFollowed: Bool
-        /// The image with the digest that ran last, in an estate that is recovered: it runs again, whatever the tag leads to now.
+        /// The digest-pinned image that the service last ran. Disaster recovery deploys this image, because the tag may
+        /// have moved since.
         package var lastImage: String?
 
         package init(
@@ -124,14 +129,14 @@ extension Stack {
 }
 
 extension Stack {
-    /// One line for each path outside the estate's directory.
+    /// One warning for each path that the stack reads outside the estate's directory.
     package var outsideWarnings: [String] {
         outsidePaths.map { "The stack \(name) reads \($0), outside the estate's directory." }
     }
 }
 
 extension Stack.Service {
-    /// Whether the image has its tag, or one that an update may have moved it to.
+    /// Whether an image has the service's configured tag, or a tag that automatic updates may switch it to.
     package func accepts(_ other: ImageReference) -> Bool {
         let own = ImageReference(image)
         return other.tag == own.tag
@@ -140,7 +145,7 @@ extension Stack.Service {
     }
 }
 
-/// A network, config, secret or volume that must be there before the stack is.
+/// An external network, config, secret or volume, which must exist before the stack is deployed.
 package struct ExternalPart: Codable, Sendable, Hashable {
     package enum Kind: String, Codable, Sendable { case network, config, secret, volume }
     package var kind: Kind
@@ -154,27 +159,27 @@ package struct ExternalPart: Codable, Sendable, Hashable {
 
 /// A service's mount of a volume that is `external` to its stack.
 package struct ExternalUse: Codable, Sendable, Equatable {
-    /// As Docker knows it.
+    /// The volume's full Docker name.
     package var volume: String
-    /// Where it stands in the Compose file.
+    /// The Compose file that declares the mount.
     package var file: String
     package var line: Int
     package var column: Int
     package var path: String
 }
 
-/// A volume that Trivet's driver makes.
+/// A volume that Trivet's volume driver creates.
 package struct DeployableVolume: Sendable, Equatable, Codable {
-    /// As Docker knows it: `<stack>_<volume>`, unless the Compose file names it.
+    /// The volume's Docker name: `<stack>_<volume>`, unless the Compose file sets `name`.
     package var name: String
-    /// In bytes; nil for as much as there is.
+    /// The size limit in bytes, or nil for no limit.
     package var quota: Int?
-    /// On one host at a time.
+    /// Whether only one host at a time may mount the volume.
     package var exclusive: Bool
     package var snapshots: SnapshotSchedule?
-    /// The directory from which it is filled when it is made, as the estate's directory sees it.
+    /// The directory that is copied into the volume when it is created, relative to the estate's directory.
     package var seed: String?
-    /// The numeric user of its service, who gets those files.
+    /// The service's numeric `uid[:gid]`, which becomes the owner of the volume's initial files.
     package var owner: String?
 
     package init(name: String, quota: Int? = nil, exclusive: Bool = true, snapshots: SnapshotSchedule? = nil) {
@@ -185,9 +190,9 @@ package struct DeployableVolume: Sendable, Equatable, Codable {
     }
 }
 
-/// What came of a stack's Compose file.
+/// The result of converting a stack's Compose files, with any errors and notes.
 package struct ComposeReading: Sendable, Equatable {
-    /// Nil when there is any fault.
+    /// The converted stack, or nil if there are errors.
     package var stack: Stack?
     package var faults: [Fault]
     package var notes: [Note]

@@ -1,11 +1,11 @@
 import Escaping
 
-/// Other names by which services reach each other: `links: [db:database]` and `container_name`. Swarm knows them as aliases.
+/// Converts `links: [db:database]` and `container_name` to network aliases, so that those names still resolve in Swarm.
 extension StackConversion {
     func addAliases(to services: [ServiceConversion]) {
         let names = Set(services.map(\.name))
         let linked = Dictionary(grouping: services.flatMap(\.links), by: \.service)
-        // Most containers' names are there for people. Only those that a service asks for change its networks.
+        // Most container names are cosmetic. Add an alias only for those that a service uses as a host name.
         let asked = services.reduce(into: Set<String>()) { $0.formUnion($1.namedHosts) }
         for service in services where !service.usedNetworks.contains("host") {
             var aliases = Set(linked[service.name, default: []].map(\.alias))
@@ -25,7 +25,7 @@ extension ServiceConversion {
         }
     }
 
-    /// Hosts that its settings and its command name.
+    /// The host names that appear in the service's environment, command or entry point.
     fileprivate var namedHosts: Set<String> {
         var names: Set<String> = []
         for entry in output["environment"]?.entries ?? [] {
@@ -51,7 +51,8 @@ extension ServiceConversion {
     }
 }
 
-/// Names of hosts in a setting: `db` in `postgres://user:word@db:5432/site`, in `db:5432`, and in `DB_HOST=db`.
+/// Extracts host names from a setting, such as `db` from `postgres://user:word@db:5432/site`, `db:5432` or
+/// `DB_HOST=db`.
 enum HostNames {
     private static let words = ["HOST", "SERVER", "ADDR", "UPSTREAM", "BROKER"]
 

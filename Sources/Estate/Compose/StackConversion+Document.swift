@@ -1,9 +1,9 @@
 extension StackConversion {
     private static let keys = ["services", "networks", "volumes", "configs", "secrets", "version", "name", "include"]
 
-    /// The whole document.
+    /// Validates and converts the whole merged Compose document.
     func convert(_ root: Cursor) -> Stack? {
-        guard let mapping = root.mapping("`services:` and below it the services") else { return nil }
+        guard let mapping = root.mapping("`services:` with at least one service") else { return nil }
         for entry in mapping.entries where !entry.key.hasPrefix("x-") { check(topLevel: entry) }
         let parts = StackParts()
         parts.networks = networks(mapping["networks"])
@@ -11,14 +11,14 @@ extension StackConversion {
         parts.configs = attachments(mapping["configs"], kind: .config)
         parts.secrets = attachments(mapping["secrets"], kind: .secret)
         guard
-            let services = mapping.require("services", "write `services:` and below it the services")?
-                .mapping("`services:` and below it the services")
+            let services = mapping.require("services", "add `services:` with at least one service")?
+                .mapping("`services:` with at least one service")
         else { return nil }
         guard faults.check(services.entries.count, against: .services, at: services.position) else { return nil }
         if services.entries.isEmpty {
             faults.add(
                 "the file has no service",
-                "write one below `services:`",
+                "add a service under `services:`",
                 path: "services",
                 at: services.position
             )
@@ -53,7 +53,7 @@ extension StackConversion {
 
     private func check(topLevel entry: MappingCursor.Entry) {
         switch entry.key {
-        case "version": entry.name.note("ignored: the version of the form is Trivet's to choose")
+        case "version": entry.name.note("ignored: Trivet chooses the Compose file format version")
         case "name": entry.name.note("ignored: the stack is named `\(spec.name)`, as in the estate file")
         default:
             guard !Self.keys.contains(entry.key) else { return }
@@ -86,12 +86,12 @@ extension StackConversion {
             fault(
                 inEstate: name.isEmpty ? "update.tags" : "update.tags.\(name)",
                 "no tag in \(spec.compose) is within this range",
-                "write the lowest version that you want there, such as `image: app:1.2` for `1.x`"
+                "set the image to the lowest version that you accept, such as `image: app:1.2` for `1.x`"
             )
         }
     }
 
-    /// A port of the hosts can be had once.
+    /// Reports host ports that two services publish, or that are reserved for Trivet's own components.
     private func checkPorts(of services: [ServiceConversion]) {
         var owners: [String: String] = [:]
         for service in services {
@@ -106,7 +106,7 @@ extension StackConversion {
                 owners[key] = owners[key] ?? service.name
                 if let engine = estate.owner(of: port.onHost) {
                     port.cursor.fault(
-                        "port \(key) of the hosts belongs to \(engine)",
+                        "host port \(key) is reserved for \(engine)",
                         "choose another port, or give the service a route in the estate file"
                     )
                 }
@@ -115,13 +115,14 @@ extension StackConversion {
     }
 }
 
-/// The declarations that services refer to, by the names they use. Paths beside the Compose file add to them.
+/// A stack's top-level networks, volumes, configs and secrets, by Compose key. It includes those generated from
+/// relative bind mounts.
 package final class StackParts {
     var networks: [String: YAMLValue] = [:]
     package var volumes = StackVolumes()
     var configs: [String: YAMLValue] = [:]
     var secrets: [String: YAMLValue] = [:]
-    /// The paths that became volumes, by the names of these.
+    /// The bind-mounted directories that were converted to volumes, keyed by volume name.
     package var directories: [String: String] = [:]
     var remarks: Set<String> = []
 }

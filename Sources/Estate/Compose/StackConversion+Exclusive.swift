@@ -6,8 +6,8 @@ package struct VolumeUse {
 }
 
 extension ServiceConversion {
-    /// Its mounts of exclusive volumes. Docker does not tell the driver who only reads, so where hosts share files a
-    /// reader holds the volume like a writer; where each host has its own, only writers can meet.
+    /// The service's mounts that need exclusive access to a volume. On CephFS this includes read-only mounts, because
+    /// Docker does not tell the driver about the mount mode. With local storage, only writers can conflict.
     package var held: [VolumeUse] {
         volumeUses.filter { use in
             guard let volume = parts.volumes.own[use.volume], volume.exclusive else { return false }
@@ -38,27 +38,29 @@ extension StackConversion {
         for use in service.held where seen.insert(use.volume).inserted {
             use.cursor.fault(
                 "`\(use.volume)` is exclusive, so only one host can mount it, but \(reason)",
-                "run one replica, or write \(service.mayShare(use.volume))"
+                "run one replica, or set \(service.mayShare(use.volume))"
             )
         }
     }
 
-    /// The new task cannot have the volume before the old one lets go of it.
+    /// Rejects `start-first` for a service with an exclusive volume, because the new task cannot mount it until the old
+    /// task releases it.
     private func checkOrder(_ service: ServiceConversion) {
         guard let use = service.held.first else { return }
         for key in ["update_config", "rollback_config"]
         where service.deploy[key]?["order"]?.text == "start-first" {
             let config = service.cursor.mappingValue("deploy")?.mappingValue(key)
             config?.mappingValue("order")?.fault(
-                "with `start-first` the new task wants `\(use.volume)` before the old one lets go of it",
-                "write `order: stop-first`, or \(service.mayShare(use.volume))"
+                "with `start-first`, the new task needs the volume `\(use.volume)` before the old task releases it",
+                "set `order: stop-first`, or \(service.mayShare(use.volume))"
             )
         }
     }
 }
 
 extension StackConversion {
-    /// Whether they may be used like that shows when the stack that makes them is read.
+    /// Collects the mounts of external volumes. They are validated later, once the stacks that own those volumes have
+    /// been read.
     func externalUses(_ services: [ServiceConversion]) -> [ExternalUse] {
         services.flatMap { service in
             service.volumeUses.compactMap { use in

@@ -1,24 +1,24 @@
 import Escaping
 
-/// The files of a stack become one document: those that the estate file names, and what they `include` and `extends`.
+/// Merges a stack's Compose files into one document, resolving `include` and `extends`.
 extension StackConversion {
-    /// What a file's relative paths count from, and its variables.
+    /// The base directory for a Compose file's relative paths, and the variables that it can use.
     struct Project {
         var directory: String
         var variables: [String: String]
     }
 
-    /// The names that `docker compose up` looks for, the first first.
+    /// The file names that `docker compose up` looks for, in order of preference.
     package static let usualNames = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"]
 
-    /// Nil when a file cannot be read.
+    /// Loads and merges the stack's Compose files. Returns nil if one cannot be read.
     func document() -> YAMLNode? {
         let project = Project(directory: Paths.directory(of: spec.compose), variables: environment)
         let found = spec.overrides == nil ? Self.override(of: spec.compose, exists: files.hasFile) : nil
         if let found {
             note(
                 inEstate: "compose",
-                "`\(found)` is merged into it, as by `docker compose up`; `compose: [\(spec.compose)]` leaves it out"
+                "`\(found)` is merged automatically, as with `docker compose up`; set `compose: [\(spec.compose)]` to leave it out"
             )
         }
         return merged([spec.compose] + (spec.overrides ?? found.map { [$0] } ?? []), project, within: []) { diagnosis in
@@ -35,7 +35,9 @@ extension StackConversion {
         .map { Paths.join(Paths.directory(of: path), $0) }.first(where: exists)
     }
 
-    /// - Parameter within: the files that include these.
+    /// Loads Compose files and merges them in order.
+    ///
+    /// - Parameter within: the chain of including files, used to detect cycles.
     private func merged(_ paths: [String], _ project: Project, within: [String], report: (Diagnosis) -> Void)
         -> YAMLNode?
     {
@@ -77,7 +79,7 @@ extension StackConversion {
         do {
             guard let text = try files.text(path) else {
                 let remedy =
-                    "make it, or correct the path: it counts from the \(isOfEstate ? "estate" : "Compose") file"
+                    "create the file, or correct the path, which is relative to the \(isOfEstate ? "estate" : "Compose") file"
                 report(Diagnosis(missing: .init(path: path), remedy: remedy))
                 return nil
             }
@@ -91,7 +93,8 @@ extension StackConversion {
         }
     }
 
-    /// A service on top of the one that it extends. After a fault it keeps the key.
+    /// Resolves a service's `extends` by merging the service over its base. On an error, the `extends` key is left in
+    /// place.
     private func extended(_ name: String, of file: YAMLNode, _ project: Project, through: [Position]) -> YAMLNode? {
         guard var service = file["services"]?[name], let node = service["extends"] else {
             return file["services"]?[name]
@@ -99,10 +102,10 @@ extension StackConversion {
         let cursor = Cursor(node: node, path: "services.\(name).extends", faults: faults)
         let example = "`extends: { file: common.yaml, service: web }`"
         let mapping = cursor.isMapping ? cursor.mapping(example, known: ["file", "service"]) : nil
-        guard let other = (cursor.isMapping ? mapping?.require("service", "write \(example)") : cursor)?.text(example)
+        guard let other = (cursor.isMapping ? mapping?.require("service", "add \(example)") : cursor)?.text(example)
         else { return service }
         guard !through.contains(node.position), through.count < 30 else {
-            cursor.fault("`\(name)` extends itself", "remove one `extends` of the circle")
+            cursor.fault("`\(name)` extends itself", "remove one `extends` to break the cycle")
             return service
         }
         var source = file
@@ -129,7 +132,8 @@ extension StackConversion {
         return ComposeMerge.merge(base, service, at: ["services", name])
     }
 
-    /// A file on top of those that it includes, each of which is a project with paths and a `.env` of its own.
+    /// Resolves a file's `include` by merging the file over the included ones. Each included file has its own base
+    /// directory and `.env`.
     private func including(_ file: YAMLNode, _ project: Project, within: [String]) -> YAMLNode {
         guard let node = file["include"], !node.isNull else { return file }
         var whole: YAMLNode?
@@ -140,16 +144,16 @@ extension StackConversion {
             func paths(_ cursor: Cursor?) -> [String] {
                 (cursor?.value(.textsAsList)?.items ?? []).compactMap(\.text).map { Paths.join(project.directory, $0) }
             }
-            let named = paths(item.isMapping ? mapping?.require("path", "write `path: other.yaml`") : item)
+            let named = paths(item.isMapping ? mapping?.require("path", "add `path: other.yaml`") : item)
             guard let first = named.first else { continue }
             guard !named.contains(where: within.contains), within.count < 30 else {
-                item.fault("`\(first)` includes itself", "remove one `include` of the circle")
+                item.fault("`\(first)` includes itself", "remove one `include` to break the cycle")
                 continue
             }
             let directory = paths(mapping?["project_directory"]).first ?? Paths.directory(of: first)
             let given = paths(mapping?["env_file"])
             for path in given.unique where (try? files.text(path)) == nil && !files.hasFile(path) {
-                item.report(Diagnosis(missing: .init(path: path), remedy: "make it, or correct the path"))
+                item.report(Diagnosis(missing: .init(path: path), remedy: "create the file, or correct the path"))
             }
             let own = Project(
                 directory: directory,
@@ -159,7 +163,7 @@ extension StackConversion {
                 )
             )
             guard let included = merged(named, own, within: within, report: item.report) else { continue }
-            // Two may include the same file.
+            // Skip services that are already present because two files include the same file.
             var fresh = included
             var services = included["services"]
             for service in services?.entries ?? []

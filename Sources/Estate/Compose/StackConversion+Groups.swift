@@ -1,11 +1,13 @@
-/// Keeps the tasks that share an exclusive volume on one host. See docs/internals/files.md, "Services that share a volume".
+/// Keeps the tasks that share an exclusive volume on one host. See docs/internals/files.md, "Services that share a
+/// volume".
 extension StackConversion {
     func groupServices(_ services: [ServiceConversion]) {
         guard estate.hosts.count > 1 else { return }
         let shared = sharedVolumes(of: services)
         for group in VolumeLabel.groups(of: services, volumes: { $0.usedVolumes.intersection(shared) }) {
             if estate.storage.engine == .directory, isSpreadOnPurpose(group) { continue }
-            // A stack with jobs is deployed in parts, so the first part must already know where the others may run.
+            // A stack with jobs is deployed in batches, so the first service must already satisfy the whole group's
+            // constraints.
             let common = group.filter { !$0.isJob }.flatMap(\.placementConstraints).unique
             let addedBytes = group.count * common.reduce(0) { $0 + $1.utf8.count + 32 }
             guard faults.spend(addedBytes, of: .bytes, at: nil) else { return }
@@ -13,7 +15,8 @@ extension StackConversion {
         }
     }
 
-    /// The exclusive volumes that several tasks mount. Jobs do not count, because they start beside the volume's service.
+    /// Returns the exclusive volumes that several tasks mount. Jobs are not counted, because they start on the host of
+    /// the volume's service.
     private func sharedVolumes(of services: [ServiceConversion]) -> Set<String> {
         var tasks: [String: Int] = [:]
         for service in services where !service.isJob {
@@ -22,7 +25,8 @@ extension StackConversion {
         return Set(services.flatMap(\.held).map(\.volume)).filter { tasks[$0, default: 0] > 1 }
     }
 
-    /// Without CephFS, a volume is a separate directory on each host, and a Compose file may rely on that.
+    /// Whether the Compose file deliberately places these services on different hosts. Without CephFS, it may rely on
+    /// each host having a separate volume.
     private func isSpreadOnPurpose(_ group: [ServiceConversion]) -> Bool {
         let placements = Set(group.map { Set($0.placementConstraints) }.filter { !$0.isEmpty })
         return placements.count > 1 || group.contains { $0.reasonToSpread != nil }

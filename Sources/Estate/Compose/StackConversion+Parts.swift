@@ -1,9 +1,9 @@
 extension StackConversion {
-    /// Configs and secrets are alike but for their words.
+    /// Distinguishes Swarm configs from secrets, which share their conversion code.
     enum AttachmentKind: String {
         case config, secret
         var folder: String { "\(rawValue)s" }
-        /// In bytes.
+        /// Swarm's size limit for a config or secret, in bytes.
         var limit: Int { self == .secret ? 512_000 : 1_024_000 }
     }
 
@@ -23,7 +23,7 @@ extension StackConversion {
                     "remove `driver`: the stack's networks are overlays"
                 )
             } else if driver == "bridge" {
-                mapping["driver"]?.note("made an overlay: it reaches over all hosts")
+                mapping["driver"]?.note("converted to an overlay network, which spans all hosts")
             }
             network["driver"] = .text("overlay")
             network["driver_opts"] = mapping["driver_opts"]?.value(.pairs)
@@ -66,7 +66,7 @@ extension StackConversion {
             checkSize(of: content, mapping, name, kind)
             let file = "\(kind.folder)/\(name)"
             attachments.append(Stack.Attachment(path: file, content: secrets.seal(content)))
-            // Swarm's configs and secrets cannot change: a name that holds the content makes each content its own.
+            // Swarm configs and secrets are immutable, so the name includes a digest of the content.
             let base = mapping["name"]?.text("a name") ?? "\(spec.name)_\(name)"
             let driver = mapping["template_driver"]?.value(.text)
             let whole = (driver?.text.map { "\($0)\n" } ?? "") + content
@@ -81,18 +81,18 @@ extension StackConversion {
 
     private static let sources = ["file", "environment", "content"]
 
-    /// Swarm refuses what is empty, and a content from its limit on.
+    /// Reports a config or secret that Swarm would reject because it is empty or too large.
     private func checkSize(of content: String, _ mapping: MappingCursor, _ name: String, _ kind: AttachmentKind) {
         let size = FileText.bytes(of: secrets.seal(content).reveal()).count
         guard size == 0 || size >= kind.limit, let source = Self.sources.lazy.compactMap({ mapping[$0] }).first else {
             return
         }
         if size == 0 {
-            let remedy = "write its content, or remove it here and where it is used"
+            let remedy = "give it content, or remove it here and from the services that use it"
             source.fault("the \(kind.rawValue) `\(name)` is empty, which Swarm refuses", remedy)
         } else {
             let problem =
-                "the \(kind.rawValue) `\(name)` has \(size / 1024) KiB, Swarm takes less than \(kind.limit / 1024) KiB"
+                "the \(kind.rawValue) `\(name)` is \(size / 1024) KiB, but Swarm requires less than \(kind.limit / 1024) KiB"
             source.fault(problem, "put it into the image or on a volume")
         }
     }
@@ -102,8 +102,9 @@ extension StackConversion {
         guard sources.count == 1 else {
             mapping.faults.add(
                 sources.isEmpty
-                    ? "the \(kind.rawValue) has no content" : "the \(kind.rawValue) has more than one content",
-                "write one of `file: ./path`, `environment: VARIABLE`, `content: text`",
+                    ? "the \(kind.rawValue) has no content"
+                    : "the \(kind.rawValue) has more than one source of content",
+                "set exactly one of `file: ./path`, `environment: VARIABLE`, `content: text`",
                 path: mapping.path,
                 at: mapping.position
             )
@@ -112,17 +113,18 @@ extension StackConversion {
         if let file = mapping["file"] {
             return file.text("a path such as `./site.conf`").flatMap { content(of: $0, namedBy: file, isText: false) }
         }
-        if let text = mapping["content"] { return text.text("the content as a text") }
+        if let text = mapping["content"] { return text.text("the content as a string") }
         guard let source = mapping["environment"], let name = source.text("the name of a variable") else { return nil }
         if let value = copy(of: name, at: source) { return value }
         source.fault(
             "the variable `\(name)` is not set",
-            "write `env: { \(name): !secret … }` for `\(spec.name)` in the estate file"
+            "set `env: { \(name): !secret … }` for `\(spec.name)` in the estate file"
         )
         return nil
     }
 
-    /// `external: true`, `external: { name: … }`; nil for what the stack makes itself.
+    /// Converts a declaration with `external: true` or `external: { name: … }`. Returns nil if the resource is not
+    /// external.
     func external(_ name: String, _ mapping: MappingCursor) -> YAMLValue? {
         guard let cursor = mapping["external"] else { return nil }
         var declared: YAMLValue?
@@ -147,8 +149,8 @@ extension StackConversion {
         for entry in cursor?.mapping("a mapping of \(kind)s")?.entries ?? [] where !entry.key.hasPrefix("x-") {
             let isNetwork = kind == "network"
             if isNetwork ? !Names.isService(entry.key, in: spec.name) : !Names.isCompose(entry.key) {
-                let remedy = "use letters, digits, `-` and `_` inside" + (isNetwork ? "" : ", or `.`")
-                entry.name.fault("`\(entry.key)` cannot name a \(kind)", remedy)
+                let remedy = "use letters and digits, separated by " + (isNetwork ? "`-` or `_`" : "`-`, `_` or `.`")
+                entry.name.fault("`\(entry.key)` is not a valid \(kind) name", remedy)
             }
             let empty = MappingCursor(
                 entries: [],

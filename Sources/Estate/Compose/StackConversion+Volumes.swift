@@ -3,7 +3,7 @@ import Escaping
 /// The named volumes of a Compose file.
 package struct StackVolumes {
     package var rendered: [String: YAMLValue] = [:]
-    /// Those that are Trivet's, by the names that services use.
+    /// The volumes that Trivet manages, keyed by their names in the Compose file.
     var own: [String: DeployableVolume] = [:]
 }
 
@@ -11,7 +11,8 @@ extension StackConversion {
     package static let driver = "trivet"
     private static let options = ["quota"]
 
-    /// A volume for which the file names no driver is Trivet's; its own driver, or options for Docker's, stay.
+    /// Converts the top-level `volumes`. A volume gets Trivet's driver unless it names another driver or has options
+    /// for Docker's local driver.
     func volumes(_ cursor: Cursor?) -> StackVolumes {
         var own: [String: DeployableVolume] = [:]
         let rendered = declarations(
@@ -39,21 +40,22 @@ extension StackConversion {
         return StackVolumes(rendered: rendered, own: own)
     }
 
-    /// `driver: local` is left as it is: its files would be missing from a volume of Trivet's.
+    /// Validates a volume that uses Docker's local driver. It is not converted, because a new Trivet volume would lack
+    /// its existing data.
     private func checkForeign(_ volume: YAMLValue, _ mapping: MappingCursor) {
         guard volume["driver"]?.text ?? "local" == "local" else { return }
         let options = volume["driver_opts"]
         if options?.entries.isEmpty ?? true {
             mapping["driver"]?.note(
-                "Docker's own volume: its files stay on one host when the service moves, and no backup has them;"
-                    + " remove `driver: local` unless it has files already"
+                "this local Docker volume is not backed up, and its data stays on one host when the service moves;"
+                    + " remove `driver: local` unless it already holds data"
             )
         }
         let isBind = options?["o"]?.text?.split(separator: ",").contains { $0 == "bind" || $0 == "rbind" } ?? false
         guard isBind, let device = options?["device"]?.text, !Paths.isAbsolute(device) else { return }
         (mapping["driver_opts"]?.mappingValue("device") ?? mapping["driver_opts"])?.fault(
-            "`\(device)` is on this machine, the service runs on another",
-            "remove `driver_opts` for a volume of Trivet's, or write an absolute path of the hosts"
+            "`\(device)` is a path on this machine, but the service runs on the hosts",
+            "remove `driver_opts` to let Trivet manage the volume, or use an absolute path on the hosts"
         )
     }
 
@@ -63,15 +65,15 @@ extension StackConversion {
         return driver == Self.driver || driver.isEmpty && options.allSatisfy { Self.options.contains($0.key) }
     }
 
-    /// The estate's word goes before the Compose file's.
+    /// Builds the settings of a Trivet-managed volume. The estate file takes precedence over the Compose file.
     private func adopt(_ name: String, _ volume: YAMLValue, _ mapping: MappingCursor) -> DeployableVolume {
         let spec = spec.volumes.first { $0.name == name } ?? VolumeSpec(name: name)
         let quota = mapping["driver_opts"].flatMap { self.quota(volume, $0) }
         let full = volume["name"]?.text ?? "\(self.spec.name)_\(name)"
         if !Names.isVolume(full) {
             mapping["name"]?.fault(
-                "`\(full)` cannot name a volume of Trivet's",
-                "use letters, digits, `-`, `_` and `.`, no template, or remove `name`"
+                "`\(full)` is not a valid name for a Trivet volume",
+                "use letters, digits, `-`, `_` and `.` without a Swarm template, or remove `name`"
             )
         }
         noteAdoption(mapping, of: full, isNew: volume["driver"]?.text != Self.driver)
@@ -100,20 +102,21 @@ extension StackConversion {
     }
 
     private func noteAdoption(_ mapping: MappingCursor, of name: String, isNew: Bool) {
-        let made = isNew ? "made `driver: \(Self.driver)`: " : ""
+        let made = isNew ? "converted to `driver: \(Self.driver)`: " : ""
         switch estate.storage.engine {
         case .directory where estate.hosts.count > 1:
-            let text = "each host has its own files: a service that moves to another host finds none of them there"
+            let text =
+                "this volume is stored separately on each host, so its data does not follow a service to another host"
             faults.note(made + text, path: mapping.path, at: mapping.position)
         case .directory where isNew:
             faults.note(
-                made + "its files lie in `/srv/trivet/volumes/\(name)`",
+                made + "the volume is stored in `/srv/trivet/volumes/\(name)`",
                 path: mapping.path,
                 at: mapping.position
             )
         case .ceph where isNew:
             faults.note(
-                made + "its files follow the service from host to host",
+                made + "the volume's data follows the service from host to host",
                 path: mapping.path,
                 at: mapping.position
             )
@@ -121,13 +124,13 @@ extension StackConversion {
         }
     }
 
-    /// What a plain directory cannot do.
+    /// Warns about snapshots and quotas if the `directory` storage engine is used, which supports neither.
     func noteLimits(_ volume: VolumeSpec) {
         guard estate.storage.engine == .directory else { return }
         if volume.snapshots != nil {
             note(
                 inEstate: "volumes.\(volume.name).snapshots",
-                "without effect: the `directory` engine makes no snapshots"
+                "has no effect: the `directory` storage engine does not support snapshots"
             )
         }
         if volume.quota != nil {
@@ -135,18 +138,19 @@ extension StackConversion {
         }
     }
 
-    /// What the estate file says of volumes that the Compose file does not have, or that are not Trivet's.
+    /// Reports volumes that the estate file configures, but that are missing from the Compose file or not managed by
+    /// Trivet.
     func checkSpecs(_ volumes: StackVolumes) {
         for volume in spec.volumes where volumes.own[volume.name] == nil {
             let path = "volumes.\(volume.name)"
             if let declared = volumes.rendered[volume.name] {
                 guard let (reason, remedy) = Self.foreign(declared) else { continue }
-                fault(inEstate: path, "`\(volume.name)` is not Trivet's: \(reason)", remedy)
+                fault(inEstate: path, "`\(volume.name)` is not managed by Trivet: \(reason)", remedy)
             } else {
                 let known = volumes.rendered.keys.sorted()
                 let remedy =
                     known.isEmpty
-                    ? "write `volumes: { \(volume.name): {} }` at the top level of \(spec.compose)"
+                    ? "add `volumes: { \(volume.name): {} }` at the top level of \(spec.compose)"
                     : Spelling.remedy(for: volume.name, among: known)
                 fault(inEstate: path, "`\(spec.compose)` has no volume `\(volume.name)`", remedy)
             }
@@ -156,13 +160,13 @@ extension StackConversion {
     private static func foreign(_ volume: YAMLValue) -> (reason: String, remedy: String)? {
         let remedy = "remove it here, or in the Compose file "
         if volume["external"] != nil {
-            return ("it is `external`", remedy + "remove `external`: the stack then has a volume of its own")
+            return ("it is `external`", remedy + "remove `external` so that the stack creates its own volume")
         }
         if let driver = volume["driver"]?.text, !driver.isEmpty {
-            return ("its driver is `\(driver)`", remedy + "write `driver: \(Self.driver)`")
+            return ("its driver is `\(driver)`", remedy + "set `driver: \(Self.driver)`")
         }
         return volume["driver_opts"].map { _ in
-            ("its `driver_opts` are those of Docker's own driver", remedy + "remove `driver_opts`")
+            ("its `driver_opts` are for Docker's local driver", remedy + "remove `driver_opts`")
         }
     }
 }

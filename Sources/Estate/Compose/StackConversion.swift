@@ -1,26 +1,26 @@
 import Escaping
 
-/// What all parts of one conversion share.
+/// Converts one stack from Compose to Swarm format, and holds the state that the conversion steps share.
 package final class StackConversion {
     let spec: StackSpec
     let estate: Estate
     package let files: StackFiles
     package let secrets: SecretTable
     package let faults: FaultList
-    /// Faults of other files: the estate file's, environment files'.
+    /// The errors in files other than the Compose files, such as the estate file and env files.
     var otherFaults: [Fault] = []
     var otherNotes: [Note] = []
     var attachments: [Stack.Attachment] = []
     private let values: [String: Secret]
     private let places: Places
     private(set) var environment: [String: String] = [:]
-    /// By the paths of the stack's Compose files.
+    /// The base directory and variables of each Compose file, keyed by its path.
     var projects: [String: Project] = [:]
-    /// The files that services extend, each read once.
+    /// A cache of the files that `extends` refers to, keyed by path.
     var extendedFiles: [String: YAMLNode] = [:]
-    /// Variables without a value; of a required one what the file says to that.
+    /// The variables that are referenced but not set. A required variable maps to the message from `${NAME:?message}`.
     package private(set) var missing: [String: String?] = [:]
-    /// Sees the services once they are converted, also where they have faults.
+    /// A callback that receives the converted services, even if they have errors.
     package var inspect: ([ServiceConversion]) -> Void = { _ in }
 
     package init(spec: StackSpec, estate: Estate, files: FileSource, secrets values: [String: Secret], places: Places) {
@@ -33,7 +33,8 @@ package final class StackConversion {
         secrets = SecretTable(faults: faults)
     }
 
-    /// Values for `${…}`: the estate's over those of `.env`; never the operator's own environment.
+    /// Loads the values for `${…}` from `.env` and from the estate file, which takes precedence. The operator's shell
+    /// environment is never used.
     func loadVariables() {
         let given = spec.environment.reduce(into: [:]) { $0[$1.name] = value(of: $1) }
         files.variables = given
@@ -41,7 +42,7 @@ package final class StackConversion {
         environment["COMPOSE_PROJECT_NAME"] = environment["COMPOSE_PROJECT_NAME"] ?? spec.name
     }
 
-    /// - Parameter given: these go before what the files say.
+    /// Reads the variables of several env files. The values in `given` override them.
     func variables(in paths: [String], under given: [String: String]) -> [String: String] {
         var values: [String: String] = [:]
         for path in paths {
@@ -67,17 +68,17 @@ package final class StackConversion {
         }
     }
 
-    /// - Parameter cursor: where it is asked for: an included file has variables of its own.
+    /// Looks up a variable for the file that contains `cursor`, since each included file has its own variables.
     func variable(_ name: String, at cursor: Cursor) -> String? {
         (projects[cursor.position.file ?? ""]?.variables ?? environment)[name]
     }
 
-    /// The value of a variable that is used without interpolation, and charged as that would.
+    /// Looks up a variable that is used without interpolation, and counts its value towards the input size limit.
     func copy(of name: String, at cursor: Cursor) -> String? {
         variable(name, at: cursor).map { faults.spend($0.utf8.count, of: .bytes, at: cursor.position) ? $0 : "" }
     }
 
-    /// Adds what a file of variables sets.
+    /// Parses an env file into `values` and records its errors and notes.
     func read(
         environment text: String,
         file: String,
@@ -92,7 +93,7 @@ package final class StackConversion {
         otherNotes += faults.notes
     }
 
-    /// A fault at the stack's part of the estate file.
+    /// Records an error at a key under this stack's entry in the estate file.
     func fault(inEstate path: String, _ problem: String, _ remedy: String, missingFile: Fault.MissingFile? = nil) {
         guard faults.spend(1, of: .faults, at: nil) else { return }
         var fault = places.fault(at: "stacks.\(spec.name).\(path)", problem, remedy)
@@ -100,17 +101,17 @@ package final class StackConversion {
         otherFaults.append(fault)
     }
 
-    /// A note at the stack's part of the estate file.
+    /// Records a note at a key under this stack's entry in the estate file.
     func note(inEstate path: String, _ text: String) {
         otherNotes.append(places.note(at: "stacks.\(spec.name).\(path)", text))
     }
 
-    /// A path of the Compose file as the estate's directory sees it.
+    /// Converts a path that is relative to a Compose file to one that is relative to the estate's directory.
     func beside(_ path: String, at cursor: Cursor) -> String {
         Paths.join(projects[cursor.position.file ?? ""]?.directory ?? Paths.directory(of: spec.compose), path)
     }
 
-    /// What a file holds that the Compose file names; a fault at its name when there is none.
+    /// Reads a file that the Compose file refers to. If a required file is missing, records an error at the reference.
     func content(of path: String, namedBy cursor: Cursor, isText: Bool = true, isRequired: Bool = true) -> String? {
         do {
             if let text = try isText ? files.text(beside(path, at: cursor)) : files.read(beside(path, at: cursor)) {
@@ -121,8 +122,8 @@ package final class StackConversion {
             let missing = Fault.MissingFile(path: beside(path, at: cursor), mayBeOnHosts: isAbsolute)
             let remedy =
                 isAbsolute
-                ? "copy it beside the Compose file, and write its path from there"
-                : "make it, or correct the path: it counts from the Compose file"
+                ? "copy it next to the Compose file, and use a relative path"
+                : "create the file, or correct the path, which is relative to the Compose file"
             cursor.report(Diagnosis(missing: missing, remedy: remedy))
         } catch {
             cursor.fault(error.problem, error.remedy)
@@ -132,7 +133,7 @@ package final class StackConversion {
 }
 
 extension StackConversion {
-    /// The values of a document with their variables in place; keys stay as they are, as in Compose.
+    /// Expands variables in all values of a document. As in Compose, keys are not expanded.
     func interpolate(_ node: YAMLNode, path: String) -> YAMLNode {
         var node = node
         switch node.content {
@@ -143,7 +144,7 @@ extension StackConversion {
                 lookup: { self.variable($0, at: cursor) }
             ) { self.report($0, at: cursor) }
             .expand(text)
-            // What a variable brought is a text, even when it is empty.
+            // Mark the expanded value as quoted, so that an empty result is a string instead of null.
             if expanded != text { node.content = .scalar(expanded, plain: false) }
         case .list(let items):
             node.content = .list(items.enumerated().map { interpolate($1, path: "\(path)[\($0)]") })
@@ -151,7 +152,7 @@ extension StackConversion {
             node.content = .mapping(
                 entries.filter { !path.isEmpty || !$0.key.hasPrefix("x-") }.map { entry in
                     var entry = entry
-                    // A file that stands in its mount is as it would be on a disk.
+                    // File content that is embedded in a mount is not expanded, just like a file on disk.
                     if entry.key == "content", node["target"] != nil { return entry }
                     entry.value = interpolate(entry.value, path: path.isEmpty ? entry.key : "\(path).\(entry.key)")
                     return entry
@@ -166,18 +167,18 @@ extension StackConversion {
         case .unset(let name):
             missing.updateValue(missing[name] ?? nil, forKey: name)
             let remedy =
-                "write `env: { \(name): … }` for `\(spec.name)` in \(places.file), a default here: `${\(name):-…}`,"
-                + " or `$$\(name)` when it is the container's own"
+                "set `env: { \(name): … }` for `\(spec.name)` in \(places.file), give it a default with `${\(name):-…}`,"
+                + " or use `$$\(name)` if the container should expand it"
             cursor.fault("the variable `\(name)` is not set", remedy)
         case .required(let name, let message):
             missing[name] = message
             let words = message.isEmpty ? "" : ": \(message)"
             cursor.fault(
                 "the variable `\(name)` is required\(words)",
-                "write `env: { \(name): … }` for `\(spec.name)` in \(places.file)"
+                "set `env: { \(name): … }` for `\(spec.name)` in \(places.file)"
             )
         case .malformed(let text):
-            cursor.fault("`\(text)` is no variable", "write `${NAME}`, or `$$` for a dollar sign")
+            cursor.fault("`\(text)` is not a valid variable reference", "use `${NAME}`, or `$$` for a dollar sign")
         }
     }
 }

@@ -1,15 +1,16 @@
-/// A stack's file on its way to Docker, with what only the host that deploys it knows.
+/// An editable stack file. The deploying host uses it to apply settings that depend on the live cluster before passing
+/// it to Docker.
 package struct StackDocument: Sendable {
     private var root: YAMLValue
 
-    /// - Parameter text: as Trivet rendered it.
+    /// Parses the YAML that Trivet rendered for a stack.
     package init(_ text: String) throws {
         let events = YAMLEvents(text)
         _ = try events.next()
         root = try Self.value(events.next(), events)
     }
 
-    /// Its dollars were doubled when it was rendered.
+    /// The document as YAML. Dollar signs were already escaped when the stack was first rendered.
     package var text: String { YAMLWriter.write(root, doublingDollars: false) }
 
     package mutating func setImage(_ image: String, of service: String) {
@@ -24,7 +25,7 @@ package struct StackDocument: Sendable {
         root["services"]?[service]?["deploy"]?["restart_policy"]?["delay"]? = .text("\(nanoseconds)ns")
     }
 
-    /// - Parameter replicas: for the day on which it is resumed.
+    /// Scales a service to zero, and stores `replicas` in a label so that it can be resumed later.
     package mutating func pause(_ service: String, replicas: Int) {
         root["services"]?[service]?["deploy"]?["replicas"] = .number("0")
         setLabel(Labels.paused, to: "\(replicas)", of: service)
@@ -40,7 +41,7 @@ package struct StackDocument: Sendable {
         return part
     }
 
-    /// The volumes of a service, as Docker knows them.
+    /// Returns the full Docker names of the volumes that a service mounts.
     package func volumes(of service: String, in stack: String) -> [String] {
         (root["services"]?[service]?["volumes"]?.items ?? []).filter { $0["type"]?.text == "volume" }.compactMap {
             $0["source"]?.text
@@ -48,9 +49,10 @@ package struct StackDocument: Sendable {
         .map { root["volumes"]?[$0]?["name"]?.text ?? "\(stack)_\($0)" }
     }
 
-    /// Makes a job a plain service whose tasks end: `docker stack deploy` of Debian 12 knows no jobs.
+    /// Rewrites a job as an ordinary service whose tasks exit, because `docker stack deploy` on Debian 12 does not
+    /// support jobs.
     ///
-    /// - Parameter configuration: its label until it has succeeded.
+    /// - Parameter configuration: the value of the job's configuration label until the job has succeeded.
     package mutating func prepare(job: String, run: String, configuration: String, on node: String?) {
         guard var service = root["services"]?[job], var deploy = service["deploy"] else { return }
         deploy["mode"] = deploy["mode"]?.text == "global-job" ? .text("global") : nil
@@ -66,26 +68,27 @@ package struct StackDocument: Sendable {
         root["services"]?[job] = service
     }
 
-    /// Carries over what is known of how a running service ends.
+    /// Preserves the `trivet.ended` label and the restart condition of an existing service that is allowed to exit.
     ///
-    /// - Parameter condition: of its restarts, where the deployment leaves it as it is: another one would replace its tasks.
+    /// - Parameter condition: the current restart condition, if the service is otherwise unchanged. Changing the
+    ///   condition would replace its tasks.
     package mutating func keepEnding(of service: String, label: String?, condition: String?, isIdle: Bool) {
         guard var deploy = root["services"]?[service]?["deploy"], deploy["labels"]?[Labels.ended] != nil else { return }
         if label != nil || condition != nil { deploy["labels"]?[Labels.ended] = label.map(YAMLValue.text) }
         if let condition { deploy["restart_policy"]?["condition"] = .text(condition) }
-        // Swarm takes a new task that ends for a failed update, and would run the version before again.
+        // Swarm treats a new task that exits as a failed update, and would roll the service back.
         if isIdle { deploy["update_config"]?["failure_action"] = .text("continue") }
         root["services"]?[service]?["deploy"] = deploy
     }
 
-    /// Gives the stack a network of its own in the place of an external one.
+    /// Replaces an external network with an overlay network that the stack creates.
     package mutating func replaceNetwork(_ name: String) {
         for network in root["networks"]?.entries ?? [] where network.value["name"]?.text == name {
             root["networks"]?[network.key] = .texts(["driver": "overlay"])
         }
     }
 
-    /// The option of a network that holds the MTU of the network below it.
+    /// The Docker network option that specifies the MTU of the underlying network.
     package static let mtuOption = "com.docker.network.driver.mtu"
 
     /// Sets the MTU of the stack's own networks, including the implicit `default`, unless the Compose file has set one.
@@ -100,7 +103,7 @@ package struct StackDocument: Sendable {
         }
     }
 
-    /// Docker before 25, as Debian 12 has it, knows no `start_interval`.
+    /// Removes `start_interval` for Docker versions before 25, such as Debian 12's, which do not support it.
     package mutating func fit(toDocker version: String) {
         guard let major = version.split(separator: ".").first.flatMap({ Int($0) }), major < 25 else { return }
         root["version"] = .text("3.9")
@@ -109,7 +112,8 @@ package struct StackDocument: Sendable {
         }
     }
 
-    /// Values without quotes stay as they are written.
+    /// Builds a value from parser events. Unquoted scalars are stored as `.number`, so that they are written back
+    /// verbatim.
     private static func value(_ event: YAMLEvents.Event, _ events: YAMLEvents) throws -> YAMLValue {
         if case .scalar(let text, let isPlain) = event.kind { return isPlain ? .number(text) : .text(text) }
         var parts: [YAMLValue] = []

@@ -1,12 +1,13 @@
 import Escaping
 
-/// The only way in which a stack reads files. It keeps the stack inside the places that the estate file grants, and within its limits.
+/// Performs all file reads for a stack, and enforces the size limits and the paths that the estate file allows.
 package final class StackFiles {
     /// The real paths of the files and directories that were read outside the estate's directory.
     private(set) var outside: Set<String> = []
-    /// The Compose and env files among those that were read.
+    /// The paths of the Compose and env files that were read.
     package private(set) var parsed: Set<String> = []
-    /// The values for placeholders: the stack's `env`, with marks for its secrets.
+    /// The values for `${trivet:NAME}` placeholders. They come from the stack's `env`, with markers in place of
+    /// secrets.
     var variables: [String: String] = [:]
     private let source: FileSource
     private let spec: StackSpec
@@ -19,7 +20,8 @@ package final class StackFiles {
         self.faults = faults
     }
 
-    /// A file that is passed on as it is, or nil if there is none. The caller charges for it.
+    /// Reads a file and expands its placeholders, or returns nil if it does not exist. The caller must count the
+    /// content towards the size limits.
     func read(_ path: String) throws(FileRefusal) -> String? {
         guard count(path) else { return nil }
         do {
@@ -33,19 +35,20 @@ package final class StackFiles {
         }
     }
 
-    /// A file that is parsed, and therefore charged for each use.
+    /// Reads a Compose or env file as text. Every read counts towards the size limit, because the file is parsed each
+    /// time.
     func text(_ path: String) throws(FileRefusal) -> String? {
         guard let content = charge(try read(path), of: path) else { return nil }
         parsed.insert(path)
         do { return try FileSource.decoded(content) } catch { throw FileRefusal(error, reading: path) }
     }
 
-    /// Also true of a file that is refused, so that reading it reports why.
+    /// Whether a file exists. Also returns true if access is denied, so that the following read reports the reason.
     func hasFile(_ path: String) -> Bool {
         do { return try read(path) != nil } catch { return true }
     }
 
-    /// - Throws: when it is a directory that the stack may not copy.
+    /// - Throws: if the path is a directory that the stack is not allowed to read.
     func isDirectory(_ path: String) throws(FileRefusal) -> Bool {
         guard count(path), source.isDirectory(path) else { return false }
         try admit(path)
@@ -56,7 +59,7 @@ package final class StackFiles {
         guard let value = variables[variable] else {
             throw FileRefusal(
                 "`\(path)` uses `\(SecretPlaceholder.text(for: variable))`, which is not set",
-                "write `env: { \(variable): !secret … }` for `\(spec.name)` in the estate file"
+                "set `env: { \(variable): !secret … }` for `\(spec.name)` in the estate file"
             )
         }
         return charge(value, of: path) ?? ""
@@ -74,7 +77,8 @@ package final class StackFiles {
     }
 
     private lazy var composeFiles = [spec.compose] + (spec.overrides ?? [])
-    /// Without `reads`, a stack has the estate's directory and those of its Compose files.
+    /// The paths that the stack may read. They default to the estate's directory and the directories of its Compose
+    /// files.
     private lazy var granted = spec.reads ?? ([""] + composeFiles.map(Paths.directory)).unique
     private lazy var realGranted = (granted + (spec.reads == nil ? composeFiles : [])).compactMap(source.realPath)
     private lazy var realEstate = source.realPath("") ?? ""
@@ -83,15 +87,16 @@ package final class StackFiles {
         do { try source.check(path) } catch { throw FileRefusal(error, reading: path) }
         guard path != "/dev/null", let real = source.realPath(path) else { return }
         let looksGranted = granted.contains { Paths.isWithin(Paths.join("", path), Paths.join("", $0)) }
-        // Without `reads`, a file may spell out any path. A link may not hide one.
+        // If `reads` is not set, a stack may name outside paths explicitly, but must not reach them through a symbolic
+        // link.
         guard realGranted.contains(where: { Paths.isWithin(real, $0) }) || spec.reads == nil && !looksGranted else {
             let isInEstate = Paths.isWithin(real, realEstate)
             let list = (granted + [isInEstate ? Paths.rest(of: real, behind: realEstate) : real]).map {
                 $0.isEmpty ? "." : $0
             }
             throw FileRefusal(
-                "`\(path)` \(looksGranted ? "leads through a link to `\(real)`, which " : "")is outside the paths that the stack may read",
-                "if you want the stack to have it, write `reads: \(YAMLValue.texts(list).flow)` for `\(spec.name)` in the estate file"
+                "`\(path)` \(looksGranted ? "resolves through a symbolic link to `\(real)`, which " : "")is outside the paths that the stack may read",
+                "to allow this, set `reads: \(YAMLValue.texts(list).flow)` for `\(spec.name)` in the estate file"
             )
         }
         if !Paths.isWithin(real, realEstate) { outside.insert(real) }

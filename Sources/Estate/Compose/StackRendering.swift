@@ -1,11 +1,11 @@
 import Escaping
 
-/// The YAML for `docker stack deploy`, the same bytes for the same input.
+/// Renders the YAML for `docker stack deploy`. The output is deterministic.
 struct StackRendering {
     let stack: StackConversion
     let parts: StackParts
     let services: [ServiceConversion]
-    /// With the hosts' own network where a service asked for it.
+    /// The declared networks, plus `host` if a service uses host networking.
     private var networks: [String: YAMLValue]
 
     init(stack: StackConversion, parts: StackParts, services: [ServiceConversion]) {
@@ -54,7 +54,8 @@ struct StackRendering {
         return deployable
     }
 
-    /// The stack `app` can give a volume the name of one of the stack `app_db`.
+    /// Returns the volumes or networks with a custom `name`. They count as external, because the stack `app` could use
+    /// a name that belongs to the stack `app_db`.
     private func renamed(_ kind: ExternalPart.Kind, _ parts: [String: YAMLValue]) -> [ExternalPart] {
         parts.compactMap { key, part in
             guard let name = part["name"]?.text, name != "\(stack.spec.name)_\(key)" else { return nil }
@@ -70,7 +71,8 @@ struct StackRendering {
             .compactMap { $1["name"]?.text }.sorted().map { ExternalPart(kind, $0) }
     }
 
-    /// The declarations that one service uses. Each service is charged for them, because they go into its digest.
+    /// Returns the top-level declarations that one service uses. They count towards the size limit once per service,
+    /// because they are hashed into its digest.
     private func section(_ parts: [String: YAMLValue], only used: Set<String>) -> YAMLValue? {
         guard !stack.faults.budget.isExhausted,
             let section = section(used.reduce(into: [:]) { own, name in own[name] = parts[name] })
@@ -100,7 +102,7 @@ struct StackRendering {
             of: YAMLWriter.write(whole(service), doublingDollars: false),
             length: 16
         )
-        // Not a change of the service: nothing is deployed for it alone.
+        // These defaults are applied after the digest is computed, so changing them does not trigger a deployment.
         service.settleHealth()
         let constraints = service.placementConstraints.filter { Constraint($0)?.volume == nil }
         let leavesLostHost = service.settleFailover()
@@ -128,7 +130,7 @@ struct StackRendering {
         return (sorted(service.output), described)
     }
 
-    /// The service with all it uses.
+    /// Combines a service with the networks, volumes, configs and secrets that it uses, as the input for its digest.
     private func whole(_ service: ServiceConversion) -> YAMLValue {
         var whole = YAMLValue.mapping([.init(key: "service", value: sorted(service.output))])
         whole["networks"] = section(networks, only: service.usedNetworks)
@@ -138,7 +140,7 @@ struct StackRendering {
         return whole
     }
 
-    /// Keys of services are sorted, so that their order in the file changes nothing; `image` leads.
+    /// Sorts keys recursively, with `image` first, so that their order in the Compose file does not affect the output.
     private func sorted(_ value: YAMLValue) -> YAMLValue {
         guard case .mapping(let entries) = value else { return value }
         return .mapping(

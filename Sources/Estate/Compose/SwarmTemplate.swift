@@ -1,13 +1,14 @@
 import Escaping
 
-/// Swarm runs `{{…}}` in a service's environment as a template; Compose leaves it to the program.
+/// Escapes `{{…}}` in environment variables, which Swarm evaluates as a Go template but Compose passes through.
 enum SwarmTemplate {
     private static let values = [".Service.", ".Node.", ".Task."]
     private static let blocks = ["if", "with", "range"]
 
     private static let braces = #"{{"{{"}}"#
 
-    /// Returns the template that gives `text`. An action that asks for Swarm's values stays an action.
+    /// Returns a Go template that evaluates to `text`. Actions that use Swarm's `.Service`, `.Node` or `.Task` are left
+    /// unescaped.
     static func literal(_ text: String) -> String {
         guard text.containsBytes("{{") else { return text }
         let pieces = text.splitBytes(at: "{{", keepingEmpty: true)
@@ -24,7 +25,9 @@ enum SwarmTemplate {
         return output
     }
 
-    /// - Parameter depth: the number of Swarm's blocks that are open.
+    /// Whether the text after a `{{` is a template action that is meant for Swarm.
+    ///
+    /// - Parameter depth: the number of open `if`, `with` and `range` blocks.
     private static func startsWithAction(_ piece: String, depth: inout Int) -> Bool {
         guard piece.containsBytes("}}") else { return false }
         let action = piece.bytes(before: "}}")
@@ -36,7 +39,7 @@ enum SwarmTemplate {
         return true
     }
 
-    /// Whether two pieces are the halves of `{{"{{"}}`, which somebody has written by hand.
+    /// Whether two adjacent pieces form `{{"{{"}}`, which means that the user has already escaped the braces.
     private static func isEscape(_ piece: String, _ next: String) -> Bool {
         let quote = piece.utf8.filter { $0 != UInt8(ascii: " ") }
         return quote.count == 1 && "\"`".utf8.contains(quote[0])

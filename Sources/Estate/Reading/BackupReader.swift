@@ -1,6 +1,6 @@
 import Escaping
 
-/// Reads `backup:`, which may be the place alone.
+/// Parses `backup:`, which is either a repository location or a mapping of settings.
 enum BackupReader {
     private static let example = "`backup: sftp:box@backup.example:/trivet`"
 
@@ -8,29 +8,29 @@ enum BackupReader {
         if case .scalar = cursor.node.content { return target(cursor).map { BackupSpec(target: $0) } }
         let keys = ["to", "user", "password", "every", "database", "keep", "without", "append_only", "drill"]
         guard let mapping = cursor.mapping(example, known: keys),
-            let target = mapping.require("to", "write `to: sftp:box@backup.example:/trivet`").flatMap(target)
+            let target = mapping.require("to", "add `to: sftp:box@backup.example:/trivet`").flatMap(target)
         else { return nil }
         let usual = BackupSpec(target: target)
         if let user = mapping["user"] {
             if case .sftp = target {
-                user.fault("the login stands in `to`", "write `to: sftp:USER@…`, and remove `user`")
+                user.fault("the SFTP user belongs in `to`", "use `to: sftp:USER@…`, and remove `user`")
             } else if mapping["password"] == nil {
-                _ = mapping.require("password", "write `password: !secret backup`")
+                _ = mapping.require("password", "add `password: !secret backup`")
             }
         }
         let appendOnly = mapping["append_only"]?.flag() ?? false
         switch target {
         case .s3 where appendOnly, .directory where appendOnly:
             mapping["append_only"]?.fault(
-                "hosts can remove what lies there, whatever is asked of them",
-                "let the place keep versions or snapshots"
+                "`append_only` cannot be enforced for S3 or a directory, because hosts can always delete files there",
+                "enable versioning or snapshots on the backup storage instead"
             )
         default: break
         }
         let every = mapping["every"].flatMap(period) ?? usual.every
         return BackupSpec(
             target: target,
-            user: mapping["user"]?.text("the user or the key's number, such as `user: trivet`"),
+            user: mapping["user"]?.text("a user name or access key ID, such as `user: trivet`"),
             password: mapping["password"].flatMap { $0.password(secret: "backup") },
             every: every,
             databaseEvery: mapping["database"]?.mapping("`database: { every: 1h }`", known: ["every"])?["every"]
@@ -44,21 +44,22 @@ enum BackupReader {
 
     private static func target(_ cursor: Cursor) -> BackupTarget? {
         cursor.text(
-            "a place as restic names it, such as `sftp:box@backup.example:/trivet`, `rest:https://…`, `s3:https://…`"
+            "a restic repository location, such as `sftp:box@backup.example:/trivet`, `rest:https://…`, `s3:https://…`"
                 + " or `/mnt/nas/trivet`",
             where: { BackupTarget($0) != nil },
-            { "`\($0)` is no place for backups" }
+            { "`\($0)` is not a valid backup location" }
         ).flatMap(BackupTarget.init)
     }
 
-    /// A day begins with a backup, so others divide it.
+    /// Parses a backup interval. Schedules are aligned to the start of a day, so it must divide a day evenly or be a
+    /// whole number of days.
     private static func period(_ cursor: Cursor) -> Int? {
         cursor.text(
-            "an hour or more of which a day is a multiple, or days, such as `every: 6h`",
+            "whole days, or an interval of at least an hour that divides a day evenly, such as `every: 6h`",
             where: {
                 Periods.seconds($0).map { $0 >= 3600 && (Periods.day % $0 == 0 || $0 % Periods.day == 0) } ?? false
             },
-            { "`\($0)` is no such time" }
+            { "`\($0)` is not a valid backup interval" }
         ).flatMap(Periods.seconds)
     }
 
@@ -72,7 +73,7 @@ enum BackupReader {
             let text = mapping?[key]?.text(
                 "a number from 0 to 1000, such as `\(key): 7`",
                 where: { Int($0).map { (0...1000).contains($0) } ?? false },
-                { "`\($0)` is no such number" }
+                { "`\($0)` is not a valid number of backups to keep" }
             )
             if let number = text.flatMap({ Int($0) }) { keep[keyPath: path] = number }
         }
@@ -83,7 +84,7 @@ enum BackupReader {
         cursor.text(
             "a stack's volume, such as `site/cache`",
             where: { $0.splitBytes(at: "/", keepingEmpty: true).count == 2 },
-            { "`\($0)` is no volume of a stack" }
+            { "`\($0)` does not have the form `stack/volume`" }
         )?.replacingBytes("/", with: "_")
     }
 }

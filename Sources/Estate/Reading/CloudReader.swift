@@ -1,4 +1,4 @@
-/// Reads `cloud:`, and `server:` of a host.
+/// Parses the estate file's `cloud:` section and each host's `server:` key.
 enum CloudReader {
     private static let example = "`cloud: { hetzner: { token: !secret hetzner, location: fsn1, type: cx43 } }`"
 
@@ -6,12 +6,12 @@ enum CloudReader {
         guard let account = account(cursor, example, ["token", "location", "type", "image"]) else {
             return nil
         }
-        let token = account.mapping.require("token", "write `token: !secret \(account.provider)`")?.password(
+        let token = account.mapping.require("token", "add `token: !secret \(account.provider)`")?.password(
             secret: account.provider.rawValue,
             key: "token"
         )
-        let type = name(account.mapping.require("type", "write `type: cx43`"))
-        let location = name(account.mapping.require("location", "write `location: fsn1`"))
+        let type = name(account.mapping.require("type", "add `type: cx43`"))
+        let location = name(account.mapping.require("location", "add `location: fsn1`"))
         let image = account.mapping["image"]?.text(
             "`debian-13` or `debian-12`",
             where: ["debian-13", "debian-12"].contains,
@@ -36,10 +36,10 @@ enum CloudReader {
             ByteCount.parse(text).map { $0 >> 30 }.flatMap { (10...10_240).contains($0) ? $0 : nil }
         }
         let volumes = (disks?.list("the sizes of its volumes, such as `disks: [100G]`") ?? []).compactMap {
-            $0.text("a size from 10G to 10T", where: { gigabytes($0) != nil }, { "`\($0)` is no size of a volume" })
+            $0.text("a size from 10G to 10T", where: { gigabytes($0) != nil }, { "`\($0)` is not a valid volume size" })
                 .flatMap(gigabytes)
         }
-        if volumes.count > 16 { disks?.fault("a server takes at most 16 volumes", "write fewer and larger ones") }
+        if volumes.count > 16 { disks?.fault("a server can have at most 16 volumes", "use fewer and larger volumes") }
         return ServerSpec(type: name(own?["type"]), location: name(own?["location"]), volumes: volumes)
     }
 
@@ -50,47 +50,50 @@ enum CloudReader {
 
     private static func account(_ cursor: Cursor, _ example: String, _ keys: [String]) -> Account? {
         guard let all = cursor.mapping(example, known: CloudSpec.Provider.allCases.map(\.rawValue)) else { return nil }
-        if all.entries.isEmpty { cursor.fault("no provider is named", "write \(example)") }
+        if all.entries.isEmpty { cursor.fault("no provider is named", "use \(example)") }
         guard let entry = all.entries.first, let provider = CloudSpec.Provider(rawValue: entry.key) else { return nil }
         return entry.value.mapping(example, known: keys).map { Account(provider: provider, mapping: $0) }
     }
 
     private static func name(_ cursor: Cursor?) -> String? {
         cursor?.text(
-            "the provider's name for it, such as `cx43` or `fsn1`",
+            "the provider's name for the server type or location, such as `cx43` or `fsn1`",
             where: { Names.isLabel($0.lowercased()) },
-            { "`\($0)` is no such name" }
+            { "`\($0)` is not a valid server type or location" }
         )?.lowercased()
     }
 }
 
 extension Semantics {
-    /// What would show only after the servers are paid for.
+    /// Catches configuration errors that would otherwise appear only after paid servers have been provisioned.
     func cloud() {
         let ordered = hosts.filter { $0.host.server != nil }
         guard let first = ordered.first else { return }
         if root["cloud"] == nil {
             first.ssh.fault(
-                "the estate has no account there",
-                "write `cloud: { hetzner: { token: !secret hetzner, location: fsn1, type: cx43 } }`"
+                "this host is a cloud server, but no cloud account is configured",
+                "add `cloud: { hetzner: { token: !secret hetzner, location: fsn1, type: cx43 } }`"
             )
         }
         if estate.network.admin.isEmpty {
             (root["network"] ?? first.ssh).fault(
                 "the firewall of new servers would lock you out",
-                "write your own IPv4 address: `network: { admin: [198.51.100.7] }`"
+                "add your own IPv4 address: `network: { admin: [198.51.100.7] }`"
             )
         }
         let range = estate.network.privateRange
         if let range, range.length < 16 || range.length > 24 || range.base >> 16 == 0x0AC9 {
             root["network"]?.mappingValue("private")?.fault(
-                "`\(range)` does not fit a cloud's network",
-                "write a /16 to /24 outside of the Swarm's 10.201.0.0/16, such as `10.0.0.0/24`"
+                "`\(range)` is not a valid range for a cloud network",
+                "use a /16 to /24 outside of the Swarm's 10.201.0.0/16, such as `10.0.0.0/24`"
             )
         }
         for written in ordered {
             if range == nil, hosts.count == 1 {
-                written.address?.fault("the address needs a network", "write `network: { private: 10.0.0.0/24 }`")
+                written.address?.fault(
+                    "a private address requires `network.private`",
+                    "add `network: { private: 10.0.0.0/24 }`"
+                )
             }
             if let range, AddressRange.address(written.host.address) == range.base &+ 1 {
                 written.address?.fault(
@@ -101,7 +104,7 @@ extension Semantics {
             if written.host.name.count + estate.name.count > 48 {
                 written.ssh.fault(
                     "the server's name would be too long",
-                    "give host and estate at most 48 characters together"
+                    "shorten the host and estate names to at most 48 characters in total"
                 )
             }
         }

@@ -1,4 +1,5 @@
-/// A value of a file together with its path: reading it as something it is not records a fault and yields nil.
+/// A YAML value and its key path, with typed accessors. An accessor records a validation error and returns nil if the
+/// value has the wrong type.
 struct Cursor {
     let node: YAMLNode
     let path: String
@@ -16,11 +17,11 @@ struct Cursor {
         faults.note(text, path: path, at: position, keepsVisitorsOut: keepsVisitorsOut)
     }
 
-    /// A single value without a tag; numbers and booleans are the text they were written as.
+    /// Reads an untagged scalar as a string. Numbers and booleans are returned as written.
     func text(_ example: String) -> String? {
         guard isReadable(example) else { return nil }
         guard case .scalar(let text, _) = node.content, !node.isNull else {
-            fault("expected a single value, found \(node.kind)", "write \(example)")
+            fault("expected a single value, found \(node.kind)", "use \(example)")
             return nil
         }
         return text
@@ -29,16 +30,16 @@ struct Cursor {
     private func isReadable(_ example: String) -> Bool {
         guard !faults.budget.isExhausted else { return false }
         guard let tag = node.tag else { return true }
-        let meant = tag == "!secret" ? "a secret cannot stand here" : "the tag `\(tag)` is unknown"
-        fault(meant, "write \(example)")
+        let meant = tag == "!secret" ? "a secret is not allowed here" : "the tag `\(tag)` is unknown"
+        fault(meant, "use \(example)")
         return false
     }
 
-    /// A text that must look right.
+    /// Reads a string and validates it with `isRight`. If it is invalid, records the error that `problem` returns.
     func text(_ example: String, where isRight: (String) -> Bool, _ problem: (String) -> String) -> String? {
         guard let text = text(example) else { return nil }
         guard isRight(text) else {
-            fault(problem(text), "write \(example)")
+            fault(problem(text), "use \(example)")
             return nil
         }
         return text
@@ -62,7 +63,7 @@ struct Cursor {
         let choices = Choice.allCases.map { "`\($0.rawValue)`" }.joined(separator: ", ")
         guard let text = text("one of \(choices)") else { return nil }
         guard let choice = Choice(rawValue: text) else {
-            fault("`\(text)` is not known here", "write one of \(choices)")
+            fault("`\(text)` is not a valid value", "use one of \(choices)")
             return nil
         }
         return choice
@@ -71,21 +72,21 @@ struct Cursor {
     func list(_ example: String) -> [Cursor]? {
         guard isReadable(example) else { return nil }
         guard case .list(let items) = node.content else {
-            fault("expected a list, found \(node.kind)", "write \(example)")
+            fault("expected a list, found \(node.kind)", "use \(example)")
             return nil
         }
         return items.enumerated().map { Cursor(node: $1, path: "\(path)[\($0)]", faults: faults) }
     }
 
-    /// With `known`, any other key is a fault.
+    /// Reads a mapping. If `known` is given, any other key is an error.
     ///
-    /// - Parameter remedies: what to write instead of unknown keys that people often try.
+    /// - Parameter remedies: specific advice for unknown keys that users often try.
     func mapping(_ example: String, known: [String]? = nil, later: [String] = [], remedies: [String: String] = [:])
         -> MappingCursor?
     {
         guard isReadable(example) else { return nil }
         guard case .mapping(let entries) = node.content else {
-            fault("expected a mapping, found \(node.kind)", "write \(example)")
+            fault("expected a mapping, found \(node.kind)", "use \(example)")
             return nil
         }
         let mapping = MappingCursor(entries: entries, position: position, path: path, faults: faults)
@@ -93,17 +94,20 @@ struct Cursor {
         return mapping
     }
 
-    /// `off` as people write it; YAML 1.1 takes it for a boolean.
+    /// Whether the value is `off` or `false`, which YAML 1.1 treats as the same boolean.
     var isOff: Bool {
         if case .scalar(let text, _) = node.content { ["off", "false"].contains(text) } else { false }
     }
 
     var isSecret: Bool { node.tag == "!secret" }
 
-    /// `!secret NAME`.
+    /// Parses a `!secret NAME` reference and records where it is used.
     func secret() -> SecretReference? {
         guard isSecret, case .scalar(let name, _) = node.content, Names.isSecret(name) else {
-            fault("a secret is named with letters, digits, dashes, dots", "write `!secret forum-db`")
+            fault(
+                "a secret's name may contain only letters, digits, dashes, underscores and dots",
+                "use `!secret forum-db`"
+            )
             return nil
         }
         faults.note(secret: name, path: path, at: position)

@@ -1,11 +1,11 @@
-/// What the estate file says of databases.
+/// Parses the `database:` section of the estate file.
 enum DatabaseReader {
     private static let keys = [
         "engine", "databases", "users", "memory", "cache", "failure_detection", "causal", "slow_log",
     ]
     static let example = "`database: { databases: { forum: { password: !secret forum-db } } }`"
 
-    /// What the file leaves open comes from the number of hosts.
+    /// Parses the database settings. The default engine depends on the number of hosts.
     static func read(_ cursor: Cursor, hosts: [Host]) -> DatabaseSpec {
         var spec = DatabaseSpec(engine: .usual(for: hosts))
         if case .scalar = cursor.node.content {
@@ -29,18 +29,19 @@ enum DatabaseReader {
             text.hasSuffix("ms")
                 ? UInt32(text.dropLast(2)).map { Double($0) / 1000 } : Periods.seconds(text).map(Double.init)
         }
-        let form = "a time, such as `slow_log: 500ms` or `2s`, or `off`"
-        return cursor.text(form, where: { $0 == "off" || seconds($0) != nil }, { "`\($0)` is no time" }).flatMap(
-            seconds
-        )
+        let form = "a duration, such as `slow_log: 500ms` or `2s`, or `off`"
+        return cursor.text(form, where: { $0 == "off" || seconds($0) != nil }, { "`\($0)` is not a valid duration" })
+            .flatMap(
+                seconds
+            )
     }
 
     private static func databases(_ cursor: Cursor) -> [Database] {
         (cursor.mapping("`databases: { forum: { password: !secret forum-db } }`")?.entries ?? []).compactMap { entry in
             if !Names.isDatabase(entry.key) {
                 entry.name.fault(
-                    "`\(entry.key)` cannot name a database",
-                    "use letters, digits, `_` and `-`, at most 64, and no name of MariaDB's own, such as `forum`"
+                    "`\(entry.key)` is not a valid database name",
+                    "use up to 64 letters, digits, `_` and `-`, such as `forum`, and avoid MariaDB's system database names"
                 )
             }
             let mapping = entry.value.mapping(
@@ -64,17 +65,20 @@ enum DatabaseReader {
             let reads = mapping["reads"].map(names) ?? []
             let writes = mapping["writes"].map(names) ?? []
             if mapping["reads"] == nil, mapping["writes"] == nil {
-                entry.name.fault("this user may do nothing", "write `reads: [forum]` or `writes: [forum]`")
+                entry.name.fault("this user has no access to any database", "add `reads: [forum]` or `writes: [forum]`")
             }
             for both in reads where writes.contains(both) {
-                mapping["reads"]?.fault("`\(both)` stands under `writes` too", "name it once: who writes may read")
+                mapping["reads"]?.fault(
+                    "`\(both)` is also listed under `writes`",
+                    "remove it from `reads`: write access includes read access"
+                )
             }
             return user(entry.key, mapping, secret: entry.key).map { granting($0, writes: writes, reads: reads) }
         }
     }
 
     private static func user(_ name: String, _ mapping: MappingCursor, secret: String) -> DatabaseUser? {
-        let password = mapping.require("password", "write `password: !secret \(secret)`").flatMap { cursor in
+        let password = mapping.require("password", "add `password: !secret \(secret)`").flatMap { cursor in
             cursor.password(secret: secret)
         }
         let routing = mapping["routing"]?.oneOf(RoutingPolicy.self) ?? .split
@@ -109,8 +113,8 @@ enum DatabaseReader {
     private static func checkUser(_ cursor: Cursor, named name: String) {
         guard !Names.isDatabaseUser(name) else { return }
         cursor.fault(
-            "`\(name)` cannot name a user of databases",
-            "use letters, digits, `_`, `-` and `.`, at most 64, and no name of MariaDB's own, such as `forum`"
+            "`\(name)` is not a valid database user name",
+            "use up to 64 letters, digits, `_`, `-` and `.`, such as `forum`, and avoid reserved names like `root`"
         )
     }
 
@@ -124,24 +128,28 @@ enum DatabaseReader {
         cursor.text(
             "a number from 1 to 10000, such as `connections: 50`",
             where: { Int($0).map { (1...10_000).contains($0) } == true },
-            { "`\($0)` is no number of connections" }
+            { "`\($0)` is not a valid number of connections" }
         ).flatMap { Int($0) }
     }
 
     private static func size(_ cursor: Cursor, _ key: String, least: Int) -> Int? {
         let form = "a size of \(least >> 20)M or more, such as `\(key): 2G`"
-        return cursor.text(form, where: { (ByteCount.parse($0) ?? 0) >= least }, { "`\($0)` is not such a size" })
-            .flatMap(ByteCount.parse)
+        return cursor.text(
+            form,
+            where: { (ByteCount.parse($0) ?? 0) >= least },
+            { "`\($0)` is not a valid \(key) size" }
+        )
+        .flatMap(ByteCount.parse)
     }
 }
 
 extension Cursor {
-    /// `!secret NAME`, and nothing else.
+    /// Parses a credential, which must be a `!secret NAME` reference instead of plain text.
     func password(secret name: String, key: String = "password") -> SecretReference? {
         if isSecret { return secret() }
         fault(
-            "a \(key) must not stand in the estate file",
-            "run `trivet secret set \(name)`, type it there, and write `\(key): !secret \(name)`"
+            "`\(key)` must not be stored as plain text in the estate file",
+            "run `trivet secret set \(name)` to store the value, then set `\(key): !secret \(name)`"
         )
         return nil
     }

@@ -1,6 +1,6 @@
 import Escaping
 
-/// Reads `edge:`.
+/// Parses the estate file's `edge:` section, which configures ingress and HTTPS.
 enum EdgeReader {
     static func read(_ cursor: Cursor) -> EdgeSpec {
         if case .scalar("acme", _) = cursor.node.content, cursor.node.tag == nil { return EdgeSpec(acme: ACMESpec()) }
@@ -24,16 +24,16 @@ enum EdgeReader {
             )
         }
         if spec.port != 80, let port = mapping["port"], mapping["acme"] != nil {
-            port.fault("a certificate's authority asks on port 80", "write `port: 80`, or leave it out")
+            port.fault("the certificate authority validates domains on port 80", "set `port: 80`, or leave it out")
         }
         return spec
     }
 
-    /// `console:`, a name that leads to Trivet itself.
+    /// Parses `console:` and returns the host name of Trivet's web console.
     static func console(_ cursor: Cursor) -> String? {
         let example = "`console: { name: console.weather.example }`"
-        return cursor.mapping(example, known: ["name"])?.require("name", "write \(example)").flatMap {
-            hostName($0, "the console's own name, such as `name: console.weather.example`")
+        return cursor.mapping(example, known: ["name"])?.require("name", "add \(example)").flatMap {
+            hostName($0, "the console's host name, such as `name: console.weather.example`")
         }
     }
 
@@ -41,19 +41,19 @@ enum EdgeReader {
         guard let mapping = cursor.mapping("`acme: { email: ops@weather.example }`", known: ["email", "ca", "root"])
         else { return nil }
         let email = mapping["email"]?.text(
-            "an address, such as `email: ops@weather.example`",
+            "an email address, such as `email: ops@weather.example`",
             where: Names.isEmail,
-            { "`\($0)` is no address" }
+            { "`\($0)` is not a valid email address" }
         )
         let directory = mapping["ca"]?.text(
             "the directory of an ACME server, such as `ca: https://ca.weather.internal/acme/directory`",
             where: { $0.hasBytePrefix("https://") && Names.isURL($0) },
-            { "`\($0)` is no HTTPS address" }
+            { "`\($0)` is not a valid HTTPS URL" }
         )
         return ACMESpec(
             email: email,
             directory: directory ?? ACMESpec.letsEncrypt,
-            root: mapping["root"]?.text("a PEM file beside the estate file, such as `root: ca.pem`")
+            root: mapping["root"]?.text("a PEM file next to the estate file, such as `root: ca.pem`")
         )
     }
 
@@ -62,16 +62,16 @@ enum EdgeReader {
         guard
             let mapping = cursor.mapping(example, known: ["account", "zones", "token", "network", "protect"])
         else { return nil }
-        let account = mapping.require("account", "write the account's number, which stands in the dashboard's address")?
+        let account = mapping.require("account", "add the account ID from the URL of the Cloudflare dashboard")?
             .text(
-                "the account's 32 digits and letters, which stand in the dashboard's address",
+                "the 32-character account ID from the URL of the Cloudflare dashboard",
                 where: { $0.utf8.count == 32 && $0.utf8.allSatisfy(Names.isAlphanumeric) },
-                { "`\($0)` is no account" }
+                { "`\($0)` is not a valid Cloudflare account ID" }
             )
         let zones =
-            mapping.require("zones", "write `zones: [weather.example]`")?
+            mapping.require("zones", "add `zones: [weather.example]`")?
             .list("a list of domains, such as `zones: [weather.example]`") ?? []
-        let token = mapping.require("token", "write `token: !secret cloudflare`")?.password(
+        let token = mapping.require("token", "add `token: !secret cloudflare`")?.password(
             secret: "cloudflare",
             key: "token"
         )
@@ -93,15 +93,18 @@ enum EdgeReader {
         let example = "`protect: { console.weather.example: [mildred@weather.example, \"@weather.example\"] }`"
         return (cursor.mapping(example)?.entries ?? []).map { entry in
             let people =
-                entry.value.list("a list of people, such as `[mildred@weather.example, \"@weather.example\"]`") ?? []
-            if people.isEmpty { entry.value.fault("nobody could open it", "name one address at least") }
+                entry.value.list("a list of email addresses, such as `[mildred@weather.example, \"@weather.example\"]`")
+                ?? []
+            if people.isEmpty {
+                entry.value.fault("the list of allowed users is empty", "add at least one email address")
+            }
             return ProtectedName(
                 hostName: entry.key.lowercased(),
                 people: people.compactMap { person in
                     person.text(
-                        "an address of e-mail, or `\"@weather.example\"` for all of a domain",
+                        "an email address, or `\"@weather.example\"` for a whole domain",
                         where: { Names.isEmail($0) || ($0.hasPrefix("@") && Names.isHostName(String($0.dropFirst()))) },
-                        { "`\($0)` is no address" }
+                        { "`\($0)` is not a valid email address" }
                     )
                 }
             )

@@ -1,6 +1,6 @@
 import Timeouts
 
-/// Reads `trivet.yaml`: all that is wrong with it at once, or the estate.
+/// Parses and validates `trivet.yaml`, reporting all errors in one pass.
 package enum EstateReader {
     package static func read(_ text: String, file: String) -> Reading<Estate> { readDraft(text, file: file).reading }
 
@@ -9,7 +9,8 @@ package enum EstateReader {
         var draft: Estate?
     }
 
-    /// The draft is what could be read in spite of faults; nil when a host is missing from it.
+    /// Parses the estate file and also returns a draft: the part of the estate that could be read despite errors. The
+    /// draft is nil if any host could not be read.
     static func readDraft(_ text: String, file: String) -> DraftReading {
         let faults = FaultList(file: file)
         var draft: Estate?
@@ -30,7 +31,8 @@ package enum EstateReader {
         return DraftReading(reading: reading, draft: draft)
     }
 
-    /// The estate as far as it can be read, for those who only look at its hosts; nil without a host.
+    /// Parses as much of the estate file as possible, for commands that need only the hosts. Returns nil if no host can
+    /// be read.
     package static func draft(of text: String) -> Estate? {
         let faults = FaultList(file: "")
         var node = YAMLText.read(text, faults: faults)
@@ -39,7 +41,8 @@ package enum EstateReader {
         return draft?.hosts.isEmpty == false ? draft : nil
     }
 
-    /// Without the keys at the left margin whose text is no YAML by itself: somebody may be at work on them.
+    /// Removes the top-level sections that are not valid YAML on their own, such as one that the operator is still
+    /// editing.
     private static func legible(_ text: String) -> String {
         let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
         let parts = lines.reduce(into: [String]()) { parts, line in
@@ -56,16 +59,16 @@ package enum EstateReader {
         "upgrade_hosts", "monitoring", "watch", "notify", "backup", "console", "jobs", "rebalance", "cloud",
         "timeout_factor",
     ]
-    private static let smallest = "`estate: my-estate`, `hosts:` and below it `  box: local`"
+    private static let smallest = "`estate: my-estate` and `hosts: { box: local }`"
 
     private static func read(_ root: Cursor) -> Estate? {
         guard let mapping = root.mapping(smallest, known: keys) else { return nil }
-        let name = mapping.require("estate", "write `estate: my-estate`")?.text(
-            "`estate: my-estate`: lower-case letters, digits and dashes, at most 39",
+        let name = mapping.require("estate", "add `estate: my-estate`")?.text(
+            "up to 39 lower-case letters, digits and dashes, such as `estate: my-estate`",
             where: Names.isEstate,
-            { "`\($0)` cannot name an estate" }
+            { "`\($0)` is not a valid estate name" }
         )
-        let hosts = mapping.require("hosts", "write `hosts:` and below it `  box: local`").map(HostsReader.read) ?? []
+        let hosts = mapping.require("hosts", "add `hosts: { box: local }`").map(HostsReader.read) ?? []
         let network = mapping["network"].map(NetworkReader.read) ?? Network()
         let edge = mapping["edge"].map(EdgeReader.read) ?? EdgeSpec()
         let monitoring = MonitoringReader.read(mapping)
@@ -108,7 +111,7 @@ package enum EstateReader {
         let text = cursor.text(
             "a day and a time, such as `upgrade_hosts: sunday 03:00` or `upgrade_hosts: daily 03:00`",
             where: { UpgradeWindow($0) != nil },
-            { "`\($0)` is no day with a time" }
+            { "`\($0)` is not a valid day and time" }
         )
         return text.flatMap(UpgradeWindow.init)
     }

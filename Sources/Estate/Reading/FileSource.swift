@@ -1,14 +1,15 @@
 import Escaping
 
-/// Reads a file relative to the estate's directory; nil when it is absent. Nothing here does input or output itself.
+/// Provides the files of an estate, by paths relative to its directory. The caller supplies closures that do the actual
+/// I/O.
 package struct FileSource: Sendable {
-    /// A file that is no text comes as ``FileText`` writes it.
+    /// Reads a file, or returns nil if it does not exist. Binary content is encoded with ``FileText``.
     package var read: @Sendable (String) throws -> String?
 
     package var isDirectory: @Sendable (String) -> Bool
-    /// Throws a ``FileRefusal`` for a file or directory that no stack may have.
+    /// Throws a ``FileRefusal`` for a file or directory that stacks are never allowed to read.
     package var check: @Sendable (String) throws -> Void = { _ in }
-    /// The absolute path without links, or nil for a path that is not on a disk.
+    /// Returns the absolute path with symbolic links resolved, or nil if the path is not on disk.
     package var realPath: @Sendable (String) -> String? = { _ in nil }
 
     package init(
@@ -19,12 +20,12 @@ package struct FileSource: Sendable {
         self.isDirectory = isDirectory
     }
 
-    /// Files held in memory, by path.
+    /// Creates a source from in-memory file contents, keyed by path.
     package init(_ files: [String: String]) {
         self.init({ files[$0] }) { path in path.isEmpty || files.keys.contains { $0.hasBytePrefix("\(path)/") } }
     }
 
-    /// The same files, with others in front of them.
+    /// Returns a source in which the given in-memory files override this source's files.
     package func below(_ files: [String: String]) -> FileSource {
         let own = FileSource(files)
         var both = self
@@ -35,12 +36,12 @@ package struct FileSource: Sendable {
         return both
     }
 
-    /// Also true of a file that is refused, so that reading it reports why.
+    /// Whether a file exists. Also returns true if access is denied, so that the following read reports the reason.
     package func hasFile(_ path: String) -> Bool {
         do { return try read(path) != nil } catch { return true }
     }
 
-    /// A file that must be text. Windows also saves it in UTF-16.
+    /// Reads a text file in UTF-8, or in UTF-16 as some Windows programs save it.
     package func text(_ path: String) throws -> String? { try read(path).map(Self.decoded) }
 
     static func decoded(_ content: String) throws -> String {
@@ -55,11 +56,11 @@ package struct FileSource: Sendable {
     }
 
     private struct NotText: Error, CustomStringConvertible {
-        var description: String { "it is no text in UTF-8" }
+        var description: String { "it is not valid UTF-8 text" }
     }
 }
 
-/// Why a file that exists is not read.
+/// An error that explains why an existing file cannot or must not be read.
 package struct FileRefusal: Error, Equatable {
     package var problem: String
     package var remedy: String
@@ -79,7 +80,8 @@ package struct FileRefusal: Error, Equatable {
     }
 }
 
-/// Any file as a text, so that it goes where texts go: one that is not UTF-8 is a mark and a letter for each of its bytes.
+/// Stores arbitrary file content in a `String`. Content that is not UTF-8 is encoded as a marker followed by one code
+/// point per byte.
 package enum FileText {
     private static let mark = "\u{0}bytes\u{0}"
 
@@ -87,7 +89,7 @@ package enum FileText {
 
     package static func text(of bytes: [UInt8]) -> String {
         if let text = String(validating: bytes, as: UTF8.self), !isBinary(text) { return text }
-        // Each byte becomes the code point of its number, in UTF-8.
+        // Map each byte to the code point with the same value, and encode that as UTF-8.
         var encoded = Array(mark.utf8)
         for byte in bytes {
             if byte >= 0x80 { encoded.append(0xc0 | byte >> 6) }

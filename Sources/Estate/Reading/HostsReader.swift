@@ -1,17 +1,17 @@
-/// A host as it was written: what `Semantics` compares needs its place.
+/// A parsed host with the source positions of its keys, so that later validation can report errors at the right line.
 struct WrittenHost {
     var host: Host
     var cursor: Cursor
     var ssh: Cursor
-    /// Nil when the file gives no address.
+    /// The host's `address` value, or nil if the key is absent.
     var address: Cursor?
 }
 
 enum HostsReader {
     static func read(_ cursor: Cursor) -> [WrittenHost] {
-        guard let mapping = cursor.mapping("`hosts:` and below it `  box: local`") else { return [] }
+        guard let mapping = cursor.mapping("`hosts: { box: local }`") else { return [] }
         if mapping.entries.isEmpty {
-            cursor.fault("the estate has no host", "write `hosts:` and below it `  box: local`")
+            cursor.fault("the estate has no host", "add a host, such as `hosts: { box: local }`")
         }
         return mapping.entries.compactMap(host)
     }
@@ -21,8 +21,8 @@ enum HostsReader {
     private static func host(_ entry: MappingCursor.Entry) -> WrittenHost? {
         if !Names.isLabel(entry.key) {
             entry.name.fault(
-                "`\(entry.key)` cannot name a host",
-                "use lower-case letters, digits and dashes inside, at most 63, such as `kestrel`"
+                "`\(entry.key)` is not a valid host name",
+                "use up to 63 lower-case letters, digits and inner dashes, such as `kestrel`"
             )
         }
         if case .scalar = entry.value.node.content, !entry.value.node.isNull {
@@ -33,11 +33,14 @@ enum HostsReader {
         guard
             let mapping = mapping(of: entry),
             let login = mapping["server"]
-                ?? mapping.require("ssh", "write `ssh: root@203.0.113.11`, or `ssh: local` for this machine")
+                ?? mapping.require("ssh", "add `ssh: root@203.0.113.11`, or `ssh: local` for this machine")
         else { return nil }
         let server = mapping["server"].map { CloudReader.server($0, disks: mapping["disks"]) }
         if server != nil {
-            mapping["ssh"]?.fault("a server gets its public address when it is ordered", "remove `ssh` or `server`")
+            mapping["ssh"]?.fault(
+                "a cloud server gets its SSH address when it is provisioned",
+                "remove `ssh` or `server`"
+            )
         }
         let disks = server?.volumes.indices.map(ServerSpec.disk) ?? disks(mapping["disks"])
         let labels = labels(mapping["labels"])
@@ -51,8 +54,8 @@ enum HostsReader {
     }
 
     private static func mapping(of entry: MappingCursor.Entry) -> MappingCursor? {
-        let port = "write the port into the login, such as `ssh: root@203.0.113.11:2222`"
-        let user = "write the user into the login, such as `ssh: debian@203.0.113.11`"
+        let port = "include the port in the login, such as `ssh: root@203.0.113.11:2222`"
+        let user = "include the user in the login, such as `ssh: debian@203.0.113.11`"
         return entry.value.mapping(
             "`\(entry.key): \(example)`",
             known: ["ssh", "address", "disks", "labels", "server"],
@@ -60,7 +63,7 @@ enum HostsReader {
         )
     }
 
-    /// The address of a single host that names none.
+    /// The default private address in a single-host estate.
     private static let alone = "127.0.0.1"
 
     private static func target(_ cursor: Cursor) -> SSHTarget? {
@@ -68,7 +71,7 @@ enum HostsReader {
         guard let text = cursor.text(form) else { return nil }
         if text == "local" { return .local }
         guard let target = SSHTarget(login: text) ?? SSHTarget(ipv6Login: text) else {
-            cursor.fault("`\(text)` is not a valid SSH login", "write \(form)")
+            cursor.fault("`\(text)` is not a valid SSH login", "use \(form)")
             return nil
         }
         return target
@@ -78,7 +81,7 @@ enum HostsReader {
         (cursor?.mapping("`labels: { disk: ssd }`")?.entries ?? []).reduce(into: [:]) { labels, entry in
             if !Names.isCompose(entry.key) || entry.key.hasPrefix("trivet.") {
                 entry.name.fault(
-                    "`\(entry.key)` cannot name a label",
+                    "`\(entry.key)` is not a valid label name",
                     "use letters, digits, `-`, `_` and `.`, and do not begin with `trivet.`"
                 )
             }
@@ -92,12 +95,12 @@ enum HostsReader {
             let form = "an absolute path below `/dev`, such as `/dev/disk/by-id/nvme-…`"
             guard let disk = item.text(form, where: Names.isDevice, { "`\($0)` is not a device" }) else { continue }
             if disks.contains(disk) {
-                item.fault("`\(disk)` stands here twice", "write each disk once")
+                item.fault("`\(disk)` is listed twice", "list each disk once")
             } else {
                 disks.append(disk)
                 guard Names.isUnstableDevice(disk) else { continue }
                 item.note(
-                    "`\(disk)` may be another disk after a reboot; `ls -l /dev/disk/by-id` on the host shows a name that stays"
+                    "`\(disk)` may refer to a different disk after a reboot; run `ls -l /dev/disk/by-id` on the host to find a stable name"
                 )
             }
         }

@@ -6,7 +6,8 @@ extension ImageReference {
         var path: String
     }
 
-    /// Of `[server/]path[:tag][@digest]`; nil for any other text. The public hub is no server.
+    /// Parses `[server/]path[:tag][@digest]`, or returns nil if the reference is invalid. The server is nil if Docker
+    /// Hub is implied.
     static func parts(of text: String) -> Parts? {
         var server: String?
         let halves = text.split(separator: "@", omittingEmptySubsequences: false).map(String.init)
@@ -25,20 +26,20 @@ extension ImageReference {
         return Parts(server: server, path: parts.joined(separator: "/"))
     }
 
-    /// What is wrong with an image in an estate; nil when nothing is.
+    /// Returns the reason why the estate cannot use an image reference, or nil if it can.
     static func trouble(with text: String, in estate: Estate) -> Diagnosis? {
         guard let image = parts(of: text) else {
             return Diagnosis(
-                problem: "`\(text)` cannot name an image",
-                remedy: "write `name:tag` or `registry.example.org/name:tag`, the name in lower case"
+                problem: "`\(text)` is not a valid image name",
+                remedy: "use `name:tag` or `registry.example.org/name:tag`, with the name in lower case"
             )
         }
         guard let server = image.server?.lowercased() else { return nil }
         let host = String(server.prefix { $0 != ":" })
         if host == "localhost" || host.hasPrefix("127.") {
-            let own = estate.registry.map { "push it to the estate's registry and write `\($0.server)/\(image.path)`" }
+            let own = estate.registry.map { "push it to the estate's registry and use `\($0.server)/\(image.path)`" }
             return Diagnosis(
-                problem: "on each host `\(server)` is that host itself",
+                problem: "`\(server)` is a loopback address, so each host would try to pull from itself",
                 remedy: own ?? "push it to a registry that all hosts reach"
             )
         }
@@ -46,13 +47,13 @@ extension ImageReference {
             guard host == OwnRegistry().name else { return nil }
             return Diagnosis(
                 problem: "the estate has no registry of its own (`registry: off`)",
-                remedy: "remove `registry: off` from the estate file, or name another registry"
+                remedy: "remove `registry: off` from the estate file, or use another registry"
             )
         }
         guard host == own.name.lowercased(), server != own.server.lowercased() else { return nil }
         return Diagnosis(
             problem: "the estate's registry is `\(own.server)`, not `\(server)`",
-            remedy: "write `\(own.server)/\(image.path)`"
+            remedy: "use `\(own.server)/\(image.path)`"
         )
     }
 

@@ -1,6 +1,6 @@
 import Escaping
 
-/// Reads `jobs:`.
+/// Parses the scheduled jobs under `jobs:` in the estate file.
 enum JobsReader {
     private static let example = "{ run: site/web, command: [php, tidy.php], at: daily 03:00 }"
 
@@ -11,32 +11,32 @@ enum JobsReader {
     private static func job(_ entry: MappingCursor.Entry) -> Job? {
         if !Names.isLabel(entry.key) || entry.key.count > 30 {
             entry.name.fault(
-                "`\(entry.key)` cannot name a job",
-                "use lower-case letters, digits and dashes inside, at most 30"
+                "`\(entry.key)` is not a valid job name",
+                "use up to 30 lower-case letters, digits and inner dashes"
             )
         }
         guard
             let mapping = entry.value.mapping("`\(entry.key): \(example)`", known: ["run", "command", "at", "timeout"])
         else { return nil }
-        let place = mapping.require("run", "write `run: site/web`")?.text(
+        let place = mapping.require("run", "add `run: site/web`")?.text(
             "a stack and its service, such as `run: site/web`",
             where: { $0.splitBytes(at: "/").count == 2 },
             { "`\($0)` is not `stack/service`" }
         )?.splitBytes(at: "/")
-        let schedule = mapping.require("at", "write `at: daily 03:00`")?.text(
-            "`daily 03:00`, `sunday 03:00`, `hourly`, or `every 15m` with a minute at least",
+        let schedule = mapping.require("at", "add `at: daily 03:00`")?.text(
+            "`daily 03:00`, `sunday 03:00`, `hourly`, or an interval of at least a minute such as `every 15m`",
             where: { Schedule($0) != nil },
-            { "`\($0)` is no schedule" }
+            { "`\($0)` is not a valid schedule" }
         ).flatMap(Schedule.init)
         let timeout = mapping["timeout"]?.text(
-            "a time, such as `timeout: 2h`",
+            "a duration, such as `timeout: 2h`",
             where: { Periods.seconds($0) ?? 0 > 0 },
-            { "`\($0)` is no time" }
+            { "`\($0)` is not a valid duration" }
         )
         let words = mapping["command"]?.value(.words)
         let command = words?.text.map { ["sh", "-c", $0] } ?? words?.items.compactMap(\.text)
         if command?.isEmpty == true {
-            mapping["command"]?.fault("the command is empty", "write `command: [php, tidy.php]`")
+            mapping["command"]?.fault("the command is empty", "use `command: [php, tidy.php]`")
         }
         guard let place, let schedule else { return nil }
         return Job(

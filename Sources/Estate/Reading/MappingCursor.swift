@@ -1,8 +1,8 @@
-/// The keys and values of a mapping, in the order of the file.
+/// The entries of a YAML mapping in file order, with helpers that report missing and unknown keys.
 struct MappingCursor {
     struct Entry {
         var key: String
-        /// At the key, for faults of the key itself.
+        /// A cursor at the key, for reporting errors about the key instead of its value.
         var name: Cursor
         var value: Cursor
     }
@@ -28,7 +28,7 @@ struct MappingCursor {
         }
     }
 
-    /// Nil when the key is absent, and when it stands there without a value.
+    /// Returns the value of a key, or nil if the key is absent or null.
     subscript(key: String) -> Cursor? {
         entries.first { $0.key == key && !$0.value.node.isNull }?.value
     }
@@ -44,7 +44,7 @@ struct MappingCursor {
     func refuseOthers(than known: [String], later: [String], remedies: [String: String] = [:]) {
         for entry in entries where !faults.budget.isExhausted && !known.contains(entry.key) {
             if later.contains(entry.key) {
-                entry.name.fault("this version of Trivet does not do `\(entry.key)` yet", "remove it for now")
+                entry.name.fault("this version of Trivet does not support `\(entry.key)` yet", "remove it for now")
             } else {
                 let remedy = remedies[entry.key] ?? Spelling.remedy(for: entry.key, among: known)
                 entry.name.fault("unknown key `\(entry.key)`", remedy)

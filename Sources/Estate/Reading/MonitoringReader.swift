@@ -1,10 +1,13 @@
-/// Reads `monitoring:`, which is optional in all its parts, with `watch:` and `notify:`.
+/// Parses the optional `monitoring:`, `watch:` and `notify:` sections of the estate file.
 enum MonitoringReader {
-    /// Nil for `monitoring: off`.
+    /// Returns the monitoring settings, or nil for `monitoring: off`.
     static func read(_ root: MappingCursor) -> MonitoringSpec? {
         if root["monitoring"]?.isOff == true {
             for key in ["watch", "notify"] {
-                root[key]?.fault("nobody looks with `monitoring: off`", "remove `monitoring: off`, or `\(key)`")
+                root[key]?.fault(
+                    "`\(key)` has no effect with `monitoring: off`",
+                    "remove `monitoring: off`, or `\(key)`"
+                )
             }
             return nil
         }
@@ -20,9 +23,9 @@ enum MonitoringReader {
             return MonitoringSpec()
         }
         let keep = mapping["keep"]?.text(
-            "a time of a day or more, such as `keep: 90d`",
+            "a duration of a day or more, such as `keep: 90d`",
             where: { (Periods.seconds($0) ?? 0) >= Periods.day },
-            { "`\($0)` is no such time" }
+            { "`\($0)` is not a valid retention period" }
         )
         let (name, image) = mapping["grafana"].map(grafana) ?? (nil, nil)
         return MonitoringSpec(
@@ -33,10 +36,10 @@ enum MonitoringReader {
         )
     }
 
-    /// The name alone is enough.
+    /// Parses `grafana:`, which is either a host name or a mapping with `name` and `image`.
     private static func grafana(_ cursor: Cursor) -> (name: String?, image: String?) {
         cursor.faults.note(secret: StackSpec.grafanaSecret.name, path: cursor.path, at: cursor.position)
-        let example = "the dashboards' name, such as `grafana: dashboards.weather.example`"
+        let example = "a host name for Grafana, such as `grafana: dashboards.weather.example`"
         func hostName(_ cursor: Cursor) -> String? {
             let isRight = { (text: String) in Names.isHostName(text.lowercased()) }
             return cursor.text(example, where: isRight, { "`\($0)` is not a host name" })?.lowercased()
@@ -46,9 +49,9 @@ enum MonitoringReader {
         let image = mapping?["image"]?.text(
             "an image, such as `image: \(StackSpec.grafanaImage)`",
             where: { ImageReference.parts(of: $0) != nil },
-            { "`\($0)` cannot name an image" }
+            { "`\($0)` is not a valid image name" }
         )
-        return (mapping?.require("name", "write `name: dashboards.weather.example`").flatMap(hostName), image)
+        return (mapping?.require("name", "add `name: dashboards.weather.example`").flatMap(hostName), image)
     }
 
     private static func tunings(_ cursor: Cursor) -> [String: AlertTuning] {
@@ -66,13 +69,13 @@ enum MonitoringReader {
     private static func tuning(_ cursor: Cursor, of alert: DefaultAlert) -> AlertTuning? {
         if cursor.isOff { return .off }
         guard alert.share != nil else {
-            cursor.fault("`\(alert.rawValue)` has no limit to change", "write `\(alert.rawValue): off`, or remove it")
+            cursor.fault("`\(alert.rawValue)` has no threshold to change", "use `\(alert.rawValue): off`, or remove it")
             return nil
         }
         let above = cursor.mapping("`\(alert.rawValue): off` or `{ above: 95% }`", known: ["above"])?["above"]?.text(
-            "a share from 1% to 99%, such as `above: 95%`",
+            "a percentage from 1% to 99%, such as `above: 95%`",
             where: { percent($0) != nil },
-            { "`\($0)` is no such share" }
+            { "`\($0)` is not a valid threshold" }
         )
         return above.flatMap(percent).map { .above(Double($0) / 100) }
     }

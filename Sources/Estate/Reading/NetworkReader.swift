@@ -42,11 +42,13 @@ enum NetworkReader {
     private static func open(_ cursor: Cursor) -> OpenPorts? {
         guard cursor.isMapping else { return ports(cursor) }
         guard let mapping = cursor.mapping("`{ port: 2222, from: [198.51.100.0/24] }`", known: ["port", "from"]),
-            var open = mapping.require("port", "write `port: 2222`").flatMap(ports)
+            var open = mapping.require("port", "add `port: 2222`").flatMap(ports)
         else { return nil }
         guard let sources = mapping["from"] else { return open }
         let ranges = sources.list("a list of addresses, such as `from: [198.51.100.0/24]`") ?? []
-        if ranges.isEmpty { sources.fault("nobody could reach it", "name one address at least, or leave `from` out") }
+        if ranges.isEmpty {
+            sources.fault("the list of allowed addresses is empty", "add at least one address, or leave `from` out")
+        }
         open.sources = ranges.compactMap(range)
         return open
     }
@@ -55,7 +57,7 @@ enum NetworkReader {
         cursor.text(
             "a port from 1 to 65535 such as `25`, `25565/udp`, or a range such as `10000-10100/udp`",
             where: { OpenPorts($0) != nil },
-            { "`\($0)` is no port" }
+            { "`\($0)` is not a valid port" }
         ).flatMap(OpenPorts.init)
     }
 }

@@ -1,6 +1,6 @@
 import Escaping
 
-/// Reads `notify:`, who is told of alerts.
+/// Parses `notify:`, which configures where alerts are sent.
 enum NotifyReader {
     private static let receivers = ["telegram", "email", "ntfy", "slack", "discord", "webhook"]
     private static let example = "`notify: { telegram: { chat: -1001234567890, token: !secret telegram } }`"
@@ -8,7 +8,7 @@ enum NotifyReader {
     static func read(_ cursor: Cursor) -> NotifySpec? {
         guard let mapping = cursor.mapping(example, known: receivers + ["quiet", "dead_man"]) else { return nil }
         if !receivers.contains(where: { mapping[$0] != nil }) {
-            cursor.fault("nobody would be told", "write \(example)")
+            cursor.fault("no notification channel is configured", "use \(example)")
         }
         return NotifySpec(
             telegram: mapping["telegram"].flatMap(telegram),
@@ -25,17 +25,17 @@ enum NotifyReader {
     private static func telegram(_ cursor: Cursor) -> NotifySpec.Telegram? {
         let example = "`telegram: { chat: -1001234567890, token: !secret telegram }`"
         guard let mapping = cursor.mapping(example, known: ["chat", "token", "api"]) else { return nil }
-        let chat = mapping.require("chat", "write the chat's number: `trivet alerts chat` finds it")?.text(
-            "the chat's number, such as `chat: -1001234567890`",
+        let chat = mapping.require("chat", "add the chat ID: `trivet alerts chat` finds it")?.text(
+            "the chat ID, such as `chat: -1001234567890`",
             where: { Int($0) != nil },
-            { "`\($0)` is no chat's number" }
+            { "`\($0)` is not a valid Telegram chat ID" }
         )
-        let token = mapping.require("token", "write `token: !secret telegram`")?
+        let token = mapping.require("token", "add `token: !secret telegram`")?
             .password(secret: "telegram", key: "token")
         let api = mapping["api"]?.text(
-            "the address of a Bot API server of your own, such as `api: https://telegram.example.org`",
+            "the URL of your own Bot API server, such as `api: https://telegram.example.org`",
             where: { ($0.hasBytePrefix("https://") || $0.hasBytePrefix("http://")) && Names.isURL($0) },
-            { "`\($0)` is no address" }
+            { "`\($0)` is not a valid URL" }
         )
         guard let number = chat.flatMap({ Int($0) }), let token else { return nil }
         return NotifySpec.Telegram(chat: number, token: token, api: api)
@@ -47,16 +47,16 @@ enum NotifyReader {
             return nil
         }
         func address(_ key: String) -> String? {
-            mapping.require(key, "write `\(key): me@example.org`")?.text(
-                "an address, such as `\(key): me@example.org`",
+            mapping.require(key, "add `\(key): me@example.org`")?.text(
+                "an email address, such as `\(key): me@example.org`",
                 where: Names.isEmail,
-                { "`\($0)` is no address" }
+                { "`\($0)` is not a valid email address" }
             )
         }
-        let server = mapping.require("server", "write `server: \"smtp.example.org:587\"`")?.text(
+        let server = mapping.require("server", "add `server: \"smtp.example.org:587\"`")?.text(
             "a mail server with its port, such as `server: \"smtp.example.org:587\"`",
             where: { $0.contains(":") && Names.isServer($0) },
-            { "`\($0)` is no server with a port" }
+            { "`\($0)` does not have the form `host:port`" }
         )
         let to = address("to")
         let from = address("from")
@@ -66,7 +66,7 @@ enum NotifyReader {
             to: to,
             from: from,
             server: server,
-            user: mapping["user"]?.text("the login's name, such as `user: trivet@example.org`"),
+            user: mapping["user"]?.text("the SMTP user name, such as `user: trivet@example.org`"),
             password: password
         )
     }
@@ -76,20 +76,20 @@ enum NotifyReader {
         else {
             return nil
         }
-        let topic = mapping.require("topic", "write `topic: https://ntfy.sh/my-estate`")?.text(
-            "the topic's address, such as `topic: https://ntfy.sh/my-estate`",
+        let topic = mapping.require("topic", "add `topic: https://ntfy.sh/my-estate`")?.text(
+            "the topic's URL, such as `topic: https://ntfy.sh/my-estate`",
             where: { $0.hasBytePrefix("https://") && Names.isURL($0) },
-            { "`\($0)` is no HTTPS address" }
+            { "`\($0)` is not a valid HTTPS URL" }
         )
         return topic.map { NotifySpec.Ntfy(topic: $0, token: mapping["token"]?.password(secret: "ntfy", key: "token")) }
     }
 
-    /// `22:00-07:00`
+    /// Parses quiet hours such as `22:00-07:00`.
     private static func quiet(_ cursor: Cursor) -> DaySpan? {
         cursor.text(
-            "from when to when, such as `quiet: 22:00-07:00`",
+            "a time range, such as `quiet: 22:00-07:00`",
             where: { DaySpan($0) != nil },
-            { "`\($0)` is no span of a day" }
+            { "`\($0)` is not a valid time range" }
         ).flatMap(DaySpan.init)
     }
 }

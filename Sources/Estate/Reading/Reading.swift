@@ -1,14 +1,14 @@
-/// What came of reading a file: its value, or everything that is wrong with it.
+/// The result of parsing a file: either its value or all its validation errors.
 package struct Reading<Value: Sendable>: Sendable {
-    /// Nil when there is any fault.
+    /// The parsed value, or nil if there are errors.
     package var value: Value?
-    /// In the order of the file.
+    /// The validation errors, in file order.
     package var faults: [Fault]
-    /// Every `!secret` of the file, also when the file has faults.
+    /// Every `!secret` reference in the file, collected even if the file has errors.
     package var secretUses: [SecretUse]
-    /// Where each path of the document stands, for faults that another file brings to light.
+    /// The source position of each key, for reporting errors that are found later while reading other files.
     package var places: Places
-    /// What is right, and perhaps not what was meant.
+    /// Messages about settings that are valid but may be unintended.
     package var notes: [Note]
 
     package init(
@@ -26,7 +26,7 @@ package struct Reading<Value: Sendable>: Sendable {
     }
 }
 
-/// Where the values of a file stand, by their path such as `stacks.site.routes.weather.example`.
+/// Maps key paths such as `stacks.site.routes.weather.example` to their line and column in a file.
 package struct Places: Sendable, Equatable {
     package var file: String
     package var positions: [String: Position]
@@ -36,7 +36,7 @@ package struct Places: Sendable, Equatable {
         self.positions = positions
     }
 
-    /// A fault at the place of a path; of the whole file when the path is unknown.
+    /// Creates an error at a key path. If the path is unknown, the error has no line number.
     package func fault(at path: String, _ problem: String, _ remedy: String) -> Fault {
         let position = positions[path]
         return Fault(

@@ -6,8 +6,8 @@ enum RegistriesReader {
             let server = ImageReference.canonicalServer(entry.key)
             if !Names.isServer(server) {
                 entry.name.fault(
-                    "`\(entry.key)` is not a registry's name",
-                    "write its host name, such as `registry.example.org`"
+                    "`\(entry.key)` is not a valid registry name",
+                    "use its host name, such as `registry.example.org`"
                 )
             }
             guard
@@ -16,8 +16,8 @@ enum RegistriesReader {
                     known: ["user", "password"]
                 )
             else { return nil }
-            let user = mapping.require("user", "write `user: deploy`")?.text("the user's name, such as `user: deploy`")
-            let password = mapping.require("password", "write `password: !secret registry`").flatMap {
+            let user = mapping.require("user", "add `user: deploy`")?.text("the user's name, such as `user: deploy`")
+            let password = mapping.require("password", "add `password: !secret registry`").flatMap {
                 $0.password(secret: "registry")
             }
             guard let user, let password else { return nil }
@@ -29,13 +29,13 @@ enum RegistriesReader {
         }
     }
 
-    /// The estate's own registry; nil for `off`.
+    /// Parses the settings of the estate's built-in registry. Returns nil for `registry: off`.
     static func own(_ cursor: Cursor) -> OwnRegistry? {
         if case .scalar(let text, _) = cursor.node.content, cursor.node.tag == nil {
             if text == "off" || text == "false" { return nil }
             cursor.fault(
-                "`\(text)` is not known here",
-                "write `registry: off`, or `registry: { name: registry.internal, port: 5000 }`"
+                "`\(text)` is not a valid value",
+                "use `registry: off`, or `registry: { name: registry.internal, port: 5000 }`"
             )
             return nil
         }
@@ -49,7 +49,7 @@ enum RegistriesReader {
         let name = mapping["name"]?.text(
             "a host name with a dot, such as `name: registry.internal`",
             where: { Names.isHostName($0) && $0.contains(".") },
-            { "`\($0)` cannot name the registry" }
+            { "`\($0)` is not a valid registry name" }
         )
         let builders = mapping["builders"]?.list("a list, such as `builders: [10.0.0.50, containers]`") ?? []
         let containers = builders.filter(isContainers)

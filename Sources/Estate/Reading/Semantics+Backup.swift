@@ -1,5 +1,6 @@
 extension Semantics {
-    /// A copy on the machines that it is a copy of helps nobody.
+    /// Reports a backup repository that is stored inside the estate, where it would be lost along with the original
+    /// data.
     func backup() {
         guard estate.storesOwnBackups, let target = estate.backup?.target, let cursor = root["backup"] else { return }
         let place = cursor.mappingValue("to") ?? cursor
@@ -7,8 +8,8 @@ extension Semantics {
             return place.note(BackupTarget.insideWarning("\(target)"))
         }
         place.fault(
-            "`\(server)` is the estate's own host `\(host.name)`, which the backup is to outlive",
-            "name a machine elsewhere"
+            "`\(server)` is the estate's own host `\(host.name)`, so the backups would be lost along with it",
+            "use a server outside the estate"
         )
     }
 

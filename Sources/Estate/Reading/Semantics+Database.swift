@@ -1,12 +1,13 @@
 extension Semantics {
-    /// Galera needs enough members to lose one; users are of the estate as a whole, and read databases that are there.
+    /// Checks that Galera has enough hosts to survive a failure, that user names are unique, and that grants refer to
+    /// existing databases.
     func database() {
         guard let spec = estate.database, let written = root["database"] else { return }
         if spec.engine == .galera, estate.hosts.count < DatabaseEngine.fewestHosts {
             let count = estate.hosts.count == 1 ? "one" : "two"
             (written.mappingValue("engine") ?? written).fault(
-                "Galera keeps everything on three hosts, so that one can fail; the estate has \(count)",
-                "write `engine: mariadb`: one database, on the first host"
+                "Galera needs three hosts to survive the loss of one, but the estate has \(count)",
+                "set `engine: mariadb` to run a single database server on the first host"
             )
         }
         doubledUsers(spec, written)
@@ -22,7 +23,7 @@ extension Semantics {
             if let other = owners[database.owner.name] {
                 (place?.mappingValue("user") ?? place)?.fault(
                     "`\(database.owner.name)` is already the user of `\(other)`",
-                    "give it a user of its own, or write one user with `writes: [\(other), \(database.name)]` under `users`"
+                    "give it a user of its own, or add one user with `writes: [\(other), \(database.name)]` under `users`"
                 )
             }
             owners[database.owner.name] = owners[database.owner.name] ?? database.name
@@ -52,7 +53,8 @@ extension Semantics {
         }
     }
 
-    /// What became of a write only another member can tell, and only of a user who writes.
+    /// Validates `exactly_once`. It needs a user with write access, and another Galera member that can confirm whether
+    /// an interrupted write committed.
     private func marks(_ spec: DatabaseSpec, _ written: Cursor) {
         let places =
             spec.databases.map { ($0.owner, written.mappingValue("databases")?.mappingValue($0.name)) }
@@ -61,11 +63,14 @@ extension Semantics {
             guard let key = place?.mappingValue("exactly_once") else { continue }
             if spec.engine == .mariadb {
                 key.fault(
-                    "one MariaDB has no other member that could tell what became of a write",
-                    "take `exactly_once` out, or let three hosts have `engine: galera`"
+                    "`exactly_once` needs Galera, because another member must confirm whether a write committed",
+                    "remove `exactly_once`, or use `engine: galera` with three hosts"
                 )
             } else if user.writes.isEmpty {
-                key.fault("`\(user.name)` writes nothing", "take `exactly_once` out, or name a database under `writes`")
+                key.fault(
+                    "`\(user.name)` has no write access",
+                    "remove `exactly_once`, or add a database under `writes`"
+                )
             }
         }
     }

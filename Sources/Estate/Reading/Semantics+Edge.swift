@@ -5,28 +5,34 @@ extension Semantics {
         let routes = Set(estate.routeNames)
         for name in edge.mappingValue("internal")?.items ?? [] {
             guard case .scalar(let text, _) = name.node.content, !routes.contains(text.lowercased()) else { continue }
-            name.fault("no route is called `\(text)`", "name a route of a stack, or remove it")
+            name.fault("no route is called `\(text)`", "use the host name of a stack's route, or remove it")
         }
         guard let spec = estate.edge.cloudflare, let cursor = edge.mappingValue("cloudflare") else { return }
         for entry in cursor.mappingValue("protect")?.entries ?? [] {
             let name = entry.key.lowercased()
             if !routes.contains(name) {
-                entry.name.fault("no route is called `\(entry.key)`", "name a route of a stack, or remove it")
+                entry.name.fault(
+                    "no route is called `\(entry.key)`",
+                    "use the host name of a stack's route, or remove it"
+                )
             } else if spec.zone(of: name) == nil {
-                entry.name.fault("`\(entry.key)` lies in none of the zones", "add its domain to `zones`, or remove it")
+                entry.name.fault(
+                    "`\(entry.key)` is not in any of the Cloudflare zones",
+                    "add its domain to `zones`, or remove it"
+                )
             }
         }
         if spec.network, estate.network.privateRange == nil {
             cursor.mappingValue("network")?.fault(
                 "there is no private network to reach",
-                "write `network: { private: 10.0.0.0/24 }`, or remove it here"
+                "add `network: { private: 10.0.0.0/24 }`, or remove it here"
             )
         }
         publicNames(spec)
     }
 
-    /// Without a way in the firewall drops all visitors, and a browser waits in vain. A name that every machine takes for its own is opened
-    /// there.
+    /// Warns about routes that the firewall blocks because no ingress is configured. Internal and `.localhost` names
+    /// are exempt, since they are not meant to be public.
     private func closedRoutes() {
         guard estate.edge.acme == nil, estate.edge.cloudflare == nil else { return }
         let routes = (root["stacks"]?.entries ?? []).flatMap { $0.value.mappingValue("routes")?.entries ?? [] }
@@ -35,9 +41,9 @@ extension Semantics {
         }
         guard let first = closed.first else { return }
         let names = closed.count == 1 ? "`\(first.key)`" : "`\(first.key)` and \(closed.count - 1) more"
-        let line = root["edge"] == nil ? "`edge: acme`" : "`acme: {}` below `edge:`"
+        let line = root["edge"] == nil ? "`edge: acme`" : "`acme: {}` under `edge:`"
         first.name.note(
-            "only the estate's hosts and containers can open \(names): write \(line) to let visitors in by HTTPS, or see docs/guides/https.md",
+            "only the estate's hosts and containers can reach \(names): add \(line) to allow public access over HTTPS, or see docs/guides/https.md",
             keepsVisitorsOut: true
         )
     }
@@ -46,16 +52,17 @@ extension Semantics {
         guard let name = estate.consoleName, let cursor = root["console"]?.mappingValue("name") else { return }
         let edge = estate.edge
         if estate.stacks.contains(where: { $0.routes.contains { $0.hostName == name } }) {
-            cursor.fault("`\(name)` is already a route of a stack", "let each host name lead to one service")
+            cursor.fault("`\(name)` is already a route of a stack", "give the console its own host name")
         } else if edge.acme == nil, !edge.internalNames.contains(name), edge.cloudflare?.zone(of: name) == nil {
             cursor.fault(
-                "people log in over HTTPS alone, which `\(name)` does not have",
-                "write `edge: { internal: [\(name)] }`, or see docs/guides/https.md for certificates that all browsers trust"
+                "the console requires HTTPS, which is not configured for `\(name)`",
+                "add `edge: { internal: [\(name)] }`, or see docs/guides/https.md for certificates that all browsers trust"
             )
         }
     }
 
-    /// Cloudflare's free certificates are for a zone and one level below it.
+    /// Checks that each route is in a Cloudflare zone and at most one subdomain deep, which is all that Cloudflare's
+    /// free certificates cover.
     private func publicNames(_ spec: CloudflareSpec) {
         let stacks = root["stacks"]?.entries ?? []
         let routes = stacks.flatMap { $0.value.mappingValue("routes")?.entries ?? [] }.map { ($0.key, $0.name) }
@@ -66,7 +73,7 @@ extension Semantics {
             guard let zone = spec.zone(of: name) else {
                 if !estate.edge.internalNames.contains(name) {
                     place.note(
-                        "`\(written)` lies in none of `edge.cloudflare.zones`, so only the estate reaches it: add its domain there, or the name to `edge.internal`",
+                        "`\(written)` is not in any of `edge.cloudflare.zones`, so it is reachable only inside the estate: add its domain there, or the name to `edge.internal`",
                         keepsVisitorsOut: true
                     )
                 }
@@ -74,7 +81,7 @@ extension Semantics {
             }
             guard name.dropLast(zone.utf8.count).split(separator: ".").count > 1 else { continue }
             place.fault(
-                "Cloudflare has no certificate for `\(written)`: it lies two levels below \(zone)",
+                "Cloudflare has no certificate for `\(written)`: it is more than one level below \(zone)",
                 "choose a name one level below, such as `\(name.split(separator: ".")[0]).\(zone)`"
             )
         }

@@ -1,7 +1,7 @@
 import Escaping
 
 extension Semantics {
-    /// What is watched must be in the estate.
+    /// Validates the Grafana settings, and checks that watches refer to existing stacks and databases.
     func monitoring() {
         dashboards()
         let stacks = Set(estate.stacks.map(\.name))
@@ -13,18 +13,19 @@ extension Semantics {
             {
                 volume.fault(
                     "no stack has the volume `\(text)`",
-                    "write the stack's name and the volume's, such as `site/pages`"
+                    "use the form `stack/volume`, such as `site/pages`"
                 )
             }
             if let database = source.mappingValue("database"), case .scalar(let text, _) = database.node.content,
                 !databases.contains(text)
             {
-                database.fault("there is no database `\(text)`", "name one of `database.databases`")
+                database.fault("there is no database `\(text)`", "use a database from `database.databases`")
             }
         }
     }
 
-    /// Until the console brings its login, somebody else must ask visitors who they are.
+    /// Checks that Grafana's stack name is free, and that its host name is internal or protected by Cloudflare. The
+    /// console's login does not cover Grafana.
     private func dashboards() {
         guard let name = estate.monitoring?.grafana, let cursor = root["monitoring"]?.mappingValue("grafana") else {
             return
@@ -33,13 +34,13 @@ extension Semantics {
         if !guarded.contains(name) {
             cursor.fault(
                 "anybody on the Internet could open `\(name)`",
-                "name it in `edge.internal`, or in `edge.cloudflare.protect` with the people who may"
+                "add it to `edge.internal`, or to `edge.cloudflare.protect` with the users who may access it"
             )
         }
         if estate.stacks.count(where: { $0.name == StackSpec.grafanaName }) > 1 {
             root["stacks"]?.mappingValue(StackSpec.grafanaName)?.fault(
-                "`\(StackSpec.grafanaName)` is Trivet's own stack with `monitoring.grafana`",
-                "give yours another name"
+                "the stack name `\(StackSpec.grafanaName)` is reserved when `monitoring.grafana` is set",
+                "rename your stack"
             )
         }
     }

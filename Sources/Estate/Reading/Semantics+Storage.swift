@@ -1,5 +1,5 @@
 extension Semantics {
-    /// Ceph needs as many hosts with disks as it makes copies.
+    /// Checks that at least three hosts have disks when Ceph is used, one for each replica.
     func storage() {
         guard estate.storage.engine == .ceph, let written = root["storage"] else { return }
         let equipped = (root["hosts"]?.entries ?? []).filter { entry in
@@ -15,8 +15,8 @@ extension Semantics {
             default: "only \(names) have any"
             }
         (written.mappingValue("engine") ?? written).fault(
-            "Ceph keeps three copies on the disks of three hosts; \(found)",
-            "write `disks: [/dev/disk/by-id/…]` for three hosts, or `engine: directory`"
+            "Ceph needs disks on three hosts for its three replicas, but \(found)",
+            "set `disks: [/dev/disk/by-id/…]` for three hosts, or `engine: directory`"
         )
     }
 }

@@ -1,4 +1,4 @@
-/// What is wrong only when the parts of an estate are seen together.
+/// Validates the rules that involve several parts of the estate file, such as duplicate addresses and port conflicts.
 struct Semantics {
     let estate: Estate
     let hosts: [WrittenHost]
@@ -34,7 +34,7 @@ struct Semantics {
             guard let cursor = written.address, let number = AddressRange.address(written.host.address) else {
                 if several, written.address == nil {
                     let remedy =
-                        "write `\(written.host.name): { \(written.host.server == nil ? "ssh: \(written.host.ssh)" : "server: hetzner"), address: 10.0.0.2 }` with its own address"
+                        "use `\(written.host.name): { \(written.host.server == nil ? "ssh: \(written.host.ssh)" : "server: hetzner"), address: 10.0.0.2 }` with its own address"
                     written.cursor.fault("with several hosts, each needs its address on the private network", remedy)
                 }
                 continue
@@ -49,7 +49,7 @@ struct Semantics {
             if several, number >> 24 == 127 {
                 cursor.fault(
                     "`\(written.host.address)` cannot be reached by other hosts",
-                    "write its address on the private network"
+                    "use its address on the private network"
                 )
             }
         }
@@ -62,7 +62,7 @@ struct Semantics {
             if let other = seen[target] {
                 let remedy =
                     written.host.ssh == .local ? "only one host can be this machine" : "each host needs its own login"
-                written.ssh.fault("`\(written.host.ssh)` is already the host `\(other)`", remedy)
+                written.ssh.fault("`\(written.host.ssh)` is already the SSH target of the host `\(other)`", remedy)
             }
             seen[target] = seen[target] ?? written.host.name
         }
@@ -74,8 +74,8 @@ struct Semantics {
             if several, !isGiven {
                 let position = root.entries.first { $0.key == "network" }?.name.position ?? root.position
                 root.faults.add(
-                    "several hosts need the range of their private network",
-                    "write `network: { private: 10.0.0.0/24 }`",
+                    "an estate with several hosts needs the address range of its private network",
+                    "add `network: { private: 10.0.0.0/24 }`",
                     path: "network.private",
                     at: position
                 )
@@ -85,7 +85,7 @@ struct Semantics {
         for written in hosts where !range.contains(written.host.address) {
             written.address?.fault(
                 "`\(written.host.address)` is outside of `network.private` (\(range))",
-                "write an address of \(range), or correct `network.private`"
+                "use an address in \(range), or correct `network.private`"
             )
         }
     }
@@ -94,9 +94,9 @@ struct Semantics {
         let service = estate.network.service
         let place =
             root["network"]?.mappingValue("service") ?? root["network"]?.mappingValue("private") ?? root["network"]
-        let remedy = "write `service:` with an address that nothing else uses, such as `service: 10.77.255.1`"
+        let remedy = "set `service:` to an address that nothing else uses, such as `service: 10.77.255.1`"
         if let range = estate.network.privateRange, range.contains(service) {
-            place?.fault("the service address `\(service)` lies inside `network.private` (\(range))", remedy)
+            place?.fault("the service address `\(service)` is inside `network.private` (\(range))", remedy)
         } else if let host = hosts.first(where: { $0.address != nil && $0.host.address == service }) {
             (place ?? host.address)?.fault(
                 "the service address `\(service)` is the address of `\(host.host.name)`",
@@ -113,7 +113,7 @@ struct Semantics {
                 if let other = seen[name] {
                     route.name.fault(
                         "`\(route.key)` is already a route of `\(other)`",
-                        "let each host name lead to one service"
+                        "use each host name for only one route"
                     )
                 }
                 seen[name] = seen[name] ?? stack.key
@@ -124,11 +124,11 @@ struct Semantics {
     private func ports() {
         let place = root["edge"] ?? root["registry"]
         if let registry = estate.registry, registry.port == estate.edge.port {
-            place?.fault("the edge and the registry both want port \(registry.port)", "give one of them another port")
+            place?.fault("the edge and the registry both use port \(registry.port)", "give one of them another port")
         }
         for (key, port) in [("edge", estate.edge.port), ("registry", estate.registry?.port ?? 0)] {
             guard let engine = estate.engine(on: port) else { continue }
-            root[key]?.fault("port \(port) belongs to \(engine)", "choose another port")
+            root[key]?.fault("port \(port) is reserved for \(engine)", "choose another port")
         }
     }
 
@@ -136,7 +136,7 @@ struct Semantics {
         for item in root["network"]?.mappingValue("vpn")?.items ?? [] {
             guard case .ports(let ports)? = item.node.text.flatMap(VPNTraffic.init), let owner = estate.owner(of: ports)
             else { continue }
-            item.fault("port \(ports) belongs to \(owner)", "let the VPN listen on another port")
+            item.fault("port \(ports) is reserved for \(owner)", "let the VPN listen on another port")
         }
     }
 
@@ -147,27 +147,27 @@ struct Semantics {
                 let owner = estate.owner(of: ports)
             else { continue }
             place.fault(
-                "port \(ports) belongs to \(owner)",
-                "remove it: `admin` lets people reach SSH, `edge` lets them reach routes, and no other engine is for visitors"
+                "port \(ports) is reserved for \(owner)",
+                "remove it: use `network.admin` to allow SSH and `edge` to publish routes; Trivet's other ports must stay private"
             )
         }
     }
 }
 
 extension Cursor {
-    /// The items of a list; none when it is something else.
+    /// The items of the list, or an empty array if the value is not a list.
     var items: [Cursor] {
         guard case .list(let items) = node.content else { return [] }
         return items.enumerated().map { Cursor(node: $1, path: "\(path)[\($0)]", faults: faults) }
     }
 
-    /// A value of a mapping, without a fault when there is none.
+    /// Returns the value of a key in a mapping. A missing key is not recorded as an error.
     func mappingValue(_ key: String) -> Cursor? {
         guard !faults.budget.isExhausted, let entry = node.entries.first(where: { $0.key == key }) else { return nil }
         return MappingCursor(entries: [entry], position: position, path: path, faults: faults)[key]
     }
 
-    /// The entries of a mapping; none when it is something else.
+    /// The entries of the mapping, or an empty array if the value is not a mapping.
     var entries: [MappingCursor.Entry] {
         guard case .mapping(let entries) = node.content else { return [] }
         return MappingCursor(entries: entries, position: position, path: path, faults: faults).entries

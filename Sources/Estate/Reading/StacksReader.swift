@@ -11,8 +11,8 @@ enum StacksReader {
     private static func stack(_ entry: MappingCursor.Entry) -> StackSpec? {
         if !Names.isStack(entry.key) {
             entry.name.fault(
-                "`\(entry.key)` cannot name a stack",
-                "use lower-case letters, digits, dashes, at most 40, such as `site`"
+                "`\(entry.key)` is not a valid stack name",
+                "use up to 40 lower-case letters, digits and dashes, such as `site`"
             )
         }
         guard let mapping = entry.value.mapping("`\(entry.key): { compose: stacks/\(entry.key).yaml }`", known: keys)
@@ -20,9 +20,9 @@ enum StacksReader {
             return nil
         }
         let file = "`compose: stacks/\(entry.key).yaml`"
-        let named = mapping.require("compose", "write \(file)")
+        let named = mapping.require("compose", "add \(file)")
         let listed = named?.isList == true ? named?.list("a list of files") : nil
-        if listed?.isEmpty == true { named?.fault("the list names no file", "write \(file)") }
+        if listed?.isEmpty == true { named?.fault("the list of Compose files is empty", "use \(file)") }
         let paths = (listed ?? named.map { [$0] } ?? []).compactMap {
             $0.text("the Compose file's path, such as \(file)", where: { !$0.isEmpty }, { _ in "the path is empty" })
         }
@@ -49,7 +49,7 @@ enum StacksReader {
         return stack
     }
 
-    /// `app: 80/metrics`
+    /// Parses Prometheus endpoints of the form `service: port/path`, such as `app: 80/metrics`.
     private static func metrics(_ cursor: Cursor) -> [ServiceMetrics] {
         let example = "the port and the path, such as `app: 80/metrics`"
         return (cursor.mapping("`metrics: { app: 80/metrics }`")?.entries ?? []).compactMap { entry in
@@ -58,7 +58,7 @@ enum StacksReader {
             guard Names.isCompose(entry.key), let port = Names.port(text.bytes(before: "/")),
                 path.utf8.allSatisfy({ (33...126).contains($0) && !"\"\\ ".utf8.contains($0) })
             else {
-                entry.value.fault("`\(text)` is no place for metrics", "write \(example)")
+                entry.value.fault("`\(text)` is not a valid metrics endpoint", "use \(example)")
                 return nil
             }
             return ServiceMetrics(service: entry.key, port: port, path: path.isEmpty ? "/metrics" : path)
@@ -71,7 +71,7 @@ enum StacksReader {
             if !Names.isHostName(hostName) {
                 entry.name.fault(
                     "`\(entry.key)` is not a host name",
-                    "write the name alone, without scheme, port or path, such as `weather.example`"
+                    "use the name alone, without scheme, port or path, such as `weather.example`"
                 )
             }
             guard let target = entry.value.text("the service and its port, such as `web:80`") else { return nil }
@@ -80,7 +80,7 @@ enum StacksReader {
                 let isPort = parts.count == 2 && !parts[1].isEmpty && parts[1].allSatisfy(\.isNumber)
                 entry.value.fault(
                     isPort ? "`\(parts[1])` is not a port" : "`\(target)` is not `service:port`",
-                    isPort ? "write a port from 1 to 65535" : "write the service and its port, such as `web:80`"
+                    isPort ? "use a port from 1 to 65535" : "use the service and its port, such as `web:80`"
                 )
                 return nil
             }
@@ -92,14 +92,14 @@ enum StacksReader {
         (cursor.mapping("`env: { TAG: stable, TOKEN: !secret token }`")?.entries ?? []).compactMap { entry in
             if !Names.isVariable(entry.key) {
                 entry.name.fault(
-                    "`\(entry.key)` cannot name a variable",
+                    "`\(entry.key)` is not a valid variable name",
                     "use letters, digits and underscores, such as `TAG`"
                 )
             }
             if entry.value.isSecret {
                 return entry.value.secret().map { EnvironmentValue(name: entry.key, value: .secret($0)) }
             }
-            let form = "a text or a number, `\"\"` for an empty one, or `!secret NAME`"
+            let form = "a string or a number, `\"\"` for an empty value, or `!secret NAME`"
             return entry.value.text(form).map { EnvironmentValue(name: entry.key, value: .text($0)) }
         }
     }

@@ -1,5 +1,5 @@
 enum StorageReader {
-    /// What the file leaves open comes from the hosts' disks.
+    /// Parses `storage:`. The default engine depends on how many hosts have disks.
     static func read(_ cursor: Cursor?, hosts: [Host]) -> StorageSpec {
         var storage = StorageSpec(engine: .usual(for: hosts))
         guard let cursor else { return storage }
@@ -17,7 +17,7 @@ enum StorageReader {
         storage.hasFsyncGuard = mapping?["fsync_guard"]?.flag() ?? storage.hasFsyncGuard
         if storage.engine == .ceph, storage.client != .fuse, !storage.hasFsyncGuard {
             mapping?["fsync_guard"]?.note(
-                "without the guard, the kernel's CephFS client can acknowledge writes that are lost, unless the kernel is fixed. `client: fuse` is safe without it"
+                "without the fsync guard, the kernel's CephFS client can acknowledge writes that are lost, unless the kernel is fixed. `client: fuse` is safe without it"
             )
         }
         return storage
@@ -25,9 +25,9 @@ enum StorageReader {
 
     private static func days(_ cursor: Cursor) -> Int? {
         let seconds = cursor.text(
-            "whole days from one on, such as `keep_removed: 7d`",
+            "one or more whole days, such as `keep_removed: 7d`",
             where: { Periods.seconds($0).map { $0 >= Periods.day && $0 % Periods.day == 0 } == true },
-            { "`\($0)` is no number of days" }
+            { "`\($0)` is not a valid number of days" }
         )
         return seconds.flatMap(Periods.seconds).map { $0 / Periods.day }
     }

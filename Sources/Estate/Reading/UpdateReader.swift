@@ -1,4 +1,4 @@
-/// Reads `update:` of a stack, and `rebalance:`.
+/// Parses a stack's `update:` settings and the top-level `rebalance:` key.
 enum UpdateReader {
     struct Settings {
         var policy: UpdatePolicy
@@ -20,7 +20,7 @@ enum UpdateReader {
                 let text = value.text(
                     "`1.x`, `1.2.x`, or `x` for any version",
                     where: { TagRange($0) != nil },
-                    { "`\($0)` is no range of tags" }
+                    { "`\($0)` is not a valid range of tags" }
                 )
                 rule.tags[service] = text.flatMap(TagRange.init)
             }
@@ -28,11 +28,11 @@ enum UpdateReader {
         rule.wait = mapping["wait"].flatMap { seconds($0, "`wait: 2d`") }
         rule.trial = mapping["trial"].flatMap { seconds($0, "`trial: 5m`") } ?? rule.trial
         rule.window = mapping["window"]?.text(
-            "from when to when, such as `window: 02:00-05:00`, or `any`",
+            "a time range, such as `window: 02:00-05:00`, or `any`",
             where: { $0 == "any" || DaySpan($0) != nil },
-            { "`\($0)` is no span of a day" }
+            { "`\($0)` is not a valid time range" }
         ).map { DaySpan($0) ?? .whole }
-        let policy = mapping.require("when", "write `when: auto` or `when: notify`")?.oneOf(UpdatePolicy.self)
+        let policy = mapping.require("when", "add `when: auto` or `when: notify`")?.oneOf(UpdatePolicy.self)
         return Settings(policy: policy ?? .off, rule: rule)
     }
 
@@ -42,9 +42,9 @@ enum UpdateReader {
 
     private static func seconds(_ cursor: Cursor, _ example: String) -> Int? {
         cursor.text(
-            "a time, such as \(example)",
+            "a duration, such as \(example)",
             where: { $0 == "0" || Periods.seconds($0) != nil },
-            { "`\($0)` is no length of time" }
+            { "`\($0)` is not a valid duration" }
         )
         .map { Periods.seconds($0) ?? 0 }
     }

@@ -1,4 +1,4 @@
-/// What the estate file says of a stack's volumes.
+/// Parses the settings under a stack's `volumes:` key in the estate file.
 enum VolumesReader {
     static func read(_ cursor: Cursor) -> [VolumeSpec] {
         let volumes = (cursor.mapping("`volumes: { pages: { quota: 20G } }`")?.entries ?? []).compactMap(volume)
@@ -25,13 +25,16 @@ enum VolumesReader {
         return ByteCount.parse(text)
     }
 
-    /// Nil when nothing is wrong with it.
+    /// Returns the reason why a quota is invalid, or nil if it is valid.
     static func trouble(withQuota text: String) -> Diagnosis? {
         guard let bytes = ByteCount.parse(text) else {
-            return Diagnosis(problem: "`\(text)` is not a size", remedy: "write a size such as `20G`")
+            return Diagnosis(problem: "`\(text)` is not a size", remedy: "use a size such as `20G`")
         }
         return bytes < leastQuota
-            ? Diagnosis(problem: "`\(text)` is too little for a volume", remedy: "write at least `1M`, such as `20G`")
+            ? Diagnosis(
+                problem: "`\(text)` is too small for a volume quota",
+                remedy: "use at least `1M`, such as `20G`"
+            )
             : nil
     }
 
@@ -40,20 +43,21 @@ enum VolumesReader {
     private static func snapshots(_ cursor: Cursor) -> SnapshotSchedule? {
         let example = "`snapshots: { every: 1h, keep: 24 }`"
         guard let mapping = cursor.mapping(example, known: ["every", "keep"]) else { return nil }
-        let every = mapping.require("every", "write \(example)")?.text(
+        let every = mapping.require("every", "add \(example)")?.text(
             "a duration of a minute or more, such as `every: 1h`",
             where: { Periods.seconds($0).map { $0 >= 60 } == true },
-            { "`\($0)` is no time from one snapshot to the next" }
+            { "`\($0)` is not a valid snapshot interval" }
         )
-        let keep = mapping.require("keep", "write \(example)")?.text(
+        let keep = mapping.require("keep", "add \(example)")?.text(
             "a number from 1 to \(mostSnapshots), such as `keep: 24`",
             where: { Int($0).map { (1...mostSnapshots).contains($0) } == true },
-            { "`\($0)` is no number of snapshots that can be kept" }
+            { "`\($0)` is not a valid number of snapshots to keep" }
         )
         guard let seconds = every.flatMap(Periods.seconds), let count = keep.flatMap({ Int($0) }) else { return nil }
         return SnapshotSchedule(every: seconds, keep: count)
     }
 
-    /// Ceph allows a directory a hundred (`mds_max_snaps_per_dir`); some are left for those made by hand.
+    /// The maximum number of scheduled snapshots per volume. Ceph allows 100 (`mds_max_snaps_per_dir`), and the rest
+    /// are reserved for manual snapshots.
     private static let mostSnapshots = 90
 }

@@ -1,8 +1,8 @@
 import Escaping
 
-/// Reads `watch:`, a list of what must stay well.
+/// Parses `watch:`, the list of monitoring checks that the operator defines.
 enum WatchReader {
-    /// What can be watched, and what may stand beside it.
+    /// The kinds of check, each with the option keys that it accepts.
     private static let kinds: KeyValuePairs = [
         "http": ["status", "contains", "under", "certificate"], "tcp": [], "dns": ["is", "server"], "fresh": ["within"],
         "heartbeat": ["runs"],
@@ -23,21 +23,24 @@ enum WatchReader {
     private static func watch(_ cursor: Cursor) -> Watch? {
         let conditions = kinds.flatMap(\.value)
         guard let mapping = cursor.mapping(example, known: ["name"] + kinds.map(\.key) + conditions) else { return nil }
-        let name = mapping.require("name", "write `name: front page`")?.text(
-            "what messages call it, such as `name: front page`",
+        let name = mapping.require("name", "add `name: front page`")?.text(
+            "a name to show in alerts, such as `name: front page`",
             where: {
                 (1...60).contains($0.count) && !$0.contains(where: \.isNewline) && !$0.containsByte(of: "\"\\{}")
             },
-            { "`\($0)` cannot name a watch" }
+            { "`\($0)` is not a valid watch name" }
         )
         let given = kinds.filter { mapping[$0.key] != nil }
         guard given.count == 1, let (kind, own) = given.first else {
             let meant = kinds.map { "`\($0.key)`" }.joined(separator: ", ")
-            cursor.fault(given.isEmpty ? "it watches nothing" : "it watches several things", "write one of \(meant)")
+            cursor.fault(
+                given.isEmpty ? "the watch has no check" : "the watch has several checks",
+                "set exactly one of \(meant)"
+            )
             return nil
         }
         for key in conditions where !own.contains(key) {
-            mapping[key]?.fault("`\(key)` means nothing for `\(kind)`", "remove it")
+            mapping[key]?.fault("`\(key)` does not apply to `\(kind)` watches", "remove it")
         }
         guard let name, let value = mapping[kind] else { return nil }
         return check(kind, value, mapping).map { Watch(name: name, check: $0) }
@@ -50,7 +53,7 @@ enum WatchReader {
             value.text(
                 "a name or address with a port, such as `tcp: mail.weather.example:993`",
                 where: { $0.contains(":") && Names.isServer($0) },
-                { "`\($0)` is no name with a port" }
+                { "`\($0)` does not have the form `host:port`" }
             ).map(Watch.Check.port)
         case "dns": name(value, mapping)
         case "heartbeat":
@@ -67,8 +70,8 @@ enum WatchReader {
             where: { Names.isHostName($0.lowercased()) },
             { "`\($0)` is not a host name" }
         )
-        let address = mapping["is"]?.address("the address that it must lead to, such as `is: 203.0.113.25`")
-        let server = mapping["server"]?.address("the name server to ask, such as `server: 1.1.1.1`")
+        let address = mapping["is"]?.address("the address that the name must resolve to, such as `is: 203.0.113.25`")
+        let server = mapping["server"]?.address("the name server to query, such as `server: 1.1.1.1`")
         return name.map { .name(NameWatch(name: $0.lowercased(), address: address, server: server ?? "1.1.1.1")) }
     }
 
@@ -77,18 +80,18 @@ enum WatchReader {
         let status = mapping["status"]?.text(
             "a number from 100 to 599, such as `status: 200`",
             where: { Int($0).map { (100...599).contains($0) } == true },
-            { "`\($0)` is no status of a page" }
+            { "`\($0)` is not a valid HTTP status code" }
         )
         let certificate = mapping["certificate"].flatMap { period($0, "certificate: 14d", least: 3600) }
         let under = mapping["under"]?.text(
-            "a time from 100ms to 30s, such as `under: 3s`",
+            "a duration from 100ms to 30s, such as `under: 3s`",
             where: { milliseconds($0).map { (100...30_000).contains($0) } == true },
-            { "`\($0)` is no time for an answer" }
+            { "`\($0)` is not a valid response time limit" }
         )
         return PageWatch(
             address: address,
             status: status.flatMap { Int($0) },
-            content: mapping["contains"]?.text("a text of the page, such as `contains: Temperature`"),
+            content: mapping["contains"]?.text("text that the page must contain, such as `contains: Temperature`"),
             under: under.flatMap(milliseconds) ?? 10_000,
             certificate: certificate ?? 14 * Periods.day
         )
@@ -100,23 +103,23 @@ enum WatchReader {
 
     private static func address(_ cursor: Cursor) -> String? {
         cursor.text(
-            "an address, such as `https://weather.example/`",
+            "a URL, such as `https://weather.example/`",
             where: { ($0.hasBytePrefix("https://") || $0.hasBytePrefix("http://")) && Names.isURL($0) },
-            { "`\($0)` is no address of a page" }
+            { "`\($0)` is not a valid HTTP or HTTPS URL" }
         )
     }
 
     private static func period(_ cursor: Cursor, _ example: String, least: Int) -> Int? {
         cursor.text(
-            "a time such as `\(example)`",
+            "a duration such as `\(example)`",
             where: { (Periods.seconds($0) ?? 0) >= least },
-            { "`\($0)` is no such time" }
+            { "`\($0)` is not a duration of at least \(Periods.text(least))" }
         ).flatMap(Periods.seconds)
     }
 
     private static func fresh(_ value: Cursor, _ mapping: MappingCursor) -> Watch.Check? {
         let example = "`fresh: { volume: site/pages, path: latest.csv }, within: 7h`"
-        let within = mapping.require("within", "write how old it may be, such as `within: 7h`")
+        let within = mapping.require("within", "add the maximum age, such as `within: 7h`")
             .flatMap { period($0, "within: 7h", least: 60) }
         let known = ["volume", "path", "http", "value", "database", "newest"]
         guard let source = value.mapping(example, known: known) else { return nil }
@@ -124,18 +127,20 @@ enum WatchReader {
         if source["volume"] != nil {
             freshness = file(source)
         } else if let page = source["http"] {
-            let part = source["value"]?.text("where the time stands in its JSON, such as `value: run.time`")
+            let part = source["value"]?.text(
+                "the path of the timestamp in the JSON response, such as `value: run.time`"
+            )
             freshness = address(page).map { .page($0, value: part) }
         } else if let database = source["database"] {
             let name = database.text("a database of the estate, such as `database: weather`")
-            let sql = source.require("newest", "write `newest: \"SELECT max(taken) FROM observation\"`")?.text(
+            let sql = source.require("newest", "add `newest: \"SELECT max(taken) FROM observation\"`")?.text(
                 "a query, such as `newest: \"SELECT max(taken) FROM observation\"`",
                 where: { $0.lowercased().hasPrefix("select ") && !$0.containsBytes(";") },
-                { _ in "this is not one query that reads" }
+                { _ in "the query must be a single SELECT statement without a semicolon" }
             )
             freshness = name.flatMap { name in sql.map { .query(database: name, sql: $0) } }
         } else {
-            value.fault("it says of nothing how old it is", "write `volume`, `http` or `database`")
+            value.fault("`fresh` has no source to check", "add `volume`, `http` or `database`")
             return nil
         }
         guard let freshness, let within else { return nil }
@@ -146,12 +151,12 @@ enum WatchReader {
         let volume = source["volume"]?.text(
             "a stack's volume, such as `volume: site/pages`",
             where: { $0.splitBytes(at: "/", keepingEmpty: true).count == 2 },
-            { "`\($0)` is no volume of a stack" }
+            { "`\($0)` does not have the form `stack/volume`" }
         )
-        let path = source.require("path", "write the file's path on the volume, such as `path: latest.csv`")?.text(
+        let path = source.require("path", "add the file's path on the volume, such as `path: latest.csv`")?.text(
             "a path on the volume, such as `path: wxsim/latest.csv`",
             where: { Paths.staysInside($0) && !$0.isEmpty },
-            { "`\($0)` leads out of the volume" }
+            { "`\($0)` is not a relative path inside the volume" }
         )
         return volume.flatMap { volume in path.map { .file(volume: volume.replacingBytes("/", with: "_"), path: $0) } }
     }

@@ -5,7 +5,7 @@ package struct AddressRange: Codable, Sendable, Equatable, Hashable {
     package let base: UInt32
     package let length: Int
 
-    /// Nil unless the text is `a.b.c.d` or `a.b.c.d/n` with n from 0 to 32.
+    /// Parses `a.b.c.d` or `a.b.c.d/n`, with n from 0 to 32.
     package init?(_ text: String) {
         let halves = text.splitBytes(at: "/", keepingEmpty: true)
         guard halves.count <= 2, let address = Self.address(String(halves[0])) else { return nil }
@@ -23,7 +23,7 @@ package struct AddressRange: Codable, Sendable, Equatable, Hashable {
         return address & Self.mask(length) == base
     }
 
-    /// The four numbers of a dotted address as one; nil for anything else.
+    /// Converts a dotted IPv4 address to an integer, or returns nil if it is invalid.
     package static func address(_ text: String) -> UInt32? {
         let numbers = text.split(separator: ".", omittingEmptySubsequences: false)
         guard numbers.count == 4 else { return nil }

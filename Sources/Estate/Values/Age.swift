@@ -1,6 +1,6 @@
-/// Lengths of time as tables show them.
+/// Formats durations for display in tables.
 package enum Age {
-    /// `12 s`, `5 min`, `3 h`, `2 d`.
+    /// Formats a duration in a single unit, such as `12 s`, `5 min`, `3 h` or `2 d`.
     package static func text(_ seconds: Int) -> String {
         switch seconds {
         case ..<120: "\(seconds) s"

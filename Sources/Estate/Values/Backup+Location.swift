@@ -4,7 +4,7 @@ extension BackupTarget {
     /// The warning about a repository that is stored in the estate that it protects.
     package static func insideWarning(_ target: String) -> String {
         "the backups at \(target) are on the estate's own disks and would not survive the loss of the estate; "
-            + "set `backup:` to a place elsewhere, then run `trivet backup init`"
+            + "set `backup:` to an off-site location, then run `trivet backup init`"
     }
 
     /// The name or address of the server, without a login or port.
@@ -23,8 +23,8 @@ extension BackupTarget {
 extension Estate {
     private static let dataDirectories = ["/srv/trivet", "/var/lib/docker", "/var/lib/mysql", "/var/lib/trivet"]
 
-    /// Whether the estate file shows that the repository is in the estate's own storage, or on one of its hosts or routes.
-    /// Only the hosts can see where a symbolic link or a mount leads.
+    /// Whether the backup repository is in the estate's own storage, or on one of its hosts or routes. This considers
+    /// only the estate file, so it cannot detect symbolic links or mounts on the hosts.
     package var storesOwnBackups: Bool {
         if case .directory(let path) = backup?.target {
             let plain = "/" + Paths.components(of: path).filter { $0 != "." }.joined(separator: "/")

@@ -1,8 +1,8 @@
 import Escaping
 
-/// Where the estate is saved, how often, and what is kept.
+/// The backup settings: repository, schedule and retention.
 package struct BackupSpec: Sendable, Equatable {
-    /// How many days, weeks and months have their newest backup kept.
+    /// The number of daily, weekly and monthly backups to keep.
     package struct Keep: Sendable, Equatable, Codable {
         package var daily: Int
         package var weekly: Int
@@ -16,19 +16,19 @@ package struct BackupSpec: Sendable, Equatable {
     }
 
     package var target: BackupTarget
-    /// Of a REST server or an S3 key.
+    /// The user name for a REST server, or the access key ID for S3.
     package var user: String?
     package var password: SecretReference?
-    /// Seconds from one backup of files to the next.
+    /// The interval between file backups, in seconds.
     package var every: Int
-    /// The same of databases.
+    /// The interval between database backups, in seconds.
     package var databaseEvery: Int
     package var keep: Keep
-    /// Volumes that are left out, as Docker calls them.
+    /// The Docker names of the volumes that are excluded from backups.
     package var without: [String]
-    /// Hosts may add there, and neither change nor remove what there is.
+    /// Whether hosts may only add to the repository, and cannot change or delete existing backups.
     package var appendOnly: Bool
-    /// Seconds from one restore of a thing, to try it, to the next; nil for none.
+    /// The interval between test restores of each backed-up item, in seconds, or nil if they are disabled.
     package var drill: Int?
 
     package init(
@@ -54,25 +54,26 @@ package struct BackupSpec: Sendable, Equatable {
     }
 }
 
-/// The place of a repository of restic, in restic's own words.
+/// The location of a restic repository.
 package enum BackupTarget: Sendable, Equatable {
-    /// A relative path begins at the login's home.
+    /// A directory on an SFTP server. A relative path starts at the user's home directory.
     case sftp(SSHTarget, path: String)
-    /// `https://backup.example:8000/trivet`
+    /// The URL of a restic REST server, such as `https://backup.example:8000/trivet`.
     case rest(String)
-    /// `https://s3.example.com/bucket/trivet`
+    /// The URL of an S3 bucket, such as `https://s3.example.com/bucket/trivet`.
     case s3(String)
-    /// Mounted at the same place on every host.
+    /// A directory that is mounted at the same path on every host.
     case directory(String)
 
-    /// Reads `sftp:box@backup.example:/trivet`, `sftp://box@backup.example:23/trivet`, `rest:…`, `s3:…` and `/mnt/nas/trivet`.
+    /// Parses restic's repository syntax: `sftp:box@backup.example:/trivet`, `sftp://box@backup.example:23/trivet`,
+    /// `rest:…`, `s3:…` or `/mnt/nas/trivet`.
     package init?(_ text: String) {
         func rest(behind prefix: String) -> String? {
             text.hasPrefix(prefix) ? String(text.dropFirst(prefix.count)) : nil
         }
         guard text.utf8.allSatisfy({ (33...126).contains($0) && !"'\"\\`$".utf8.contains($0) }) else { return nil }
         if let place = rest(behind: "sftp://") {
-            // As restic reads it: one slash ends the name, a second begins an absolute path.
+            // As in restic, the first slash ends the host name, and a second slash makes the path absolute.
             guard let path = place.bytes(after: "/"), let login = SSHTarget(login: place.bytes(before: "/")) else {
                 return nil
             }
@@ -97,7 +98,7 @@ package enum BackupTarget: Sendable, Equatable {
         if case .sftp(_, let path) = self, path.isEmpty || path == "/" { return nil }
     }
 
-    /// The machine that keeps them, where hosts log in to one.
+    /// The SSH target of an SFTP repository, or nil for other kinds of repository.
     package var server: SSHTarget? { if case .sftp(let server, _) = self { server } else { nil } }
 }
 

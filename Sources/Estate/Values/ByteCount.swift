@@ -1,4 +1,4 @@
-/// Amounts as people write them: `512M`, `20G`, `1.5 TiB`, or a number of bytes.
+/// Parses and formats sizes such as `512M`, `20G`, `1.5 TiB` or a plain number of bytes.
 package enum ByteCount {
     package static func parse(_ text: String) -> Int? {
         let plain = text.lowercased().filter { $0 != " " }
@@ -15,7 +15,7 @@ package enum ByteCount {
         return bytes < 1e18 ? Int(bytes) : nil
     }
 
-    /// `20 GiB`, `1.5 MiB`, `300 B`.
+    /// Formats a size in binary units, such as `20 GiB`, `1.5 MiB` or `300 B`.
     package static func text(_ bytes: Int) -> String {
         var value = Double(bytes)
         var unit = 0

@@ -4,7 +4,7 @@ package struct Constraint: Sendable {
     package var value: String
     private var isEqual: Bool
 
-    /// Nil for a text that Swarm refuses.
+    /// Parses a constraint, or returns nil if Swarm would reject it.
     package init?(_ text: String) {
         guard let cut = text.firstRange(of: "==") ?? text.firstRange(of: "!=") else { return nil }
         func trimmed(_ text: Substring) -> String { text.split(separator: " ").joined(separator: " ") }
@@ -14,19 +14,20 @@ package struct Constraint: Sendable {
         guard !key.isEmpty, !value.isEmpty, !value.contains(where: "\"'=!".contains) else { return nil }
     }
 
-    /// The name of the label that it asks for.
+    /// The node label that the constraint tests, if any.
     package var label: String? { key.lowercased().hasPrefix("node.labels.") ? String(key.dropFirst(12)) : nil }
 
-    /// True where it asks for something else than what is given.
+    /// Whether a node satisfies the constraint. Also returns true if the constraint tests an attribute that was not
+    /// supplied.
     package func isMet(hostname: String, role: String? = nil, id: String? = nil, labels: [String: String]) -> Bool {
         let known = ["node.hostname": hostname, "node.role": role, "node.id": id, "node.platform.os": "linux"]
         guard let own = label.map({ labels[$0] ?? "" }) ?? known[key.lowercased()] ?? nil else { return true }
         return (own.lowercased() == value.lowercased()) == isEqual
     }
 
-    /// What to do when no host meets it.
+    /// Returns advice for the operator when no host satisfies the constraint.
     package func remedy(hosts: [String]) -> String {
         guard let label, isEqual else { return "change or remove it: the hosts are \(hosts.joined(separator: ", "))" }
-        return "write `labels: { \(label): \(value) }` in the estate file for one of \(hosts.joined(separator: ", "))"
+        return "set `labels: { \(label): \(value) }` in the estate file for one of \(hosts.joined(separator: ", "))"
     }
 }

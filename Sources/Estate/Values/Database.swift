@@ -1,34 +1,35 @@
-/// How the estate's databases are kept.
+/// The kind of database server that the estate runs.
 package enum DatabaseEngine: String, Sendable, Codable, CaseIterable {
-    /// MariaDB Galera: every member has everything, and any one can fail.
+    /// A MariaDB Galera cluster. Every member has a full copy, so the cluster survives the loss of any one member.
     case galera
-    /// One MariaDB, on the first host.
+    /// A single MariaDB server on the first host.
     case mariadb
 
-    /// What an estate gets that does not say.
+    /// Returns the default engine: Galera with three or more hosts, and a single MariaDB server otherwise.
     package static func usual(for hosts: [Host]) -> DatabaseEngine {
         hosts.count >= fewestHosts ? .galera : .mariadb
     }
 
-    /// With fewer members no host can fail.
+    /// The minimum number of hosts with which Galera can survive the loss of one.
     package static let fewestHosts = 3
 }
 
-/// The estate's databases, who may use them, and what serves them.
+/// The estate's database settings: engine, databases, users and tuning.
 package struct DatabaseSpec: Sendable, Equatable {
     package var engine: DatabaseEngine
-    /// Sorted by name.
+    /// The databases, sorted by name.
     package var databases: [Database]
-    /// Besides those that each database has; sorted by name.
+    /// The users other than the database owners, sorted by name.
     package var users: [DatabaseUser]
-    /// Bytes for the buffer pool of each member; nil for a share of its host's memory.
+    /// The buffer pool size of each database member in bytes, or nil to derive it from the host's memory.
     package var memory: Int?
-    /// Bytes of changes that a member keeps for one that was away; nil for the usual.
+    /// The size in bytes of the write-set cache from which a returning Galera member catches up, or nil for the
+    /// default.
     package var cache: Int?
     package var detection: FailureDetection
-    /// Of users that have none of their own.
+    /// The read consistency level for users that do not set their own.
     package var causality: Causality
-    /// Seconds from which routers log a statement; nil for no log.
+    /// The threshold of the SQL router's slow query log in seconds, or nil if the log is disabled.
     package var slowLog: Double?
 
     package init(
@@ -49,11 +50,11 @@ package struct DatabaseSpec: Sendable, Equatable {
         self.causality = causality
     }
 
-    /// Everybody who may come in: each database's own user, and the others.
+    /// All database users, including the owner of each database.
     package var allUsers: [DatabaseUser] { databases.map(\.owner) + users }
 }
 
-/// A database and the user that may do everything in it.
+/// A database and the user that has full access to it.
 package struct Database: Sendable, Equatable {
     package var name: String
     package var owner: DatabaseUser
@@ -64,20 +65,21 @@ package struct Database: Sendable, Equatable {
     }
 }
 
-/// Somebody who may use databases.
+/// A database account with its grants and routing settings.
 package struct DatabaseUser: Sendable, Equatable {
     package var name: String
     package var password: SecretReference
-    /// Databases in which the user may do everything; sorted.
+    /// The databases to which the user has full access, sorted by name.
     package var writes: [String]
-    /// Databases that the user may only read; sorted.
+    /// The databases to which the user has read-only access, sorted by name.
     package var reads: [String]
     package var routing: RoutingPolicy
-    /// Nil for the databases' own.
+    /// The user's read consistency level, or nil to use the estate's default.
     package var causality: Causality?
-    /// At most so many connections at a time through each router; nil for as many as there are.
+    /// The user's maximum number of concurrent connections per SQL router, or nil for no limit.
     package var connections: Int?
-    /// Each write takes a mark along, by which the other members tell what became of it when its member is lost.
+    /// Whether each write also stores a marker. If a database member is lost during the write, the marker shows on the
+    /// other members whether it committed.
     package var isExactlyOnce: Bool
 
     package init(
@@ -101,32 +103,32 @@ package struct DatabaseUser: Sendable, Equatable {
     }
 }
 
-/// Where the router sends a user's statements.
+/// Determines which database member the SQL router sends a user's statements to.
 package enum RoutingPolicy: String, Sendable, Codable, CaseIterable {
-    /// Writes and transactions to the writer, other reads to the member of the same host.
+    /// Sends writes and transactions to the writer, and other reads to the local database member.
     case split
-    /// Everything to the writer.
+    /// Sends all statements to the writer.
     case writer
-    /// Everything to the member of the same host.
+    /// Sends all statements to the database member on the same host.
     case local
-    /// Reads to any member.
+    /// Sends reads to any database member.
     case any
 }
 
-/// Whether reads see what was written before them.
+/// The read consistency level, which determines the earlier writes that a read is guaranteed to see.
 package enum Causality: String, Sendable, Codable, CaseIterable {
-    /// What their own session wrote.
+    /// Reads see all earlier writes of the same session.
     case session
-    /// What anybody wrote, through any router.
+    /// Reads see all earlier writes of any client, through any router.
     case estate
-    /// As soon as the member they are sent to has it.
+    /// Reads see a write only once it has replicated to the database member that serves them.
     case off
 }
 
-/// How soon a member that is silent counts as lost. Until then no write is acknowledged.
+/// How quickly Galera evicts an unresponsive member. Writes block until it does.
 package enum FailureDetection: String, Sendable, Codable, CaseIterable {
-    /// After two seconds.
+    /// Evicts an unresponsive member after two seconds.
     case usual
-    /// After half a second, for hosts that are never that busy.
+    /// Evicts an unresponsive member after half a second. It suits only hosts that never stall for that long.
     case fast
 }

@@ -1,4 +1,4 @@
-/// A problem and its remedy. It becomes a ``Fault`` when it is reported at a place in a file.
+/// An error message and suggested fix that have no source position yet. Reporting it at a position creates a ``Fault``.
 struct Diagnosis {
     var problem: String
     var remedy: String

@@ -1,12 +1,12 @@
-/// How requests from the web come in.
+/// The ingress settings, which determine how HTTP requests reach the estate.
 package struct EdgeSpec: Sendable, Equatable {
     /// The port Caddy listens on, on every host.
     package var port: Int
-    /// By a tunnel, with no port open.
+    /// The settings for ingress through a Cloudflare Tunnel, which needs no open ports.
     package var cloudflare: CloudflareSpec?
-    /// By open ports 80 and 443, with certificates of a public authority.
+    /// The settings for direct ingress on ports 80 and 443, with certificates obtained through ACME.
     package var acme: ACMESpec?
-    /// Names with certificates of the estate's own authority, for those who trust it.
+    /// The host names that get certificates from the estate's private certificate authority, which clients must trust.
     package var internalNames: [String]
 
     package init(
@@ -21,19 +21,20 @@ package struct EdgeSpec: Sendable, Equatable {
         self.internalNames = internalNames
     }
 
-    /// Where HTTPS is served; nil where a tunnel's end or nobody does it.
+    /// The port on which hosts serve HTTPS, or nil if TLS is unused or terminated by Cloudflare.
     package var securePort: Int? { acme == nil && internalNames.isEmpty ? nil : 443 }
 }
 
-/// Certificates by ACME, such as Let's Encrypt's.
+/// The settings for obtaining certificates from an ACME server such as Let's Encrypt.
 package struct ACMESpec: Sendable, Equatable {
     package static let letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory"
 
-    /// The authority's account carries it; nil for none.
+    /// The contact address of the ACME account, if any.
     package var email: String?
-    /// The authority's directory, a URL.
+    /// The URL of the ACME directory.
     package var directory: String
-    /// Whom to trust when speaking with it, a PEM file beside the estate; nil for the public ones.
+    /// The path of a PEM root certificate for verifying the ACME server, relative to the estate file. If nil, the
+    /// public roots are used.
     package var root: String?
 
     package init(email: String? = nil, directory: String = letsEncrypt, root: String? = nil) {
@@ -43,16 +44,16 @@ package struct ACMESpec: Sendable, Equatable {
     }
 }
 
-/// A tunnel of Cloudflare's that ends on every host.
+/// The settings of a Cloudflare Tunnel with a connector on every host.
 package struct CloudflareSpec: Sendable, Equatable {
-    /// Their number for the account.
+    /// The Cloudflare account ID.
     package var account: String
-    /// Domains whose records Trivet keeps; sorted.
+    /// The domains whose DNS records Trivet manages, sorted by name.
     package var zones: [String]
     package var token: SecretReference
-    /// Whether laptops with Cloudflare's client reach the private network.
+    /// Whether devices that run Cloudflare's client can reach the private network.
     package var network: Bool
-    /// Sorted by host name.
+    /// The routes that require a Cloudflare login, sorted by host name.
     package var protected: [ProtectedName]
 
     package init(
@@ -69,19 +70,19 @@ package struct CloudflareSpec: Sendable, Equatable {
         self.protected = protected
     }
 
-    /// The zone that a name lies in; nil for one that is not published.
+    /// Returns the most specific zone that contains a host name, or nil if none does.
     package func zone(of name: String) -> String? {
         zones.filter { name == $0 || name.hasSuffix(".\($0)") }.max { $0.utf8.count < $1.utf8.count }
     }
 
-    /// Names of routes that the Internet reaches, in order.
+    /// Returns the host names that are in one of the zones and therefore public, sorted by name.
     package func published(_ names: [String]) -> [String] { names.filter { zone(of: $0) != nil }.sorted() }
 }
 
-/// A route that only some people reach, after a login at Cloudflare.
+/// A route that only the listed users can access, after logging in at Cloudflare.
 package struct ProtectedName: Sendable, Equatable {
     package var hostName: String
-    /// Addresses of e-mail, or `@weather.example` for all of a domain.
+    /// The allowed email addresses. An entry such as `@weather.example` allows a whole domain.
     package var people: [String]
 
     package init(hostName: String, people: [String]) {
@@ -91,14 +92,15 @@ package struct ProtectedName: Sendable, Equatable {
 }
 
 extension Route {
-    /// Each machine takes `blog.localhost` for itself (RFC 6761): no DNS knows it, and no authority signs it.
+    /// Whether a name is `localhost` or a subdomain of it. Such names resolve to loopback (RFC 6761), and cannot have
+    /// public DNS records or certificates.
     package static func isLocalhost(_ name: String) -> Bool {
         name.lowercased() == "localhost" || name.lowercased().hasSuffix(".localhost")
     }
 }
 
 extension Estate {
-    /// The hosts' addresses on the Internet, as far as the file has them.
+    /// The hosts' public IPv4 addresses, as far as their SSH targets reveal them.
     package var publicAddresses: [String] {
         hosts.compactMap { host in
             guard case .remote(_, let place, _) = host.ssh, AddressRange.address(place) != nil,
@@ -108,7 +110,7 @@ extension Estate {
         }
     }
 
-    /// Names that lead to stacks and to the console, in order.
+    /// The sorted host names of all routes and of the console.
     package var routeNames: [String] {
         (stacks.flatMap(\.routes).map(\.hostName) + [consoleName].compactMap(\.self)).sorted()
     }

@@ -1,35 +1,36 @@
-/// All that one `trivet.yaml` describes, read and checked.
+/// The validated contents of one `trivet.yaml`: a set of servers and the applications that run on them.
 package struct Estate: Sendable, Equatable {
-    /// Lower-case letters, digits and dashes; it names the Swarm's labels, the lab and the certificate authority.
+    /// The estate's name, in lower-case letters, digits and dashes. It is used in Swarm labels and in the names of the
+    /// lab and the certificate authority.
     package var name: String
-    /// In the order of the file: the first host keeps the registry where files are not shared.
+    /// The hosts in file order. Without shared storage, the first host runs the registry.
     package var hosts: [Host]
     package var network: Network
-    /// Its engine is settled, also where the file leaves it open.
+    /// The storage settings, with the default engine filled in if the file sets none.
     package var storage: StorageSpec
-    /// Nil in an estate without databases.
+    /// The database settings, or nil if the estate has no databases.
     package var database: DatabaseSpec?
-    /// Registries that need a login, by host name.
+    /// The credentials for external image registries.
     package var registries: [RegistryLogin]
-    /// The estate's own registry; nil when `registry: off`.
+    /// The built-in image registry, or nil for `registry: off`.
     package var registry: OwnRegistry?
-    /// Sorted by name.
+    /// The stacks, sorted by name.
     package var stacks: [StackSpec]
     package var edge: EdgeSpec
-    /// When hosts install Debian's updates by themselves; nil for when somebody says so.
+    /// The window in which hosts install Debian updates automatically, or nil if upgrades are manual.
     package var upgradeHosts: UpgradeWindow?
-    /// Nil for `monitoring: off`.
+    /// The monitoring settings, or nil for `monitoring: off`.
     package var monitoring: MonitoringSpec?
-    /// Nil where nothing is saved.
+    /// The backup settings, or nil if backups are not configured.
     package var backup: BackupSpec?
-    /// The name at which every host serves the console; nil where none does.
+    /// The host name at which every host serves the web console, or nil if they do not serve it.
     package var consoleName: String?
-    /// Sorted by name.
+    /// The scheduled jobs, sorted by name.
     package var jobs: [Job] = []
-    /// Seconds after a host's return at which tasks move back to it; nil for `off`.
+    /// The delay in seconds before tasks move back to a host that has returned, or nil if rebalancing is off.
     package var rebalance: Int? = 600
     package var cloud: CloudSpec?
-    /// Stretches the timeouts on all hosts and on the operator's machine, for slow hosts.
+    /// A multiplier for the timeouts on all hosts and on the operator's machine, for estates with slow hosts.
     package var timeoutFactor = 1
 
     package init(
@@ -68,17 +69,17 @@ package struct Estate: Sendable, Equatable {
     package func stack(named name: String) -> StackSpec? { stacks.first { $0.name == name } }
 }
 
-/// One server.
+/// One server of the estate.
 package struct Host: Sendable, Equatable, Codable {
     package var name: String
     package var ssh: SSHTarget
-    /// Its IPv4 address on the private network; 127.0.0.1 for a single host that names none.
+    /// The host's IPv4 address on the private network. It defaults to 127.0.0.1 in a single-host estate.
     package var address: String
-    /// Devices that are wholly Trivet's, by absolute paths below `/dev`.
+    /// The block devices that are dedicated to Trivet, as absolute paths under `/dev`.
     package var disks: [String]
-    /// Of its node in the Swarm, for constraints.
+    /// The labels of the host's Swarm node, for use in placement constraints.
     package var labels: [String: String]
-    /// Nil for a machine that Trivet does not order.
+    /// The cloud server settings, or nil if Trivet does not provision this host.
     package var server: ServerSpec?
 
     package init(name: String, ssh: SSHTarget, address: String, disks: [String] = [], labels: [String: String] = [:]) {
@@ -90,19 +91,21 @@ package struct Host: Sendable, Equatable, Codable {
     }
 }
 
-/// The addresses the estate lives on.
+/// The estate's network addresses and firewall rules.
 package struct Network: Sendable, Equatable {
-    /// Where hosts talk to each other, and only there; nil on a single host.
+    /// The private network that carries all traffic between hosts. It may be nil in a single-host estate.
     package var privateRange: AddressRange?
     /// The outside IPv4 addresses that may reach SSH.
     package var admin: [AddressRange]
     /// The outside IPv6 addresses that may reach SSH.
     package var adminIPv6: [IPv6Range]
-    /// What the firewall lets visitors reach besides the edge.
+    /// The ports that the firewall opens to external clients, in addition to those of the edge proxy.
     package var open: [OpenPorts]
-    /// The traffic of VPNs that end on the hosts. It is nil if the file has no such key, and empty if the VPNs need no open port.
+    /// The VPN traffic that the firewall allows to the hosts. It is nil if `vpn` is not set, and empty if the VPNs need
+    /// no open port.
     package var vpn: [VPNTraffic]?
-    /// The address that every host has on its loopback.
+    /// The address that every host has on its loopback interface. Containers use it to reach the database and the edge
+    /// proxy.
     package var service: String
 
     package init(
@@ -129,7 +132,7 @@ package struct Network: Sendable, Equatable {
     }
 }
 
-/// A login for a registry of images.
+/// The credentials for an image registry.
 package struct RegistryLogin: Sendable, Equatable {
     package var server: String
     package var user: String
@@ -144,14 +147,14 @@ package struct RegistryLogin: Sendable, Equatable {
 
 /// The registry that Trivet runs for the estate.
 package struct OwnRegistry: Sendable, Equatable {
-    /// How images name it; hosts resolve it to its host.
+    /// The registry's host name in image references. Hosts resolve it to the host that runs the registry.
     package var name: String
     package var port: Int
-    /// Where images are built besides the hosts: who is there may push, and replace what runs.
+    /// The addresses, besides the hosts, that may push images. They can thereby replace the images that services run.
     package var builders: [AddressRange]
-    /// Whether the estate's containers are among them.
+    /// Whether the estate's containers may push images.
     package var takesFromContainers: Bool
-    /// How much its files may take of CephFS, in bytes; nil for a share.
+    /// The registry's CephFS quota in bytes, or nil for a default share of the capacity.
     package var quota: Int?
 
     package init(
@@ -172,26 +175,27 @@ package struct OwnRegistry: Sendable, Equatable {
     package var server: String { "\(name):\(port)" }
 }
 
-/// What the estate says of one stack; the services stand in its Compose file.
+/// A stack's entry in the estate file. Its services are defined in its Compose file.
 package struct StackSpec: Sendable, Equatable {
     package var name: String
     /// The Compose file, relative to the estate file.
     package var compose: String
-    /// Files that are merged into it, in this order; nil for the override file beside it, if there is one.
+    /// The files to merge over the Compose file, in order. If nil, a standard override file next to it is used if
+    /// present.
     package var overrides: [String]?
-    /// The only files and directories that its Compose files may read; nil where the estate file does not restrict them.
+    /// The only paths that the stack's Compose files may read, or nil if the estate file does not restrict them.
     package var reads: [String]?
-    /// Sorted by host name.
+    /// The stack's routes, sorted by host name.
     package var routes: [Route]
     package var update: UpdatePolicy
     package var updateRule = UpdateRule()
-    /// The login of the old server that it moves in from. Its services are made paused.
+    /// The SSH login of the server that the stack is being migrated from. If set, new services are created paused.
     package var from: String?
-    /// Values for `${…}` in the Compose file, over its `.env`; sorted by name.
+    /// The values for `${…}` in the Compose file, sorted by name. They override those in `.env`.
     package var environment: [EnvironmentValue]
-    /// Sorted by name; a volume that only the Compose file names is not here.
+    /// The volumes that have settings in the estate file, sorted by name. The Compose file may declare more.
     package var volumes: [VolumeSpec]
-    /// Where services give their own numbers; sorted by service.
+    /// The services' Prometheus endpoints, sorted by service.
     package var metrics: [ServiceMetrics]
 
     package init(
@@ -215,7 +219,7 @@ package struct StackSpec: Sendable, Equatable {
     }
 }
 
-/// Where a service gives its own numbers to Prometheus.
+/// The endpoint at which a service exposes Prometheus metrics.
 package struct ServiceMetrics: Sendable, Equatable {
     package var service: String
     package var port: Int
@@ -228,12 +232,12 @@ package struct ServiceMetrics: Sendable, Equatable {
     }
 }
 
-/// What happens when an image's tag moves.
+/// Determines what Trivet does when an image tag points to a new image.
 package enum UpdatePolicy: String, Sendable, Codable, CaseIterable {
     case auto, notify, off
 }
 
-/// A host name of the web that leads to a service of a stack.
+/// Maps an HTTP host name to a port of a stack's service.
 package struct Route: Sendable, Equatable, Hashable, Codable {
     package var hostName: String
     package var service: String
@@ -246,7 +250,7 @@ package struct Route: Sendable, Equatable, Hashable, Codable {
     }
 }
 
-/// A variable for a Compose file: in the clear, or by the name of a secret.
+/// A variable for Compose interpolation, whose value is either plain text or a reference to a secret.
 package struct EnvironmentValue: Sendable, Equatable {
     package enum Value: Sendable, Equatable {
         case text(String)

@@ -1,4 +1,4 @@
-/// One thing that is wrong in a file the operator wrote, and what to write instead.
+/// A validation error in a configuration file, with its position and a suggested fix.
 package struct Fault: Sendable, Hashable, Codable {
     struct MissingFile: Sendable, Hashable {
         var path: String
@@ -10,18 +10,18 @@ package struct Fault: Sendable, Hashable, Codable {
 
     private enum CodingKeys: String, CodingKey { case file, line, column, path, problem, remedy }
 
-    /// As the operator named it, relative to the estate file's directory where it lies below.
+    /// The file's path as the operator gave it. Files inside the estate's directory are relative to that directory.
     package var file: String
-    /// From 1; nil when the fault is of the file as a whole.
+    /// The one-based line number, or nil if the error concerns the whole file.
     package var line: Int?
     package var column: Int?
-    /// Where in the document, such as `hosts.kestrel.address`; empty for the document itself.
+    /// The key path, such as `hosts.kestrel.address`. It is empty for the document root.
     package var path: String
-    /// What is wrong.
+    /// The error message.
     package var problem: String
-    /// What to write or do instead.
+    /// The suggested fix.
     package var remedy: String
-    /// Set if the problem is that a file of a stack does not exist. It is not part of the JSON.
+    /// The missing file, if that is the cause of the error. It is not encoded in JSON.
     var missingFile: MissingFile?
 
     package init(file: String, line: Int? = nil, column: Int? = nil, path: String = "", problem: String, remedy: String)
@@ -34,7 +34,7 @@ package struct Fault: Sendable, Hashable, Codable {
         self.remedy = remedy
     }
 
-    /// If the fault is about a missing file, puts a prefix before that file's path.
+    /// If the error is about a missing file, prepends a prefix to the path in its message.
     package mutating func prefixMissingFile(with prefix: String) {
         guard var missing = missingFile else { return }
         missing.path = prefix + missing.path
@@ -44,7 +44,7 @@ package struct Fault: Sendable, Hashable, Codable {
 }
 
 extension Fault: CustomStringConvertible {
-    /// `trivet.yaml:7:12: hosts.kestrel.address: … → …`, the form editors jump to.
+    /// The error and its fix, in the `file:line:column: message` format that editors recognise.
     package var description: String {
         var place = file
         if let line { place += ":\(line)" }

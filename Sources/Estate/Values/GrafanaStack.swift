@@ -1,14 +1,15 @@
 extension StackSpec {
     package static let grafanaName = "grafana"
-    /// In the place of a path: Trivet brings the Compose file itself, and those beside it.
+    /// The pseudo-path of Grafana's Compose file, which is built into Trivet along with its supporting files.
     package static let grafanaFile = "trivet:grafana/compose.yaml"
-    /// The secret with which people log in as `admin`, and Grafana asks for numbers.
+    /// The secret that holds Grafana's `admin` password. Grafana also uses it to query metrics.
     package static let grafanaSecret = SecretReference("grafana")
 
-    /// Grafana fixes a minor version for nine months; each release of Trivet takes the newest patch of one of them.
+    /// The default Grafana image. Grafana supports a minor version for nine months, and each Trivet release uses the
+    /// latest patch of a supported one.
     package static let grafanaImage = "grafana/grafana:13.3.3"
 
-    /// Trivet's own stack, like any other from here on.
+    /// Returns the built-in Grafana stack, which is deployed like any user-defined stack.
     static func grafana(at hostName: String, image: String, _ network: Network, _ edge: EdgeSpec) -> StackSpec {
         let values: [(String, EnvironmentValue.Value)] = [
             ("ADDRESS", .text("\(network.service):\(edge.port)")), ("IMAGE", .text(image)), ("NAME", .text(hostName)),

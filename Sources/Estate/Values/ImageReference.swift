@@ -1,10 +1,10 @@
 import Escaping
 
-/// How services and images name an image: `site:1`, `registry.internal:5000/site:1@sha256:…`, an id.
+/// A Docker image reference, such as `site:1`, `registry.internal:5000/site:1@sha256:…` or an image ID.
 package struct ImageReference: Sendable, Equatable {
-    /// Name and tag as Docker's listing writes them; nil where there is only a digest or an id.
+    /// The `name:tag` as `docker images` shows it, or nil if the reference has only a digest or an ID.
     package var tag: String?
-    /// `sha256:…`, of a manifest or of the image itself.
+    /// The manifest digest or image ID, in the form `sha256:…`.
     package var digest: String?
 
     package init(_ text: String) {
@@ -18,7 +18,7 @@ package struct ImageReference: Sendable, Equatable {
         }
     }
 
-    /// The image that the tag leads to at some time. Docker adds no tag to a name with a digest.
+    /// Returns `name:tag@digest`. The tag is explicit, because Docker adds no default tag to a reference with a digest.
     package func pinned(to digest: String) -> String { "\(tag ?? "")@\(digest)" }
 
     /// The name without its tag.
@@ -29,30 +29,30 @@ package struct ImageReference: Sendable, Equatable {
 
     package var server: String { Self.server(of: repository) }
 
-    /// The repository as its registry names it.
+    /// The repository's path within its registry, such as `library/nginx`.
     package var path: String {
         guard server == Self.hub else { return String(repository.dropFirst(server.count + 1)) }
         return repository.containsBytes("/") ? repository : "library/\(repository)"
     }
 
-    /// Docker's own registry.
+    /// The canonical host name of Docker Hub.
     package static let hub = "index.docker.io"
     /// The key under which Docker's client looks for Docker Hub's login in `config.json`.
     package static let hubLoginKey = "https://index.docker.io/v1/"
 
-    /// Returns ``hub`` for every name by which people know Docker Hub, and any other registry's name unchanged.
+    /// Normalises the aliases of Docker Hub to ``hub``, and returns other registry names unchanged.
     package static func canonicalServer(_ name: String) -> String {
         ["docker.io", "registry-1.docker.io", "hub.docker.com", hubLoginKey].contains(name) ? hub : name
     }
 
-    /// The registry, as logins name it.
+    /// Returns the canonical name of an image's registry, under which its credentials are stored.
     package static func server(of image: String) -> String {
         let parts = image.splitBytes(at: "/", keepingEmpty: true)
         guard parts.count > 1, parts[0].contains(".") || parts[0].contains(":") else { return hub }
         return canonicalServer(String(parts[0]))
     }
 
-    /// For tables: without the registry, whose name is the longest part and says the least.
+    /// Shortens an image reference for tables by removing the registry, its longest and least informative part.
     package static func short(_ image: String) -> String {
         let name = ImageReference(image).tag ?? image
         let first = name.bytes(before: "/")
@@ -60,12 +60,12 @@ package struct ImageReference: Sendable, Equatable {
             ? String(name.dropFirst(first.count + 1)) : name
     }
 
-    /// A colon behind the last slash; one before it is a registry's port.
+    /// Whether the last path component has a colon. An earlier colon introduces the registry's port instead of a tag.
     private static func hasTag(_ name: String) -> Bool {
         name.splitBytes(at: "/", keepingEmpty: true).last?.contains(":") ?? false
     }
 
-    /// Docker's own registry goes without saying.
+    /// Removes the optional Docker Hub prefixes, such as `docker.io/library/`.
     private static func plain(_ name: String) -> String {
         var rest = Substring(name)
         for prefix in ["index.docker.io/", "docker.io/", "library/"] where rest.hasPrefix(prefix) {
@@ -75,16 +75,19 @@ package struct ImageReference: Sendable, Equatable {
     }
 }
 
-/// Updates copy images to the estate's registry. A copy has another digest, so its name says what it is a copy of.
+/// Names the copies of images that updates store in the estate's registry. Copying changes the digest, so the name
+/// records the original one.
 extension ImageReference {
     package static let copies = "trivet-copy"
 
-    /// Such as `registry.internal:5000/trivet-copy/DIGEST/nginx:1`.
+    /// Returns the name of this image's copy in a registry, such as
+    /// `registry.internal:5000/trivet-copy/DIGEST/nginx:1`.
     package func copy(in server: String) -> String {
         "\(server)/\(Self.copies)/\(digest?.trimmingPrefix("sha256:") ?? "")/\(repository.replacingBytes(":", with: "__")):\(version)"
     }
 
-    /// What the image is a copy of; else the image itself.
+    /// Returns the original reference of an image that was copied to the estate's registry. Other references are
+    /// returned unchanged.
     package static func origin(of image: String) -> String {
         let parts = image.prefix { $0 != "@" }.splitBytes(at: "/")
         guard parts.count > 3, parts[1] == copies else { return image }

@@ -1,34 +1,36 @@
-/// A command that runs by the clock, once in the estate, in a new container like those of a service.
+/// A scheduled command. Each run happens on one host, in a new container with the configuration of a service.
 package struct Job: Sendable, Equatable, Codable {
     package var name: String
     package var stack: String
     package var service: String
-    /// Nil for the service's own.
+    /// The command to run, or nil to run the service's own command.
     package var command: [String]?
     package var schedule: Schedule
-    /// Seconds after which it is stopped.
+    /// The maximum run time in seconds, after which the job is stopped.
     package var timeout: Int?
 
-    /// The name under which alerts know a job.
+    /// Returns the name that identifies a job in alerts.
     package static func watch(_ name: String) -> String { "job \(name)" }
-    /// Seconds without a success after which it is missed: its period, and time to catch up and to run.
+    /// The seconds without a successful run after which the job counts as missed: its interval, plus a grace period and
+    /// its timeout.
     package var patience: Int { schedule.period + max(600, min(schedule.period, 7200)) + (timeout ?? 0) }
 }
 
-/// When a job runs.
+/// The recurring schedule of a job.
 package struct Schedule: Sendable, Equatable, Codable {
     package var text: String
-    /// Seconds.
+    /// The interval between runs, in seconds.
     package var period: Int
-    /// Seconds from the start of 1970 to its first time, by the hosts' clocks; nil where no time of the day is named.
+    /// The time of the first run in seconds since 1970, in the hosts' time zone. It is nil for plain intervals such as
+    /// `every 15m`.
     private var offset: Int?
 
-    /// Reads `daily 03:00`, `sunday 03:00`, `hourly` and `every 15m`.
+    /// Parses a schedule such as `daily 03:00`, `sunday 03:00`, `hourly` or `every 15m`.
     package init?(_ text: String) {
         self.text = text
         if let time = UpgradeWindow(text.lowercased()) {
             period = (time.weekday == nil ? 1 : 7) * Periods.day
-            // 1970 began with a Thursday.
+            // 1 January 1970 was a Thursday.
             offset = (time.weekday.map { ($0 + 3) % 7 } ?? 0) * Periods.day + time.minute * 60
         } else if let seconds = text == "hourly"
             ? 3600 : text.hasPrefix("every ") ? Periods.seconds(String(text.dropFirst(6))) : nil, seconds >= 60
@@ -44,9 +46,10 @@ package struct Schedule: Sendable, Equatable, Codable {
         package var time: Int
     }
 
-    /// Its last time up to now, and the number of that turn, which stays the same when clocks are set back in autumn.
+    /// Returns the latest scheduled run at or before `now`. Its `turn` identifies the run, and stays the same when
+    /// daylight saving time ends.
     ///
-    /// - Parameter zone: seconds east of Greenwich.
+    /// - Parameter zone: the offset from UTC in seconds.
     package func last(before now: Int, zone: Int) -> Occurrence {
         let shift = offset.map { $0 - zone } ?? 0
         let turn = (now - shift) / period

@@ -1,51 +1,55 @@
-/// The labels that Trivet puts on Swarm services; what the agents know of a service, they read from these.
+/// The labels that Trivet sets on Swarm objects. Agents read each service's settings from them.
 package enum Labels {
-    /// No Compose file may set a label that starts with it.
+    /// The reserved prefix of Trivet's labels. Compose files must not use it.
     package static let prefix = "trivet."
     /// Docker's own label for the stack a service belongs to.
     package static let stack = "com.docker.stack.namespace"
-    /// The estate's name: a stack with it that left the estate file is Trivet's to remove.
+    /// Holds the estate's name. Trivet may remove a stack with this label once it is no longer in the estate file.
     package static let estate = "trivet.estate"
     /// Digest of the service as Trivet rendered it.
     package static let configuration = "trivet.configuration"
-    /// `host:port host:port`: the routes that lead to the service, port being the container's.
+    /// Lists the service's routes as space-separated `hostname:containerPort` pairs.
     package static let routes = "trivet.routes"
-    /// `port/path` where each task of the service gives its own numbers, port being the container's.
+    /// Holds the Prometheus endpoint of the service's tasks, as `containerPort/path`.
     package static let metrics = "trivet.metrics"
-    /// On the node of a host that all others miss.
+    /// Marks the Swarm node of a host that none of the other hosts can reach.
     package static let lost = "trivet.lost"
-    /// The constraint of services that leave such a host at once.
+    /// The placement constraint that moves a service's tasks off a node as soon as it is marked as lost.
     package static let notLost = "node.labels.\(lost)!=yes"
-    /// Changed for a moment on a service whose rollback is begun again.
+    /// A service label that is changed briefly in order to restart a rollback.
     package static let rolledBack = "trivet.rolled-back"
-    /// On a service that somebody paused: the replicas that it has again when it is resumed.
+    /// Marks a paused service, and holds the number of replicas to restore when it is resumed.
     package static let paused = "trivet.paused"
-    /// On a job: what tells this run from others.
+    /// Holds the unique ID of a job's run.
     package static let run = "trivet.run"
-    /// On the run of a job by the clock: the job's name.
+    /// Marks a run of a scheduled job, and holds the job's name.
     package static let job = "trivet.job"
-    /// On a service that is not restarted when it ends well: the last task that did so by itself.
+    /// Marks a service that is not restarted after a successful exit, and identifies the last task that exited that
+    /// way.
     package static let ended = "trivet.ended"
-    /// On a node: the names of the labels that the estate file gave it, with commas between them.
+    /// Lists the node labels that came from the estate file, separated by commas.
     package static let given = "trivet.labels"
-    /// On the config in which the Swarm keeps what is known of updates.
+    /// Marks the Swarm config that stores the state of automatic image updates.
     package static let updates = "trivet.updates"
-    /// On a service of which a task moves for balance: the constraint that was added, or its own number of replicas.
+    /// Marks a service while one of its tasks is being rebalanced. It holds the temporary constraint or the original
+    /// number of replicas.
     package static let balancing = "trivet.moving"
-    /// Marks a service that is paused for an exchange of its data. The value is a ``HoldReason``.
+    /// Marks a service that is paused while its data is being replaced. The value is a ``HoldReason``.
     package static let held = "trivet.undoing"
-    /// Accompanies ``held``. The value is JSON, and lists the data swaps that the service waits for.
+    /// Lists, as JSON, the data swaps that a paused service is waiting for. It is set together with ``held``.
     package static let swaps = "trivet.swaps"
-    /// A keyed digest of the registry login that Swarm has stored with the service. Docker does not show the login itself.
+    /// Holds a keyed digest of the registry credentials that Swarm stored with the service, since Docker does not
+    /// reveal them.
     package static let login = "trivet.login"
-    /// `auto`, `notify` or `off`.
+    /// Holds the service's image update policy: `auto`, `notify` or `off`.
     package static let update = "trivet.update"
 }
 
-/// Why Trivet has paused a service by itself.
+/// The reason why Trivet paused a service automatically.
 package enum HoldReason: String, Sendable {
-    /// An update is being rolled back. The data may be of two moments, so only that rollback or the operator resumes the service.
+    /// An update is being rolled back. The data may be only partly restored, so only that rollback or the operator may
+    /// resume the service.
     case rollback = ""
-    /// One volume is being replaced. `trivet apply` resumes the service too, if the volume is in place.
+    /// A volume is being replaced. Once it is in place, `trivet apply` may also resume the service.
     case replacement
 }

@@ -1,4 +1,5 @@
-/// How much Trivet reads for one stack, or for the estate file. A test compares these with the table in docs/reference/estate-file.md.
+/// The limits on the size of one stack's files, or of the estate file. A test compares them with
+/// docs/reference/compose.md, "Limits".
 package enum Limit: Sendable, CaseIterable {
     case fileBytes, yamlBytes, depth, keyBytes, keys, values, bytes, attachedBytes, composeFiles, paths, pathBytes,
         services, jobs, ports, faults,
@@ -18,14 +19,14 @@ package enum Limit: Sendable, CaseIterable {
         }
     }
 
-    /// The maximum for people, such as `16 MiB`.
+    /// The maximum formatted for display, such as `16 MiB`.
     package var amount: String { maximum < 1 << 20 ? "\(maximum)" : "\(maximum >> 20) MiB" }
 
     package var problem: String {
         switch self {
         case .fileBytes, .yamlBytes: "the file is larger than \(amount)"
         case .depth: "the file is nested more than \(amount) levels deep"
-        case .keyBytes: "this key and those above it are longer than \(amount) bytes together"
+        case .keyBytes: "this key and its parent keys are longer than \(amount) bytes together"
         case .keys: "the mapping has more than \(amount) keys"
         case .values: "there are more than \(amount) keys and values once aliases and env files are expanded"
         case .bytes: "the text is larger than \(amount) once aliases, variables and env files are expanded"
@@ -37,7 +38,7 @@ package enum Limit: Sendable, CaseIterable {
         case .jobs: "the stack has more than \(amount) jobs"
         case .ports: "the stack has more than \(amount) ports"
         case .additions: "the source needs more than \(amount) variables, routes or files from a template"
-        case .faults: "there are more than \(amount) faults, so the rest was not read"
+        case .faults: "there are more than \(amount) errors, so the rest was not read"
         }
     }
 
@@ -45,7 +46,7 @@ package enum Limit: Sendable, CaseIterable {
         switch self {
         case .fileBytes, .attachedBytes, .paths: "mount a directory instead, which becomes a volume"
         case .yamlBytes, .faults, .additions: "check that this is the right file"
-        case .depth: "write it with fewer levels"
+        case .depth: "use fewer levels of nesting"
         case .keyBytes, .pathBytes: "use shorter names"
         case .values, .bytes:
             "look for an alias (`*name`) or a variable that is repeated many times, or split the stack"

@@ -1,13 +1,13 @@
-/// What the estate is watched for, and who is told.
+/// The settings for metrics, alerts, custom checks and notifications.
 package struct MonitoringSpec: Sendable, Equatable {
-    /// How long numbers are kept.
+    /// The retention period of metrics, in days.
     package var keepDays: Int
-    /// By the alert's name.
+    /// The overrides for built-in alerts, keyed by alert name.
     package var tunings: [String: AlertTuning]
-    /// In the order of the file.
+    /// The checks that the operator has defined, in file order.
     package var watches: [Watch]
     package var notify: NotifySpec?
-    /// The host name of the dashboards; nil without them.
+    /// The host name of Grafana, or nil if Grafana is not deployed.
     package var grafana: String?
     package var grafanaImage: String
 
@@ -27,7 +27,7 @@ package struct MonitoringSpec: Sendable, Equatable {
         self.grafanaImage = grafanaImage
     }
 
-    /// Of those that hosts get for it.
+    /// The secrets that hosts need for monitoring and notifications.
     package var secrets: [SecretReference] {
         (notify?.secrets ?? []) + (grafana == nil ? [] : [StackSpec.grafanaSecret])
     }
@@ -37,22 +37,22 @@ package struct MonitoringSpec: Sendable, Equatable {
     }
 }
 
-/// What an estate changes of a default alert.
+/// An override for a built-in alert.
 package enum AlertTuning: Sendable, Equatable {
     case off
-    /// Another limit.
+    /// Replaces the alert's threshold with this fraction.
     case above(Double)
 }
 
-/// Something outside of the engines that must stay well.
+/// A monitoring check that the operator defines, such as "this page responds".
 package struct Watch: Sendable, Equatable {
     package enum Check: Sendable, Equatable {
         case page(PageWatch)
-        /// `mail.weather.example:993` takes connections.
+        /// Checks that an address such as `mail.weather.example:993` accepts TCP connections.
         case port(String)
         case name(NameWatch)
         case freshness(Freshness, within: Int)
-        /// A job that calls an address: at least so often, and for no longer than it may run. Seconds.
+        /// Checks that a job calls its heartbeat URL at least every `within` seconds, and takes at most `runs` seconds.
         case heartbeat(within: Int, runs: Int?)
     }
     package var name: String
@@ -64,16 +64,16 @@ package struct Watch: Sendable, Equatable {
     }
 }
 
-/// A page that must answer.
+/// An HTTP check of a URL.
 package struct PageWatch: Sendable, Equatable {
     package var address: String
-    /// Nil for any that says all is well.
+    /// The expected HTTP status code, or nil to accept any successful one.
     package var status: Int?
-    /// A text that must be on it.
+    /// Text that the response body must contain.
     package var content: String?
-    /// Milliseconds.
+    /// The maximum response time, in milliseconds.
     package var under: Int
-    /// Seconds that its certificate must still be valid for.
+    /// The minimum remaining validity of the TLS certificate, in seconds.
     package var certificate: Int
 
     package init(
@@ -91,12 +91,12 @@ package struct PageWatch: Sendable, Equatable {
     }
 }
 
-/// A name that the DNS must know.
+/// A check that a host name resolves in DNS.
 package struct NameWatch: Sendable, Equatable {
     package var name: String
-    /// The address that it must lead to; nil for any.
+    /// The address that the name must resolve to, or nil to accept any.
     package var address: String?
-    /// Who is asked.
+    /// The DNS server to query.
     package var server: String
 
     package init(name: String, address: String? = nil, server: String = "1.1.1.1") {
@@ -106,22 +106,22 @@ package struct NameWatch: Sendable, Equatable {
     }
 }
 
-/// Something that must change now and then.
+/// The source of the timestamp for a check that data is updated regularly.
 package enum Freshness: Sendable, Equatable, Codable {
-    /// A file on a volume, by its time; `volume` as Docker calls it.
+    /// The modification time of a file on a volume, which is identified by its Docker name.
     case file(volume: String, path: String)
-    /// A page by its `Last-Modified`, or by a time in its JSON, such as `run.time`.
+    /// A URL's `Last-Modified` header, or a timestamp in its JSON response at a path such as `run.time`.
     case page(String, value: String?)
-    /// The newest time that a query of a database gives.
+    /// The timestamp that an SQL query returns.
     case query(database: String, sql: String)
 }
 
-/// Who is told of alerts.
+/// The channels to which alert notifications are sent.
 package struct NotifySpec: Sendable, Equatable {
     package struct Telegram: Sendable, Equatable {
         package var chat: Int
         package var token: SecretReference
-        /// A Bot API server of one's own; nil for Telegram's.
+        /// The URL of a self-hosted Bot API server, or nil to use Telegram's.
         package var api: String?
 
         package init(chat: Int, token: SecretReference, api: String? = nil) {
@@ -134,7 +134,7 @@ package struct NotifySpec: Sendable, Equatable {
     package struct Email: Sendable, Equatable {
         package var to: String
         package var from: String
-        /// With its port.
+        /// The SMTP server, as `host:port`.
         package var server: String
         package var user: String?
         package var password: SecretReference?
@@ -161,13 +161,13 @@ package struct NotifySpec: Sendable, Equatable {
     package var telegram: Telegram?
     package var email: Email?
     package var ntfy: Ntfy?
-    /// Addresses that are as good as passwords.
+    /// The Slack webhook URL. Webhook URLs grant access, so they are stored as secrets.
     package var slack: SecretReference?
     package var discord: SecretReference?
     package var webhook: SecretReference?
-    /// Warnings wait until it is over; critical alerts never do.
+    /// The quiet hours, during which warnings are postponed. Critical alerts are always sent immediately.
     package var quiet: DaySpan?
-    /// An outside address that raises the alarm when it hears nothing.
+    /// The URL of an external dead man's switch, which raises an alarm when Trivet stops calling it.
     package var deadMan: SecretReference?
 
     package init(
@@ -195,7 +195,7 @@ package struct NotifySpec: Sendable, Equatable {
     }
 }
 
-/// The alerts that every watched estate has, by the names that `monitoring.alerts` takes.
+/// The built-in alerts. The raw values are the names that `monitoring.alerts` accepts.
 package enum DefaultAlert: String, Sendable, CaseIterable {
     case hostDown = "HostDown"
     case exporterDown = "ExporterDown"
@@ -239,7 +239,7 @@ package enum DefaultAlert: String, Sendable, CaseIterable {
     case notificationsFailing = "NotificationsFailing"
     case monitoringBroken = "MonitoringBroken"
 
-    /// The share from which on it fires, where the estate may choose another.
+    /// The default usage fraction at which the alert fires, or nil if it has no configurable threshold.
     package var share: Double? {
         switch self {
         case .diskFull, .inodesFull: 0.92

@@ -1,19 +1,20 @@
 import Escaping
 
-/// What the names of an estate may look like.
+/// Validates the names and addresses in estate and Compose files.
 package enum Names {
     static func isEstate(_ text: String) -> Bool {
         guard let first = text.utf8.first, isLower(first) else { return false }
         return text.utf8.count <= 39 && text.utf8.allSatisfy { isLower($0) || isDigit($0) || $0 == dash }
     }
 
-    /// A label of the DNS in lower case: letters, digits, dashes inside, up to 63.
+    /// Whether the text is a DNS label of up to 63 lower-case letters, digits and inner dashes.
     static func isLabel(_ text: String) -> Bool {
         guard let first = text.utf8.first, let last = text.utf8.last, first != dash, last != dash else { return false }
         return text.utf8.count <= 63 && text.utf8.allSatisfy { isLower($0) || isDigit($0) || $0 == dash }
     }
 
-    /// Labels joined by dots; `localhost` and single names too. An address is not a name.
+    /// Whether the text is a lower-case host name. Single labels such as `localhost` are valid, but IPv4 addresses are
+    /// not.
     package static func isHostName(_ text: String) -> Bool {
         let labels = text.split(separator: ".", omittingEmptySubsequences: false)
         return text.utf8.count <= 253 && labels.allSatisfy { isLabel(String($0)) } && AddressRange.address(text) == nil
@@ -25,13 +26,14 @@ package enum Names {
             && text.utf8.allSatisfy { isLower($0) || isDigit($0) || $0 == dash || $0 == underscore }
     }
 
-    /// A service, volume, network, config or secret of a Compose file.
+    /// Whether the text is a valid name for a Compose service, volume, network, config or secret.
     static func isCompose(_ text: String) -> Bool {
         guard let first = text.utf8.first, isAlphanumeric(first) else { return false }
         return text.utf8.count <= 63 && text.utf8.allSatisfy(isNameByte)
     }
 
-    /// Swarm joins the names of stack and service (or network), and takes the whole for a name of the DNS.
+    /// Whether the text is a valid service or network name. Swarm prefixes it with the stack's name and uses the result
+    /// as a DNS label.
     static func isService(_ text: String, in stack: String) -> Bool {
         guard let first = text.utf8.first, let last = text.utf8.last, isAlphanumeric(first), isAlphanumeric(last) else {
             return false
@@ -40,20 +42,20 @@ package enum Names {
             && text.utf8.allSatisfy { isAlphanumeric($0) || $0 == dash || $0 == underscore }
     }
 
-    /// A volume as Docker knows it, and its directory.
+    /// Whether the text is valid both as a Docker volume name and as a directory name.
     package static func isVolume(_ text: String) -> Bool {
         guard let first = text.utf8.first, isAlphanumeric(first) else { return false }
         return (2...128).contains(text.utf8.count) && text.utf8.allSatisfy(isNameByte)
     }
 
-    /// An absolute path below `/dev` that means itself.
+    /// Whether the text is an absolute path under `/dev` without empty, `.` or `..` components.
     static func isDevice(_ text: String) -> Bool {
         let parts = text.splitBytes(at: "/", keepingEmpty: true).dropFirst()
         return text.hasBytePrefix("/dev/") && text.utf8.allSatisfy { isNameByte($0) || "/:+@=,".utf8.contains($0) }
             && parts.allSatisfy { !["", ".", ".."].contains($0) }
     }
 
-    /// Whether the kernel gives this device name out by the order in which it finds disks, such as `/dev/sdb`.
+    /// Whether a device name, such as `/dev/sdb`, depends on the order in which the kernel detects disks.
     package static func isUnstableDevice(_ text: String) -> Bool {
         ["/dev/sd", "/dev/vd", "/dev/xvd", "/dev/nvme"].contains { text.hasPrefix($0) }
     }
@@ -63,7 +65,8 @@ package enum Names {
         return text.utf8.count <= 64 && text.utf8.allSatisfy(isNameByte)
     }
 
-    /// A database of MariaDB that is also a directory, and that needs no quoting in a shell.
+    /// Whether the text is a valid database name. It must not name a system database, and must be safe as a directory
+    /// name and unquoted in a shell.
     package static func isDatabase(_ text: String) -> Bool {
         guard let first = text.utf8.first, isAlphanumeric(first) else { return false }
         let own = ["mysql", "information_schema", "performance_schema", "sys"]
@@ -71,14 +74,15 @@ package enum Names {
             && text.utf8.allSatisfy { isAlphanumeric($0) || $0 == dash || $0 == underscore }
     }
 
-    /// MariaDB's own users, and the roles that stand for everybody, are nobody's.
+    /// Whether the text is a valid database user name. System accounts and the `public` role are reserved.
     static func isDatabaseUser(_ text: String) -> Bool {
         guard let first = text.utf8.first, isAlphanumeric(first) else { return false }
         let own = ["root", "mysql", "mariadb.sys", "public", "debian-sys-maint", "trivet", "prometheus"]
         return text.utf8.count <= 64 && !own.contains(text.lowercased()) && text.utf8.allSatisfy(isNameByte)
     }
 
-    /// Whether such a file would make its directory a Git repository or an estate, whose settings can run commands.
+    /// Whether a file at this path would turn its directory into a Git repository or an estate. Both have settings that
+    /// can run commands.
     package static func isObeyedFile(_ path: String) -> Bool {
         Paths.components(of: path).contains(".git") || ["HEAD", "trivet.yaml"].contains(Paths.name(of: path))
     }
@@ -88,13 +92,13 @@ package enum Names {
         return text.utf8.allSatisfy { isAlphanumeric($0) || $0 == underscore }
     }
 
-    /// A user or host for OpenSSH; one that begins with a dash would be taken for an option.
+    /// Whether the text is a safe user or host name for OpenSSH, which would parse a leading dash as an option.
     static func isLogin(_ text: String) -> Bool {
         guard let first = text.utf8.first, first != dash else { return false }
         return text.utf8.allSatisfy(isNameByte)
     }
 
-    /// `name` or `name:port`, a registry's first part.
+    /// Whether the text has the form `host` or `host:port`, like the registry in an image name.
     static func isServer(_ text: String) -> Bool {
         let parts = text.split(separator: ":", omittingEmptySubsequences: false)
         guard parts.count <= 2 else { return false }
@@ -108,7 +112,7 @@ package enum Names {
             && parts[0].utf8.allSatisfy { isNameByte($0) || "+'&=/".utf8.contains($0) }
     }
 
-    /// Printed characters alone, as in an address on the web.
+    /// Whether the text looks like a URL: it contains a slash and only printable ASCII characters that URLs allow.
     static func isURL(_ text: String) -> Bool {
         text.splitBytes(at: "/").count > 1
             && text.utf8.allSatisfy { (33...126).contains($0) && !"\"<>\\`".utf8.contains($0) }

@@ -1,12 +1,13 @@
-/// Something in a file that was changed or ignored on the way to the engine, and that the operator should know of.
+/// A message about a setting that is valid, but that Trivet converts or ignores, or that may be unintended.
 package struct Note: Sendable, Hashable, Codable {
     package var file: String
     package var line: Int?
     package var column: Int?
-    /// Where in the document, such as `services.web.depends_on`.
+    /// The key path, such as `services.web.depends_on`.
     package var path: String
     package var text: String
-    /// Visitors stand before a closed door: `trivet plan` and `trivet status` say so too.
+    /// Whether the note reports that external clients cannot reach a route or port. `trivet plan` and `trivet status`
+    /// also show such notes.
     package var keepsVisitorsOut: Bool
 
     package init(
@@ -27,7 +28,7 @@ package struct Note: Sendable, Hashable, Codable {
 }
 
 extension Note: CustomStringConvertible {
-    /// `stacks/site.yaml:7:5: services.web.depends_on: …`, the form editors jump to.
+    /// The note in the `file:line:column: message` format that editors recognise.
     package var description: String {
         let place = file + (line.map { ":\($0)" } ?? "") + (column.map { ":\($0)" } ?? "")
         return "\(place): \(path.isEmpty ? "" : "\(path): ")\(text)"

@@ -1,12 +1,14 @@
 import Escaping
 
-/// Ports of every host at which visitors reach a service that is no web page, such as mail.
-/// They are no key of a stack: `trivet deploy` would have to load the firewall on all hosts, and it needs one manager only.
+/// A range of ports that the firewall opens on every host for a non-HTTP service, such as mail.
+///
+/// Ports are configured per estate instead of per stack, so that `trivet deploy` needs only one Swarm manager and never
+/// reloads every host's firewall.
 package struct OpenPorts: Codable, Sendable, Equatable {
     package var ports: ClosedRange<Int>
-    /// `tcp`, `udp` or `sctp`.
+    /// The protocol: `tcp`, `udp` or `sctp`.
     package var transport: String
-    /// Who is let in; nil for everybody.
+    /// The allowed source addresses, or nil to allow all.
     package var sources: [AddressRange]?
 
     package init(_ ports: ClosedRange<Int>, _ transport: String = "tcp", from sources: [AddressRange]? = nil) {
@@ -15,7 +17,7 @@ package struct OpenPorts: Codable, Sendable, Equatable {
         self.sources = sources
     }
 
-    /// Reads `25`, `25565/udp`, `10000-10100/udp`.
+    /// Parses a port or range such as `25`, `25565/udp` or `10000-10100/udp`.
     package init?(_ text: String) {
         let halves = text.splitBytes(at: "/", keepingEmpty: true)
         let transport = halves.count == 2 ? halves[1] : "tcp"
@@ -26,12 +28,12 @@ package struct OpenPorts: Codable, Sendable, Equatable {
         self.init(first...last, transport)
     }
 
-    /// Whether these are among the ports.
+    /// Whether two ranges have the same protocol and share at least one port.
     package func overlaps(_ other: OpenPorts) -> Bool { transport == other.transport && ports.overlaps(other.ports) }
 }
 
 extension OpenPorts: CustomStringConvertible {
-    /// `25`, `10000-10100`
+    /// The port or range without its protocol, such as `25` or `10000-10100`.
     package var numbers: String {
         ports.count == 1 ? "\(ports.lowerBound)" : "\(ports.lowerBound)-\(ports.upperBound)"
     }

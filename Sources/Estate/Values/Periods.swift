@@ -1,10 +1,10 @@
-/// Lengths of time in the estate file.
+/// Parses and formats the durations that the estate file uses.
 package enum Periods {
     private static let units: [Unicode.Scalar: Int] = ["s": 1, "m": 60, "h": 3600, "d": day, "w": 7 * day]
     package static let day = 86_400
     private static let longest = 36_500 * day
 
-    /// The seconds of `90s`, `1h30m`, `7d`, `2w`; nil for anything else, and beyond a hundred years.
+    /// Parses a duration such as `90s`, `1h30m`, `7d` or `2w`. Returns nil if it is invalid or longer than 100 years.
     package static func seconds(_ text: String) -> Int? {
         var rest = text.unicodeScalars[...]
         var sum = 0
@@ -21,7 +21,7 @@ package enum Periods {
         return sum
     }
 
-    /// `25h`, `90m`: in the largest unit that it is whole in.
+    /// Formats a duration in the largest unit that divides it evenly, such as `25h` or `90m`.
     package static func text(_ seconds: Int) -> String {
         for (unit, length) in [("d", day), ("h", 3600), ("m", 60)] where seconds >= length && seconds % length == 0 {
             return "\(seconds / length)\(unit)"

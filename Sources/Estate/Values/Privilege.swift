@@ -1,9 +1,10 @@
-/// Something by which a service reaches beyond its own stack. See docs/reference/estate-file.md, "Privileges".
+/// A service's access to something outside its own stack, such as a host path. See docs/reference/compose.md,
+/// "Privileges".
 package struct Privilege: Sendable, Hashable, Codable {
     package enum Kind: String, Sendable, Codable {
         case dockerSocket, hostPath, capability, hostNetwork, volumeDriver, logDriver
         case externalVolume, externalNetwork, externalSecret, externalConfig
-        /// Only `trivet add` lists this one: a new stack's secret has the name of one that is in use.
+        /// A new stack's secret has the same name as an existing secret. Only `trivet add` reports this kind.
         case estateSecret
     }
 

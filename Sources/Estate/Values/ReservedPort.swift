@@ -1,8 +1,8 @@
-/// Ports of every host that an engine listens on.
+/// A range of host ports that is reserved for a platform component, such as SSH, Swarm or Ceph.
 struct ReservedPort: Sendable {
     var ports: ClosedRange<Int>
     var owner: String
-    /// As Compose files write them.
+    /// The protocols in Compose notation, such as `tcp` and `udp`.
     var transports: Set<String>
 
     init(_ ports: ClosedRange<Int>, _ owner: String, _ transports: Set<String> = ["tcp"]) {
@@ -17,10 +17,11 @@ struct ReservedPort: Sendable {
 }
 
 extension Estate {
-    /// The one table: for the estate file's own ports and for those that Compose files publish.
+    /// The ports that platform components use. Ports in the estate file and in Compose files are both checked against
+    /// this list.
     var reservedPorts: [ReservedPort] {
         var all = [
-            ReservedPort(22, "SSH"), ReservedPort(123, "the hosts' clocks", ["udp"]),
+            ReservedPort(22, "SSH"), ReservedPort(123, "NTP", ["udp"]),
             ReservedPort(2377, "Docker Swarm"),
             ReservedPort(7946, "Docker Swarm", ["tcp", "udp"]), ReservedPort(4789, "Docker Swarm", ["udp"]),
             ReservedPort(9740...9742, "Trivet's agent", ["tcp", "udp"]),
@@ -38,14 +39,15 @@ extension Estate {
         return all
     }
 
-    /// Ceph's daemons take the lowest free ports, four for a disk. Its own range ends at 7568, which applications want parts of.
+    /// The port range of Ceph's daemons, which take the lowest free ports, four per disk. It is narrowed where
+    /// possible, because Ceph's default range up to 7568 includes ports that applications use.
     package var cephPorts: ClosedRange<Int> { 6800...(hosts.allSatisfy { $0.disks.count <= 8 } ? 6879 : 7568) }
 
     func engine(on port: Int) -> String? {
         reservedPorts.first { $0.ports.contains(port) && $0.transports.contains("tcp") }?.owner
     }
 
-    /// Who has one of these ports on every host: an engine, the edge or the registry.
+    /// Returns the name of the platform component that reserves any of these ports, or nil if all are free.
     package func owner(of ports: OpenPorts) -> String? {
         let own = [ReservedPort(edge.port, "the edge")]
         let images = registry.map { [ReservedPort($0.port, "the estate's registry")] } ?? []

@@ -1,8 +1,9 @@
-/// How a host is reached.
+/// The way in which Trivet connects to a host.
 package enum SSHTarget: Sendable, Equatable, Codable {
-    /// `ssh: local`, this very machine.
+    /// The machine that runs the command, configured as `ssh: local`.
     case local
-    /// `ssh: [user@]host[:port]`. The host may be an alias of the operator's SSH configuration, or an IPv6 address without brackets.
+    /// A remote host, configured as `ssh: [user@]host[:port]`. `host` may be an alias from the operator's SSH
+    /// configuration, or an IPv6 address without brackets.
     case remote(user: String?, host: String, port: Int?)
 }
 
@@ -19,7 +20,8 @@ extension SSHTarget {
         self = .remote(user: halves.count == 2 ? halves[0] : nil, host: place[0], port: port)
     }
 
-    /// Reads `[user@]2001:db8::11`. The address may stand in brackets, and must if `:port` follows.
+    /// Parses an IPv6 login such as `[user@]2001:db8::11`. Brackets around the address are required only if `:port`
+    /// follows.
     init?(ipv6Login text: String) {
         let halves = text.split(separator: "@", omittingEmptySubsequences: false).map(String.init)
         guard var address = halves.last, halves.count == 1 || halves.count == 2 && Names.isLogin(halves[0]) else {
@@ -36,7 +38,7 @@ extension SSHTarget {
         self = .remote(user: halves.count == 2 ? halves[0] : nil, host: address, port: port)
     }
 
-    /// The arguments by which `ssh` and `ssh-copy-id` name this target. Neither accepts `host:port`.
+    /// The destination arguments for `ssh` and `ssh-copy-id`, neither of which accepts `host:port`.
     package var arguments: [String] {
         guard case .remote(let user, let host, let port) = self else { return [] }
         return (port.map { ["-p", "\($0)"] } ?? []) + [(user.map { "\($0)@" } ?? "") + host]

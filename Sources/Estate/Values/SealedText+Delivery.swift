@@ -1,6 +1,6 @@
-/// A sealed text crosses the session to a host, and nothing else: any other encoder is refused.
+/// Restricts the encoding of secrets to the connection to a host. All other encoders throw when they meet a secret.
 extension CodingUserInfoKey {
-    /// Set to true by the host session's encoder alone.
+    /// Allows an encoder to write secret values. Only the encoder for host connections sets it.
     package static let deliversSecrets = CodingUserInfoKey(rawValue: "trivet.delivers-secrets")
 }
 

@@ -1,6 +1,6 @@
 import Escaping
 
-/// Text in which some parts are secret: what is shown and what is delivered differ only there.
+/// Text with embedded secrets, which are redacted when it is printed and revealed when it is sent to a host.
 package struct SealedText: Sendable, Equatable {
     package enum Part: Sendable, Equatable {
         case text(String)
@@ -16,7 +16,7 @@ package struct SealedText: Sendable, Equatable {
         parts.contains { if case .secret = $0 { true } else { false } }
     }
 
-    /// With `[secret NAME]` where the secrets stand; safe to print.
+    /// The text with each secret replaced by `[secret NAME]`. It is safe to print.
     package var shown: String {
         parts.map { part in
             switch part {
@@ -26,7 +26,7 @@ package struct SealedText: Sendable, Equatable {
         }.joined()
     }
 
-    /// Another text, cut off at the first of this text's secrets that it has.
+    /// Redacts another string by truncating it at the first occurrence of any of this text's secrets.
     package func masking(_ other: String) -> String {
         let starts = parts.compactMap { part -> (before: String, part: Part)? in
             guard case .secret(_, let value) = part, other.containsBytes(value.reveal()) else { return nil }
@@ -36,7 +36,7 @@ package struct SealedText: Sendable, Equatable {
         return first.before + SealedText(parts: [first.part]).shown + "…"
     }
 
-    /// The whole text, for delivery to a host only.
+    /// Returns the text including its secret values. Use it only for delivery to a host.
     package func reveal() -> String {
         parts.map { part in
             switch part {

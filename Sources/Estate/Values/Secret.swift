@@ -1,10 +1,10 @@
-/// A value that must never be seen: it prints as `[secret]` and cannot be encoded.
+/// A confidential value. It prints as `[secret]` and cannot be encoded.
 package struct Secret: Sendable, Equatable, CustomStringConvertible, CustomDebugStringConvertible, CustomReflectable {
     private let value: String
 
     package init(_ value: String) { self.value = value }
 
-    /// The value itself, for the one place that hands it to an engine.
+    /// Returns the plain value. Call it only where the value is passed to the program that needs it.
     package func reveal() -> String { value }
 
     package var description: String { "[secret]" }
@@ -12,7 +12,7 @@ package struct Secret: Sendable, Equatable, CustomStringConvertible, CustomDebug
     package var customMirror: Mirror { Mirror(self, children: [:]) }
 }
 
-/// `!secret NAME` in the estate file.
+/// A reference to a secret by name, written as `!secret NAME` in the estate file.
 package struct SecretReference: Sendable, Equatable, Hashable {
     package var name: String
     package init(_ name: String) { self.name = name }

@@ -1,16 +1,17 @@
-/// Where the files of volumes lie.
+/// The storage backend for volumes.
 package enum StorageEngine: String, Sendable, Codable, CaseIterable {
-    /// CephFS: three copies, on three hosts with disks or more; volumes follow their services.
+    /// CephFS with three replicas, which needs at least three hosts with disks. Volumes follow their services to any
+    /// host.
     case ceph
-    /// A directory of each host's own: volumes do not follow.
+    /// A local directory on each host. Volumes do not follow their services to other hosts.
     case directory
 
-    /// What an estate gets that does not say: Ceph as soon as it can keep three copies.
+    /// Returns the default engine: Ceph if at least three hosts have disks, and local directories otherwise.
     package static func usual(for hosts: [Host]) -> StorageEngine {
         hosts.count { !$0.disks.isEmpty } >= fewestHosts ? .ceph : .directory
     }
 
-    /// As many hosts with disks as Ceph makes copies.
+    /// The minimum number of hosts with disks that Ceph needs, one for each replica.
     package static let fewestHosts = 3
 }
 
@@ -22,13 +23,13 @@ package enum CephFSClient: String, Sendable, Codable, CaseIterable {
     case fuse
 }
 
-/// How the estate keeps files.
+/// The estate's settings for volume storage.
 package struct StorageSpec: Sendable, Equatable, Codable {
     package var engine: StorageEngine
-    /// How long a removed volume can be brought back.
+    /// The number of days for which a removed volume can still be restored.
     package var keepRemovedDays: Int
     package var client = CephFSClient.auto
-    /// Whether the fsync guard runs beside the kernel's client.
+    /// Whether hosts run the fsync guard, which keeps the kernel's CephFS client from acknowledging lost writes.
     package var hasFsyncGuard = true
 
     package init(engine: StorageEngine, keepRemovedDays: Int = 7) {
@@ -37,13 +38,13 @@ package struct StorageSpec: Sendable, Equatable, Codable {
     }
 }
 
-/// What the estate says of a named volume of a stack's Compose file.
+/// The estate file's settings for one named volume of a stack.
 package struct VolumeSpec: Sendable, Equatable, Codable {
-    /// As the Compose file names it.
+    /// The volume's name in the Compose file, without the stack prefix.
     package var name: String
-    /// In bytes; nil for as much as there is.
+    /// The size limit in bytes, or nil for no limit.
     package var quota: Int?
-    /// On one host at a time, for readers and writers alike.
+    /// Whether only one host at a time may mount the volume, even for reading.
     package var exclusive: Bool
     package var snapshots: SnapshotSchedule?
 
@@ -55,9 +56,9 @@ package struct VolumeSpec: Sendable, Equatable, Codable {
     }
 }
 
-/// When snapshots of a volume are taken, and how many stay.
+/// The interval and retention of a volume's automatic snapshots.
 package struct SnapshotSchedule: Sendable, Equatable, Codable {
-    /// Seconds from one to the next.
+    /// The interval between snapshots, in seconds.
     package var every: Int
     package var keep: Int
 

@@ -1,9 +1,9 @@
-/// The tags that a service may move to, such as `1.x`.
+/// The range of image tags that a service may be updated to, such as `1.x`.
 package struct TagRange: Sendable, Equatable, Codable {
-    /// A tag such as `v1.2.3-alpine`.
+    /// An image tag parsed as a version number, such as `v1.2.3-alpine`.
     package struct Version: Sendable {
         package var numbers: [Int]
-        /// The tag without its numbers, such as `v..-alpine`: only tags of one form are compared.
+        /// The tag without its numbers, such as `v..-alpine`. Only tags with the same form are comparable.
         var form: String
 
         package init?(_ tag: String) {
@@ -13,7 +13,7 @@ package struct TagRange: Sendable, Equatable, Codable {
             let suffix = rest.dropFirst(digits.count)
             numbers = parts.compactMap { Int($0) }
             form = "\(tag.prefix(tag.count - rest.count))\(digits.filter { $0 == "." })\(suffix)"
-            // A commit's hash may begin with digits too.
+            // Reject digits that are directly followed by a letter, because the tag may be a commit hash.
             guard numbers.count == parts.count, suffix.first?.isLetter != true else { return nil }
         }
     }
@@ -26,7 +26,8 @@ package struct TagRange: Sendable, Equatable, Codable {
         guard fixed.count < parts.count, parts.dropFirst(fixed.count).allSatisfy({ $0 == "x" }) else { return nil }
     }
 
-    /// Whether both are within it and of one form, and the tag is not the lower one.
+    /// Whether an update from `floor` to `tag` is allowed. Both must be in the range and have the same format, and
+    /// `tag` must not be older.
     package func allows(_ tag: String, from floor: String) -> Bool {
         guard let new = Version(tag), let old = Version(floor) else { return false }
         return new.form == old.form && new.numbers.starts(with: fixed) && old.numbers.starts(with: fixed)

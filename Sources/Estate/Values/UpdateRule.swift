@@ -1,12 +1,12 @@
-/// What `update:` says of a stack besides its policy.
+/// The tag ranges and timing of a stack's automatic image updates.
 package struct UpdateRule: Sendable, Equatable, Codable {
-    /// By service; below the empty name for all others.
+    /// The allowed tag range of each service. The empty key holds the default for all other services.
     package var tags: [String: TagRange] = [:]
-    /// Seconds for which a new image must have been known; nil for the default of its registry.
+    /// The delay in seconds between discovering a new image and deploying it, or nil for the registry's default.
     package var wait: Int?
-    /// Nil for the default of each service.
+    /// The time of day in which updates may run, or nil for each service's default.
     package var window: DaySpan?
-    /// Seconds for which a new image is judged once all its tasks run.
+    /// How long an updated service is monitored for failures once all its tasks are running, in seconds.
     package var trial = 120
 
     package init() {}
@@ -14,7 +14,7 @@ package struct UpdateRule: Sendable, Equatable, Codable {
     package func range(of service: String) -> TagRange? { tags[service] ?? tags[""] }
 }
 
-/// A part of each day, in minutes since midnight. It may reach over midnight.
+/// A daily time range, in minutes since midnight. It may cross midnight.
 package struct DaySpan: Sendable, Equatable, Codable, CustomStringConvertible {
     package static let whole = DaySpan(from: 0, to: 1440)
 
@@ -26,7 +26,7 @@ package struct DaySpan: Sendable, Equatable, Codable, CustomStringConvertible {
         self.to = to
     }
 
-    /// Reads `22:00-07:00`.
+    /// Parses a time range such as `22:00-07:00`.
     package init?(_ text: String) {
         let minutes = text.split(separator: "-").map { UpgradeWindow("daily \($0)")?.minute }
         guard minutes.count == 2, let from = minutes[0], let to = minutes[1], from != to else { return nil }

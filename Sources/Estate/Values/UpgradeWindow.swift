@@ -1,11 +1,11 @@
-/// When hosts may upgrade themselves: some hours from a time of the day on, each day or on one day of the week.
+/// A daily or weekly four-hour window in which hosts may upgrade their packages automatically.
 package struct UpgradeWindow: Sendable, Equatable, Codable {
-    /// 0 is Sunday; nil is each day.
+    /// The day of the week, where 0 is Sunday, or nil for every day.
     package var weekday: Int?
-    /// Of the day, by the hosts' own clocks.
+    /// The start of the window in minutes since midnight, in the hosts' time zone.
     package var minute: Int
 
-    /// What has not begun by then waits for the next time.
+    /// The length of the window in minutes. An upgrade that has not started by its end waits for the next window.
     private static let length = 4 * 60
     private static let day = 24 * 60
     private static let days = ["sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"]
@@ -15,7 +15,7 @@ package struct UpgradeWindow: Sendable, Equatable, Codable {
         self.minute = minute
     }
 
-    /// Reads `sunday 03:00` and `daily 03:00`.
+    /// Parses a start time such as `sunday 03:00` or `daily 03:00`.
     package init?(_ text: String) {
         let words = text.split(separator: " ").map(String.init)
         let time = (words.last ?? "").split(separator: ":").map(String.init)

@@ -1,6 +1,6 @@
 import Escaping
 
-/// The packets that carry a VPN which ends on the hosts. The firewall admits them from everywhere, by IPv4 and IPv6.
+/// The port or protocol of a VPN that terminates on the hosts. The firewall allows it from any IPv4 or IPv6 address.
 package enum VPNTraffic: Sendable, Equatable {
     /// The IP protocols of tunnels that have no port.
     package enum TunnelProtocol: String, Sendable {
@@ -19,7 +19,8 @@ package enum VPNTraffic: Sendable, Equatable {
     case ports(OpenPorts)
     case portless(TunnelProtocol)
 
-    /// Reads `1194/udp` or `esp`. A port must name its transport: most VPNs use UDP, and a bare number means TCP elsewhere.
+    /// Parses `1194/udp` or `esp`. A port must include its protocol, because most VPNs use UDP while a bare number
+    /// means TCP in other settings.
     package init?(_ text: String) {
         if let portless = TunnelProtocol(rawValue: text) {
             self = .portless(portless)

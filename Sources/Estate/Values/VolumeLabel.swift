@@ -9,7 +9,7 @@ package enum VolumeLabel: String, Sendable {
 
     package static func key(of volume: String) -> String { prefix + volume }
 
-    /// Returns nil for the key of any other label.
+    /// Extracts the volume name from a label key, or returns nil if it is not a volume label.
     package static func volume(ofKey key: String) -> String? {
         key.hasPrefix(prefix) ? String(key.dropFirst(prefix.count)) : nil
     }

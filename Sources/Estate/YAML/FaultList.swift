@@ -1,4 +1,4 @@
-/// Where the faults of one reading are gathered, so that all of them come at once.
+/// Collects errors and notes while a file is parsed, so that they can all be reported together.
 package final class FaultList {
     package private(set) var faults: [Fault] = []
     private(set) var notes: [Note] = []
@@ -7,7 +7,7 @@ package final class FaultList {
     let file: String
     package let budget: ReadingBudget
 
-    /// - Parameter budget: shared by all files of one stack.
+    /// - Parameter budget: tracks the input size limits, which all files of one stack share.
     package init(file: String, budget: ReadingBudget = ReadingBudget()) {
         self.file = file
         self.budget = budget
@@ -26,7 +26,7 @@ package final class FaultList {
         record(problem, remedy, path: path, at: position, missingFile: missingFile)
     }
 
-    /// Adds a fault whatever the budget says.
+    /// Records an error even if the input size limits have been exceeded.
     func record(
         _ problem: String,
         _ remedy: String,
@@ -69,7 +69,7 @@ package final class FaultList {
 
     func remember(_ position: Position, of path: String) { positions[path] = position }
 
-    /// In the order of the file.
+    /// The errors, sorted by file, line and column.
     var sorted: [Fault] {
         faults.enumerated().sorted { left, right in
             let places = (left.element.file, left.element.line ?? 0, left.element.column ?? 0, left.offset)

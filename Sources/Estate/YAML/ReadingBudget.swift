@@ -1,26 +1,30 @@
-/// What the files of one stack have used of each ``Limit``. Aliases, variables and included files all draw on it.
+/// Tracks how much of each input size ``Limit`` a stack has used, including expanded aliases, variables and included
+/// files.
 package final class ReadingBudget {
     fileprivate var spent: [Limit: Int] = [:]
-    /// Once a limit is exceeded, readers return nothing, and no further fault is recorded: it would only follow from that one.
+    /// Whether a limit has been exceeded. Parsing then stops and records no more errors, since they would be mere
+    /// consequences.
     fileprivate(set) package var isExhausted = false
 }
 
 extension FaultList {
-    /// Adds to the total of a limit.
+    /// Counts an amount towards a limit, and records an error if the total exceeds it.
     ///
-    /// - Returns: whether reading may go on.
+    /// - Returns: whether parsing may continue.
     package func spend(_ amount: Int, of limit: Limit, at position: Position?) -> Bool {
         let total = budget.spent[limit, default: 0] + amount
         budget.spent[limit] = total
         return check(total, against: limit, at: position)
     }
 
-    /// Charges for another copy of a node, as an alias or `extends` makes it.
+    /// Counts a YAML node towards the size limits again when an alias or `extends` copies it.
     func spend(_ size: YAMLNode.Size, at position: Position) -> Bool {
         spend(size.values, of: .values, at: position) && spend(size.bytes, of: .bytes, at: position)
     }
 
-    /// - Returns: whether reading may go on.
+    /// Records an error if an amount exceeds a limit.
+    ///
+    /// - Returns: whether parsing may continue.
     package func check(_ amount: Int, against limit: Limit, at position: Position?) -> Bool {
         if amount > limit.maximum, !budget.isExhausted {
             record(limit.problem, limit.remedy, at: position)
@@ -34,9 +38,9 @@ extension YAMLNode {
     struct Size {
         var values = 1
         var bytes = 0
-        /// The levels of lists and mappings.
+        /// The maximum nesting depth of lists and mappings.
         var depth = 0
-        /// The longest path of keys.
+        /// The length of the longest key path, in bytes.
         var keyBytes = 0
 
         fileprivate mutating func add(_ inner: Size, key: String? = nil) {

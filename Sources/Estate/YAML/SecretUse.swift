@@ -1,4 +1,4 @@
-/// One `!secret NAME` in the estate file.
+/// The name and position of one `!secret NAME` reference in the estate file.
 package struct SecretUse: Sendable, Equatable {
     package var name: String
     package var file: String
@@ -14,11 +14,11 @@ package struct SecretUse: Sendable, Equatable {
         self.path = path
     }
 
-    /// The fault of a secret that was never set.
+    /// Returns the error to report if this secret is not set.
     ///
-    /// - Parameter known: the secrets that are.
+    /// - Parameter known: the names of the existing secrets, used to suggest a correction.
     package func missing(among known: Set<String>) -> Fault {
-        let meant = Spelling.nearest(to: name, among: known.sorted()).map { "did you mean `\($0)`? Else " } ?? ""
+        let meant = Spelling.nearest(to: name, among: known.sorted()).map { "did you mean `\($0)`? Otherwise, " } ?? ""
         return Fault(
             file: file,
             line: line,

@@ -1,9 +1,9 @@
 import Escaping
 
 extension FaultList {
-    /// The parser's own words, and what usually helps.
+    /// Records a YAML syntax error with libyaml's message and a likely fix.
     func add(syntaxError error: YAMLEvents.Failure, in text: String) {
-        // Of what was left open, the beginning is more use than the end.
+        // For an unclosed quote, the opening position is more useful than the end of the file.
         let position = error.problem.contains("end of stream") ? error.begin ?? error.position : error.position
         let remedy = Self.remedy(for: error.problem, line: TextPlaces.line(position.line, of: text))
         add("the file is not valid YAML: \(error.problem)", remedy, at: position)
@@ -15,15 +15,15 @@ extension FaultList {
             return "indent with spaces: YAML does not allow tabs"
         }
         if line.hasBytePrefix("```") {
-            return "remove the lines that begin with ```: they are Markdown's, not the file's"
+            return "remove the lines that begin with ```: they are Markdown code fences"
         }
         if problem.contains("cannot start any token") { return "put the value in quotes" }
         if problem.contains("mapping values are not allowed") {
-            return "check the indentation, and put a text that holds `: ` in quotes"
+            return "check the indentation, and quote any value that contains `: `"
         }
-        if problem.contains("could not find expected ':'") { return "write `key: value`, with a space after the colon" }
+        if problem.contains("could not find expected ':'") { return "use `key: value`, with a space after the colon" }
         if problem.contains("did not find expected") {
-            return "check the indentation and brackets: keys of one mapping begin in the same column"
+            return "check the indentation and brackets: keys of one mapping must begin in the same column"
         }
         if problem.contains("unexpected end of stream") { return "close the quotes that begin here" }
         if problem.contains("another document") { return "keep one document in the file: remove the `---`" }

@@ -1,4 +1,4 @@
-/// Finds lines and columns in a text the way the YAML parser counts them: columns in Unicode scalars.
+/// Locates a line and column in a string. Like the YAML parser, it counts columns in Unicode scalars.
 package enum TextPlaces {
     package static func index(of position: Position, in text: String) -> String.Index? {
         let scalars = text.unicodeScalars
@@ -13,13 +13,13 @@ package enum TextPlaces {
         return found == scalars.endIndex ? nil : found
     }
 
-    /// The text of a line, from 1; empty past the end.
+    /// Returns the line with a one-based number, or an empty string if there is no such line.
     static func line(_ number: Int, of text: String) -> String {
         guard let start = index(of: Position(line: number, column: 1), in: text) else { return "" }
         return String(text.unicodeScalars[start...].prefix { $0 != "\n" && $0 != "\r" })
     }
 
-    /// At the last scalar of a line break: of CR LF that is the LF.
+    /// Whether a line break ends at this index. For CRLF, only the LF counts.
     private static func isBreak(at index: String.Index, in scalars: String.UnicodeScalarView) -> Bool {
         switch scalars[index] {
         case "\n", "\u{85}", "\u{2028}", "\u{2029}": return true

@@ -1,6 +1,6 @@
 import CYAML
 
-/// The parts of a YAML text in their order, as libyaml reads them.
+/// Wraps libyaml's parser and returns its events one at a time.
 @safe
 final class YAMLEvents {
     struct Event {
@@ -9,7 +9,7 @@ final class YAMLEvents {
             case alias(String)
             case list
             case mapping
-            /// Of a list, a mapping or a document.
+            /// The end of a list, mapping or document.
             case end
             case document
             case endOfText
@@ -21,11 +21,11 @@ final class YAMLEvents {
         var position: Position
     }
 
-    /// libyaml's own words.
+    /// A syntax error as libyaml reports it.
     struct Failure: Error {
         var problem: String
         var position: Position
-        /// What the parser was reading when it failed, such as an open quote.
+        /// The start of the construct that was being parsed when the error occurred, such as an opening quote.
         var begin: Position?
     }
 
@@ -80,7 +80,7 @@ final class YAMLEvents {
         return read
     }
 
-    /// Nil at the end of the list or mapping that is being read.
+    /// Returns the next event, or nil at the end of the current list or mapping.
     func part() throws(Failure) -> Event? {
         let event = try next()
         return event.kind == .end ? nil : event

@@ -1,8 +1,8 @@
-/// A place in a file, counted from 1.
+/// A one-based line and column in a file.
 package struct Position: Sendable, Equatable {
     package var line: Int
     package var column: Int
-    /// Of a document that is made of several files.
+    /// The source file, which is needed when a document is merged from several files.
     var file: String?
 
     package init(line: Int, column: Int) {
@@ -11,7 +11,8 @@ package struct Position: Sendable, Equatable {
     }
 }
 
-/// A YAML document as it was written: every value keeps its place, and no text has become a number or a boolean yet.
+/// A parsed YAML value with its source position. Scalars remain strings, and are not yet interpreted as numbers or
+/// booleans.
 package struct YAMLNode: Sendable {
     package struct Entry: Sendable {
         package var key: String
@@ -20,14 +21,14 @@ package struct YAMLNode: Sendable {
     }
 
     enum Content: Sendable {
-        /// `plain` is a scalar without quotes: only such a one may be null, a number or a boolean.
+        /// A scalar. `plain` means that it is unquoted, and so may represent null, a number or a boolean.
         case scalar(String, plain: Bool)
         case list([YAMLNode])
         case mapping([Entry])
     }
 
     var content: Content
-    /// A tag of the file's author such as `!secret`; nil for YAML's own.
+    /// The node's custom tag, such as `!secret`. Standard YAML tags are stored as nil.
     var tag: String?
     package var position: Position
 
@@ -36,7 +37,7 @@ package struct YAMLNode: Sendable {
         return ["", "~", "null", "Null", "NULL"].contains(text)
     }
 
-    /// Changes a key of a mapping; nil removes it.
+    /// Sets a key of a mapping, or removes it if `value` is nil.
     mutating func set(_ key: String, to value: YAMLNode?, at position: Position? = nil) {
         guard case .mapping(var entries) = content else { return }
         switch (entries.firstIndex { $0.key == key }, value) {
@@ -50,7 +51,7 @@ package struct YAMLNode: Sendable {
 
     /// Sets many keys of a mapping in linear time.
     ///
-    /// - Parameter value: makes a key's value of its present one and the new entry; nil removes the key.
+    /// - Parameter value: combines a key's current value with the new entry, or returns nil to remove the key.
     mutating func set(_ changes: [Entry], to value: (YAMLNode?, Entry) -> YAMLNode?) {
         var all: [Entry?] = entries
         var indices = Dictionary(zip(entries.map(\.key), 0...)) { first, _ in first }
@@ -66,7 +67,7 @@ package struct YAMLNode: Sendable {
         content = .mapping(all.compactMap(\.self))
     }
 
-    /// As a message names it: "a list", "a text", …
+    /// The node's type for error messages, such as "a list" or "a mapping".
     var kind: String {
         switch content {
         case .scalar: isNull ? "nothing" : "a single value"
@@ -76,9 +77,9 @@ package struct YAMLNode: Sendable {
     }
 }
 
-/// For who reads a file that nobody has checked yet.
+/// Accessors for reading an unvalidated YAML document without recording errors.
 extension YAMLNode {
-    /// Nil where the text is not valid YAML: `trivet check` says why.
+    /// Parses YAML, or returns nil if it is invalid. The errors are discarded, since `trivet check` reports them.
     package static func read(_ text: String) -> YAMLNode? { YAMLText.read(text, faults: FaultList(file: "")) }
 
     package var entries: [Entry] { if case .mapping(let entries) = content { entries } else { [] } }

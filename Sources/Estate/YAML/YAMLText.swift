@@ -1,12 +1,12 @@
 import Escaping
 
-/// Reads YAML text into nodes; whatever is wrong with it becomes a fault.
+/// Parses YAML text into a tree of nodes, and records any syntax errors.
 struct YAMLText {
     private let faults: FaultList
     private let text: String
     private let events: YAMLEvents
     private var anchors: [String: YAMLNode] = [:]
-    /// The lists and mappings that are open.
+    /// The current nesting depth of lists and mappings.
     private var depth = 0
 
     static func read(_ text: String, faults: FaultList) -> YAMLNode? {
@@ -14,7 +14,9 @@ struct YAMLText {
         return read(text, faults: faults, anchors: &anchors)
     }
 
-    /// - Parameter anchors: of the files before it, and afterwards its own too.
+    /// Parses one of several files that share YAML anchors.
+    ///
+    /// - Parameter anchors: the anchors from earlier files. This file's anchors are added to them.
     static func read(_ text: String, faults: FaultList, anchors: inout [String: YAMLNode]) -> YAMLNode? {
         var reader = YAMLText(text, faults: faults)
         reader.anchors = anchors
@@ -32,10 +34,10 @@ struct YAMLText {
         events = YAMLEvents(self.text)
     }
 
-    /// Nil where a fault says why.
+    /// Parses the file's only document. Returns nil after recording an error.
     private mutating func document() throws(YAMLEvents.Failure) -> YAMLNode? {
         guard try events.next().kind == .document else {
-            faults.add("the file is empty", "write what it describes; `trivet init` makes one to start from")
+            faults.add("the file is empty", "add its content, or run `trivet init` to create a starter estate file")
             return nil
         }
         guard let root = try node(events.next(), path: "") else { return nil }
@@ -47,11 +49,12 @@ struct YAMLText {
         return root
     }
 
-    /// Reads on to the end of what an event begins.
+    /// Parses the complete node that starts with this event.
     private mutating func node(_ event: YAMLEvents.Event, path: String) throws(YAMLEvents.Failure) -> YAMLNode? {
         var node = YAMLNode(content: .list([]), tag: own(event.tag), position: event.position)
         node.position.file = faults.file
-        // A `%TAG` directive lets a short tag stand for a long one.
+        // Count the tag's length towards the size limit, because a `%TAG` directive can expand a short tag to a long
+        // one.
         guard faults.spend(YAMLNode.Size(bytes: event.tag?.utf8.count ?? 0), at: event.position),
             faults.check(depth, against: .depth, at: event.position),
             faults.check(path.utf8.count, against: .keyBytes, at: event.position)
@@ -93,8 +96,8 @@ struct YAMLText {
             guard let key = try node(event, path: path) else { return nil }
             guard case .scalar(let name, let plain) = key.content else {
                 faults.add(
-                    "a key must be a text, not a list or a mapping",
-                    "write `key: value`",
+                    "a key must be a string, not a list or a mapping",
+                    "use `key: value`",
                     path: path,
                     at: event.position
                 )
@@ -111,7 +114,7 @@ struct YAMLText {
             position.file = faults.file
             let entry = YAMLNode.Entry(key: name, position: position, value: value)
             if let first = indices[name] {
-                let problem = "`\(name)` stands here and again in line \(event.position.line)"
+                let problem = "`\(name)` is defined here and again on line \(event.position.line)"
                 faults.add(problem, "remove one of the two", path: place, at: entries[first].position)
                 entries[first] = entry
             } else {
@@ -124,13 +127,13 @@ struct YAMLText {
         return entries + merged.filter { known.insert($0.key).inserted }
     }
 
-    /// What `<<:` brings in; the first of several mappings wins.
+    /// Returns the entries that a `<<:` merge key imports. If it lists several mappings, the first takes precedence.
     private func merge(_ value: YAMLNode, path: String) -> [YAMLNode.Entry] {
         switch value.content {
         case .mapping(let entries): return entries
         case .list(let items): return items.flatMap { merge($0, path: path) }
         case .scalar:
-            faults.add("`<<` takes a mapping, not \(value.kind)", "write `<<: *name`", path: path, at: value.position)
+            faults.add("`<<` takes a mapping, not \(value.kind)", "use `<<: *name`", path: path, at: value.position)
             return []
         }
     }
@@ -142,7 +145,7 @@ struct YAMLText {
 
     /// Refuses a file that is too large, or that is not text.
     private func isReadable() -> Bool {
-        // libyaml compares each `%TAG` directive with all earlier ones.
+        // Limit the number of `%TAG` directives, because libyaml takes quadratic time to compare them.
         let directives = ByteSearch(for: "%TAG").ranges(in: text.utf8).count
         guard faults.check(text.utf8.count, against: .yamlBytes, at: nil),
             faults.spend(directives * 100, of: .values, at: nil)
@@ -155,7 +158,7 @@ struct YAMLText {
             if isControl || scalar.value == 0xFFFE || scalar.value == 0xFFFF {
                 let code = String(scalar.value, radix: 16, uppercase: true)
                 faults.add(
-                    "the file holds a control character (U+\(code))",
+                    "the file contains a control character (U+\(code))",
                     "save the file as plain UTF-8 text",
                     at: place
                 )

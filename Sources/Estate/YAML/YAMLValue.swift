@@ -11,14 +11,14 @@ package indirect enum YAMLValue: Sendable, Hashable {
     }
 
     case text(String)
-    /// As it shall be written.
+    /// A number, which is written verbatim and without quotes.
     case number(String)
     case flag(Bool)
     case list([YAMLValue])
-    /// Written in this order.
+    /// A mapping whose entries are written in the given order.
     case mapping([Entry])
     case null
-    /// A value behind a tag such as `!override`. It is written in one line.
+    /// A value with a tag such as `!override`. It is written on one line.
     case tagged(Tag, YAMLValue)
     /// A list or a mapping that is written in one line.
     case inline(YAMLValue)
@@ -36,12 +36,13 @@ package indirect enum YAMLValue: Sendable, Hashable {
 
     package static func texts(_ texts: [String]) -> YAMLValue { .list(texts.map(YAMLValue.text)) }
 
-    /// Sorted by key.
+    /// Creates a mapping of strings, sorted by key.
     package static func texts(_ texts: [String: String]) -> YAMLValue {
         .mapping(texts.sorted { $0.key < $1.key }.map { Entry(key: $0.key, value: .text($0.value)) })
     }
 
-    /// A key of a mapping; nil removes it. Anything else becomes a mapping when a key is set.
+    /// Accesses a key of a mapping. Assigning nil removes the key, and assigning to a non-mapping value replaces it
+    /// with a mapping.
     package subscript(key: String) -> YAMLValue? {
         get { entries.first { $0.key == key }?.value }
         set {
@@ -57,7 +58,7 @@ package indirect enum YAMLValue: Sendable, Hashable {
         }
     }
 
-    /// Sets a value below several keys, making the mappings on the way.
+    /// Sets the value at a key path, creating intermediate mappings as needed.
     package mutating func set(_ path: [String], to value: YAMLValue) {
         guard let key = path.first else { return self = value }
         var below = self[key] ?? .mapping([])
@@ -65,7 +66,7 @@ package indirect enum YAMLValue: Sendable, Hashable {
         self[key] = below
     }
 
-    /// In one line.
+    /// The value as single-line YAML in flow style.
     package var flow: String {
         switch self {
         case .mapping(let entries):
@@ -75,7 +76,7 @@ package indirect enum YAMLValue: Sendable, Hashable {
         }
     }
 
-    /// As a file.
+    /// The value as a YAML document in block style.
     package var block: String { YAMLWriter.write(self, doublingDollars: false) }
 
     package var entries: [Entry] {
@@ -101,7 +102,7 @@ package indirect enum YAMLValue: Sendable, Hashable {
         }
     }
 
-    /// Sets a key that is not there yet.
+    /// Sets a key unless it already has a value.
     package mutating func setDefault(_ key: String, _ value: YAMLValue) {
         if self[key] == nil { self[key] = value }
     }

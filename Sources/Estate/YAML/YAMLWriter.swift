@@ -1,9 +1,9 @@
 import Escaping
 
-/// Writes values as block YAML that any parser reads alike: whatever could be taken for something else is quoted.
+/// Writes block-style YAML. Ambiguous strings are quoted, so that all parsers read the output the same way.
 package struct YAMLWriter {
     private var output = ""
-    /// Docker expands `$` in a stack file: a dollar that is meant is doubled.
+    /// Whether to escape `$` as `$$`, because Docker expands variables in stack files.
     private let doublesDollars: Bool
 
     package static func write(_ value: YAMLValue, doublingDollars: Bool) -> String {
@@ -46,7 +46,7 @@ package struct YAMLWriter {
         case .flag(let flag): flag ? "true" : "false"
         case .text(let text): Self.scalar(doublesDollars ? Escape.dollars(text) : text)
         case .null: "null"
-        // A tag already says that the name is text, so it needs no quotes.
+        // The `!secret` tag already makes the name a string, so it needs no quotes.
         case .tagged(.secret, .text(let name)) where Names.isSecret(name): "!secret \(name)"
         case .tagged(let tag, let value): "!\(tag.rawValue) \(value.flow)"
         case .inline(let value): value.flow
