@@ -2,7 +2,7 @@ import FoundationEssentials
 import Platform
 import Systems
 
-/// What an action means, and its button.
+/// The confirmation page of an action, with its description and its form.
 struct ActionPage: Page {
     static let path = "/do"
     static let title = "Action"
@@ -12,7 +12,7 @@ struct ActionPage: Page {
 
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
         guard action.isPossible(subject, "", snapshot) else {
-            return "<h1>\(action.title)</h1><p>There is no <b>\(subject)</b> that this could be done to now.</p>"
+            return "<h1>\(action.title)</h1><p>This action is not available for <b>\(subject)</b> now.</p>"
         }
         return """
             <h1>\(action.title) \(subject)</h1>
@@ -33,14 +33,14 @@ struct ActionPage: Page {
     }
 
     static func form(_ action: ConsoleAction, _ subject: String, _ more: HTML, _ button: String) -> HTML {
-        // Whose login ends just then comes back to this address after the next one.
+        // The URL repeats the subject, so that a user whose session has expired returns here after logging in.
         """
         <form class="act" method="post" action="\(action.address(subject))"><input type="hidden" name="on" value="\(subject)">\(more)<button class="button main">\(button)</button></form>
         """
     }
 }
 
-/// What a command says while it runs, and how it ended.
+/// The page that shows an action's live output and its result.
 struct RunPage: Page {
     static let path = "/done"
     static let title = "Action"
@@ -49,7 +49,7 @@ struct RunPage: Page {
 
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
         let isAsked = run.isPlan && run.status == ActionRun.declined
-        // Behind the plan it says that nobody could be asked.
+        // Show only the plan's lines, and drop the command's complaint that it could not prompt for confirmation.
         let lines = isAsked ? run.lines.filter { $0.hasPrefix("  ") && !$0.contains("→") } : run.lines
         return """
             <h1>\(run.action.title) \(run.subject)</h1>
@@ -61,10 +61,10 @@ struct RunPage: Page {
 
     private var state: HTML {
         switch run.status {
-        case nil: Words.warning("under way")
+        case nil: Words.warning("running")
         case 0: Words.good("done")
         case ActionRun.declined where run.isPlan: "This will happen:"
-        default: Words.bad("it failed")
+        default: Words.bad("failed")
         }
     }
 

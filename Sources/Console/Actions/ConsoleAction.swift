@@ -4,7 +4,8 @@ import Planning
 import Platform
 import Systems
 
-/// What a button does: a command of Trivet's, with the same locks, steps and notes in the journal as when somebody types it.
+/// An action that a console button starts. It runs a Trivet command, with the same locks, steps and events as on the
+/// command line.
 enum ConsoleAction: String, CaseIterable, Sendable {
     case restart, pause, resume, scale, move
     case update, skip, back
@@ -12,9 +13,11 @@ enum ConsoleAction: String, CaseIterable, Sendable {
     case drain, reboot
     case takeBack = "take-back"
 
+    /// Returns the command-line arguments that perform the action.
+    ///
     /// - Parameters:
-    ///   - answer: to the action's ``question``.
-    ///   - isAgreed: it is not only to tell what would happen.
+    ///   - answer: the user's input for the action's ``question``.
+    ///   - isAgreed: whether the user has confirmed. If false, the command only shows its plan.
     func words(_ subject: String, _ answer: String, isAgreed: Bool = true) -> [String] {
         switch self {
         case .restart, .pause, .resume: ["service", rawValue, "--", subject]
@@ -29,7 +32,7 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         }
     }
 
-    /// As somebody types it.
+    /// Returns the equivalent command line, for display.
     func command(_ subject: String, _ answer: String) -> String {
         let answer = answer.isEmpty ? question?.example ?? "" : answer
         return switch self {
@@ -47,32 +50,33 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         case .move: "Move"
         case .update: "Update now"
         case .skip: "Skip update"
-        case .back: "Go back"
-        case .save: "Save now"
-        case .restore: "Bring back"
+        case .back: "Roll back"
+        case .save: "Back up now"
+        case .restore: "Restore"
         case .drain: "Drain"
         case .reboot: "Reboot"
-        case .takeBack: "Use again"
+        case .takeBack: "Resume host"
         }
     }
 
-    /// What it means, for who thinks about it.
+    /// The description shown on the action's confirmation page.
     var meaning: String {
         switch self {
-        case .restart: "Its tasks restart one after the other, as in an update."
-        case .pause: "Nothing of it runs until it is resumed, through applies and reboots too. Its volumes stay."
-        case .resume: "It runs again as before."
-        case .scale: "It runs that many tasks until the next apply. To stop it, pause it."
-        case .move: "Its tasks run on that host from now on. When the host fails, they leave it again."
-        case .update: "It gets the new image without waiting. If that fails, the image before comes back."
-        case .skip: "This image is never taken. A newer one is."
-        case .back: "It gets the image before its last update, and the newer one is skipped. Its data stays as it is."
-        case .save: "A host saves it now, out of its turn."
-        case .drain: "What it runs moves to the other hosts, and nothing starts there any more, until it is used again."
+        case .restart: "The service's tasks restart one at a time, as in a rolling update."
+        case .pause:
+            "The service stays stopped until you resume it, even after applies and reboots. Its volumes are kept."
+        case .resume: "The paused service starts again."
+        case .scale: "The service runs this many tasks until the next apply. To stop it, pause it instead."
+        case .move: "The service's tasks move to the selected host. If that host fails, they move again."
+        case .update: "The service is updated to the new image now. If the update fails, it is rolled back."
+        case .skip: "This image is skipped permanently. Later images are still used."
+        case .back: "The service returns to its previous image, and the newer one is skipped. Its data does not change."
+        case .save: "A host backs up this item now, outside the schedule."
+        case .drain: "The host's tasks move to other hosts. No tasks start on it until you resume it."
         case .reboot:
-            "What it runs moves away first and comes back after it. It is refused while the estate cannot do without the host."
-        case .takeBack: "It runs services again."
-        case .restore: "It comes back beside what is there, under a name with its day. Nothing is replaced."
+            "The host is drained, rebooted and put back into service. This is refused if the estate is not fault-tolerant."
+        case .takeBack: "The host can run services again."
+        case .restore: "The backup is restored as a copy, with the date in its name. Nothing is replaced."
         }
     }
 
@@ -81,28 +85,29 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         var example: String
     }
 
-    /// What it needs to know besides.
+    /// The additional input that the action's form asks for, if any.
     var question: Question? {
         switch self {
         case .scale: Question(label: "Tasks", example: "2")
         case .move: Question(label: "Host", example: "HOST")
-        case .restore: Question(label: "As it was at (empty: in its newest backup)", example: "")
+        case .restore: Question(label: "Point in time (leave empty for the newest backup)", example: "")
         default: nil
         }
     }
 
-    /// What may be done from outside too.
+    /// Whether the action affects only a service. The console on the hosts allows only these actions.
     private var isOfService: Bool { [.restart, .pause, .resume, .scale, .move, .update, .skip, .back].contains(self) }
 
-    /// Tells what will happen before it is asked to do it.
+    /// Whether the action shows a plan that the user must confirm.
     var hasPlan: Bool { self == .restore }
 
-    /// Whether there is such a thing: words from outside choose among what is known, and are never a command's own.
+    /// Whether the user may run the action on `subject` now. Input must match known names and formats, so that it
+    /// cannot inject arguments into the command.
     func isPossible(_ subject: String, _ answer: String, _ snapshot: Snapshot) -> Bool {
         guard snapshot.visitor.rights == .all || (snapshot.visitor.rights == .services && isOfService) else {
             return false
         }
-        // To which services could go.
+        // Moving and draining need another host for the services.
         let hasOthers = snapshot.status.hosts.count > 1
         switch self {
         case .restart, .pause, .resume, .scale, .move:
@@ -123,7 +128,7 @@ enum ConsoleAction: String, CaseIterable, Sendable {
             let isDrained = snapshot.nodes.contains { $0.name == subject && $0.availability == .drain }
             return host?.answered == true && isDrained == (self == .takeBack) && (self != .drain || hasOthers)
         case .save, .restore:
-            // A day and a time, which mean the same when the plan is agreed to.
+            // Accept only absolute times, because a relative one would shift between the plan and its confirmation.
             guard answer.allSatisfy({ $0.isNumber || "-T:".contains($0) }) else { return false }
             return snapshot.backups?.items.contains { $0.rawValue == subject } ?? false
         }
@@ -133,18 +138,18 @@ enum ConsoleAction: String, CaseIterable, Sendable {
     func link(_ subject: String) -> HTML { "<a class=\"button\" href=\"\(address(subject))\">\(title)</a>" }
 }
 
-/// A command that a button began, or only its plan.
+/// The state and output of a command that a console button started, or of its dry run.
 struct ActionRun: Sendable {
     var action: ConsoleAction
     var subject: String
     var answer: String
     var isPlan: Bool
-    /// Who asked for it.
+    /// The user who started the action.
     var visitor = Visitor()
     var lines: [String] = []
-    /// Nil while it runs.
+    /// The exit code, or nil while the command is running.
     var status: Int32?
 
-    /// What `trivet` ends with when it was not told to go on.
+    /// The exit code of `trivet` when a command was not confirmed.
     static let declined: Int32 = 4
 }

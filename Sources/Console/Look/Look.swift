@@ -1,5 +1,5 @@
-/// What browsers get beside the pages: no build step, and a style in which colour is news. What is well stays ink, and every state has a
-/// shape and a word too.
+/// The console's icon, script and style sheet, which are embedded without a build step. The style reserves colour for
+/// problems, and also marks every state with a symbol and a word.
 enum Look {
     static let icon = String(decoding: PackageResources.icon_svg, as: UTF8.self)
     static let script = String(decoding: PackageResources.script_js, as: UTF8.self)

@@ -1,5 +1,6 @@
 "use strict";
-// Pages are whole without this. It keeps them as they are now: one stream tells that something changed, and what differs is put in place.
+// Pages render without this script, which keeps them up to date. When the event stream reports a change, it fetches the
+// page again and patches the DOM.
 const log = document.querySelector("[data-log]");
 const state = document.querySelector(".state");
 let stream, heard = Date.now();
@@ -19,7 +20,7 @@ function renew(old, fresh) {
   present.slice(wanted.length).forEach((node) => node.remove());
 }
 
-// What changes while one page is on its way is on the next.
+// Only one fetch runs at a time. A change during a fetch triggers another one afterwards.
 let asked = false, changed = false;
 async function refresh() {
   changed = true;
@@ -41,16 +42,16 @@ async function refresh() {
       renew(state, page.querySelector(".state"));
     }
   } catch {
-    // The next event asks again; until then the page says how old it is.
+    // The next event retries. Until then, the page shows the age of its data.
   } finally {
     asked = false;
   }
 }
 
-// A click on a column's head sorts by it, a second one the other way round; what is being looked for leaves the rows that have it.
+// Clicking a column header sorts the table, and a second click reverses the order. The search box filters rows.
 const find = document.querySelector("[name=q]");
 const sorted = new Map();
-// A time of today is short; the browser alone knows where its reader lives.
+// Formats a time in the user's time zone, which only the browser knows. Today's times omit the date.
 function local(text) {
   const time = new Date(text), now = new Date(), day = time.toDateString() === now.toDateString() ? {} : { day: "numeric", month: "short" };
   return time.toLocaleString([], { ...day, hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
@@ -82,7 +83,7 @@ function sort(event) {
 find?.addEventListener("input", () => arrange(document));
 document.addEventListener("click", sort);
 
-// Keys, but where somebody types.
+// Keyboard shortcuts, which are disabled in input fields and terminals.
 document.addEventListener("keydown", (event) => {
   if (event.key === "Enter") sort(event);
   if (event.target.closest("input, select, [data-terminal]") || event.ctrlKey || event.metaKey || event.altKey) return;
@@ -99,7 +100,7 @@ document.addEventListener("keydown", (event) => {
   action();
 });
 
-// A terminal: what is typed goes one piece after the other, and its screen comes as any page does.
+// Terminal input is sent in order, one request at a time. The screen refreshes like any other page.
 const shell = document.querySelector("[data-terminal]");
 const names = {
   Enter: "Enter", Tab: "Tab", Backspace: "BSpace", Escape: "Escape", Delete: "DC", Insert: "IC", Home: "Home", End: "End",
@@ -139,7 +140,7 @@ if (shell) {
   });
 }
 
-// Foreign text: it is never more than text, and its colours and movements are left out.
+// Appends log lines. They are untrusted, so they are inserted as plain text without control sequences.
 function lines(event) {
   const atEnd = log.scrollHeight - log.scrollTop - log.clientHeight < 40;
   for (const { source, text, stream: from, time } of JSON.parse(event.data)) {
@@ -149,7 +150,7 @@ function lines(event) {
     row.append(name, text.replace(/\x1b\[[0-9;?]*[A-Za-z]/g, "").replace(/[\x00-\x08\x0b-\x1f\x7f]/g, ""));
     row.hidden = !matches(row);
     row.time = time;
-    // Each task first says its last lines, which belong among those of the others.
+    // Insert the line by its time, because each task first sends its own backlog.
     let before = log.lastElementChild;
     while (time && before?.time > time) before = before.previousElementSibling;
     if (before) before.after(row); else log.prepend(row);
@@ -170,7 +171,7 @@ function follow() {
   stream = new EventSource("/live" + more);
   stream.addEventListener("change", () => { heard = Date.now(); refresh(); });
   if (log) stream.addEventListener("lines", lines);
-  // A refusal ends a stream for good, also that of a host which restarts.
+  // EventSource does not reconnect after an HTTP error, such as one from a restarting host, so reconnect here.
   const own = stream;
   stream.addEventListener("error", () => {
     if (own.readyState === EventSource.CLOSED && own === stream && heard !== Infinity) setTimeout(() => { refresh(); follow(); }, 3000);
@@ -186,7 +187,7 @@ if (state) {
     if (seconds > 20) state.textContent = "▲ not live for " + seconds + " seconds";
   }, 1000);
 }
-// Passkeys: one that is known signs the page's challenge, a link lets in a new one.
+// A registered passkey logs in by signing the page's challenge. An invitation link registers a new passkey.
 const wall = document.querySelector("[data-passkey]");
 const base64 = (bytes) => btoa(String.fromCharCode(...new Uint8Array(bytes)));
 async function enter() {
@@ -195,10 +196,10 @@ async function enter() {
   const bytes = (text) => new TextEncoder().encode(text), challenge = bytes(link || wall.dataset.passkey);
   const said = document.querySelector("[role=status]");
   try {
-    // Hosts of an earlier version do not know the question, and answer something else.
+    // Only 403 means that the link is invalid. Older hosts lack this endpoint and return another status.
     const known = link && await fetch("/join", { method: "POST", body: link });
     if (known.status === 403) throw new Error(await known.text());
-    // A passkey takes the place of another with the same user.id: that of a link has none to replace.
+    // A new passkey overwrites one with the same user.id, so each link supplies its own ID.
     const { rawId, response } = link
       ? await navigator.credentials.create({ publicKey: {
           challenge, rp: { id, name: "Trivet" }, user: { id: bytes(number), name: person, displayName: person },
@@ -220,7 +221,7 @@ async function enter() {
 }
 wall?.addEventListener("click", enter);
 
-// The link's secret stands behind the #, so that no server and no log sees it.
+// The login code is in the URL fragment, which keeps it out of request URLs and logs.
 const code = document.querySelector("input[name=code]");
 if (code && location.hash.length > 1) {
   code.value = location.hash.slice(1);

@@ -1,7 +1,7 @@
 import FoundationEssentials
 import Systems
 
-/// What is saved, since when, and when it was last restored to try it.
+/// The page that shows each item's last backup and last restore test.
 struct BackupsPage: Page {
     static let path = "/backups"
     static let title = "Backups"
@@ -11,8 +11,8 @@ struct BackupsPage: Page {
         guard let backups = snapshot.backups, backups.settings != nil else {
             return """
                 <h1>Backups</h1>
-                <p>\(Words.bad("Nothing is saved away from the hosts."))</p>
-                <p>Write <code>backup: sftp:box@backup.example:/trivet</code> in the estate file, then <code>trivet backup init</code>.</p>
+                <p>\(Words.bad("Off-site backups are not set up."))</p>
+                <p>Add <code>backup: sftp:box@backup.example:/trivet</code> to the estate file, then run <code>trivet backup init</code>.</p>
                 """
         }
         let problems =
@@ -21,14 +21,14 @@ struct BackupsPage: Page {
         return """
             <h1>Backups</h1>
             \(problems.isEmpty ? "" : "<ul class=\"todo\">\(problems)</ul>" as HTML)
-            <table><thead><tr><th scope="col">What</th><th scope="col">Saved</th><th scope="col">Restored to try it</th><th scope="col">To do</th></tr></thead>
+            <table><thead><tr><th scope="col">Item</th><th scope="col">Last backup</th><th scope="col">Last restore test</th><th scope="col">Actions</th></tr></thead>
             <tbody>\(backups.items.map { Self.row($0, backups, snapshot, now) })</tbody></table>
             """
     }
 
     private static func row(_ item: BackupItem, _ backups: EstateBackups, _ snapshot: Snapshot, _ now: Date) -> HTML {
         let saved = backups.saved(item).map { Words.good(Words.ago($0, now)) } ?? Words.warning("never")
-        let state = backups.running(item) == nil ? saved : Words.warning("now")
+        let state = backups.running(item) == nil ? saved : Words.warning("running")
         let proof = backups.proof(of: item).map {
             $0.problem == nil ? Words.good(Words.ago($0.began, now)) : Words.bad("failed")
         }

@@ -3,7 +3,7 @@ import FoundationEssentials
 import Platform
 import Systems
 
-/// Volumes and databases: where they are, how large, and how they grow.
+/// The page that shows shared storage, volumes and database members.
 struct DataPage: Page {
     static let path = "/data"
     static let title = "Data"
@@ -18,15 +18,15 @@ struct DataPage: Page {
         let room = storage.space.map { "\(ByteCount.text($0.total - $0.used)) of \(ByteCount.text($0.total)) are free" }
         let end = storage.fullAt.map { ", full in \(Words.age(Int($0.timeIntervalSince(now))))" } ?? ""
         let state =
-            storage.problems.isEmpty ? [Words.good("All is there three times.")] : storage.problems.map(Words.bad)
+            storage.problems.isEmpty ? [Words.good("All data has three replicas.")] : storage.problems.map(Words.bad)
         return "<p>\(state) \((room ?? "") + end)</p>"
     }
 
     private func volumes(_ all: EstateVolumes?) -> HTML {
-        guard let all else { return "<p>Nobody tells of volumes right now.</p>" }
+        guard let all else { return "<p>Volume information is unavailable right now.</p>" }
         let rows = all.volumes.map { volume -> HTML in
             let place = volume.holders.isEmpty ? volume.host ?? "" : Words.list(volume.holders)
-            // `site_web.1.iz6a9y…` is a task of `site_web`.
+            // Derive the service name `site_web` from a container name such as `site_web.1.iz6a9y…`.
             let users = Set(volume.users.filter(\.isRunning).map { String($0.container.prefix { $0 != "." }) }).sorted()
             let growth = volume.growth.map { "\(ByteCount.text($0)) a day" } ?? ""
             let quota = volume.quota.map { " of \(ByteCount.text($0))" } ?? ""
@@ -43,17 +43,17 @@ struct DataPage: Page {
         return """
             <h2>Volumes</h2>
             <table><thead><tr><th scope="col">Volume</th><th scope="col">Used on</th><th scope="col" class="num">Size</th>\
-            <th scope="col" class="num wide">Grows</th><th scope="col" class="wide">By</th></tr></thead><tbody>\(rows)</tbody></table>
-            \(removed.isEmpty ? "" : "<h2>Removed, and still there</h2><table><tbody>\(removed)</tbody></table>" as HTML)
+            <th scope="col" class="num wide">Growth</th><th scope="col" class="wide">Used by</th></tr></thead><tbody>\(rows)</tbody></table>
+            \(removed.isEmpty ? "" : "<h2>In the trash</h2><table><tbody>\(removed)</tbody></table>" as HTML)
             """
     }
 
     private func databases(_ database: DatabaseStatus?) -> HTML {
         guard let database else { return "" }
         let rows = database.members.map { member -> HTML in
-            let words = member.state?.words(engine: database.engine) ?? "its host does not say"
+            let words = member.state?.words(engine: database.engine) ?? "no report from its host"
             let isWell = member.state?.isSynced ?? false
-            let role = database.writer == member.host ? "takes the writes" : ""
+            let role = database.writer == member.host ? "writer" : ""
             return
                 "<tr><td><a href=\"/hosts/\(member.host)\">\(member.host)</a></td><td>\(isWell ? Words.good(words) : Words.bad(words))</td><td>\(role)</td></tr>"
         }

@@ -3,7 +3,7 @@ import Planning
 import Platform
 import Systems
 
-/// All that has these words: pages, services, containers, hosts, volumes, routes, and what can be done to them.
+/// The search results: pages, services, containers, hosts, volumes, routes and actions that match the query.
 struct FindPage: Page {
     static let path = "/find"
     static let title = "Find"
@@ -27,7 +27,7 @@ struct FindPage: Page {
                 "<tr><td>\(hit.kind == "route" ? RoutesPage.link(hit.name, snapshot) : link)</td><td class=\"soft\">\(hit.kind)</td></tr>"
         }
         return """
-            <h1>\(words.isEmpty ? "Keys" : "Find")</h1>
+            <h1>\(words.isEmpty ? "Keyboard shortcuts" : "Find")</h1>
             \(words.isEmpty ? Self.keys : hits.isEmpty ? "<p>Nothing here has <b>\(query)</b> in its name.</p>" : "<table><tbody>\(rows)</tbody></table>")
             """
     }
@@ -52,12 +52,12 @@ struct FindPage: Page {
 
     private static let keys: HTML = """
         <table><tbody>
-        <tr><td><kbd>/</kbd></td><td>find or do something; while you type, tables keep the rows that have it</td></tr>
-        <tr><td><kbd>1</kbd> … <kbd>9</kbd></td><td>the pages of the menu</td></tr>
-        <tr><td><kbd>j</kbd> <kbd>k</kbd></td><td>the next and the previous link, <kbd>Enter</kbd> opens it</td></tr>
-        <tr><td><kbd>l</kbd> <kbd>t</kbd></td><td>a service's log, a terminal</td></tr>
-        <tr><td><kbd>?</kbd></td><td>this list</td></tr>
+        <tr><td><kbd>/</kbd></td><td>Search for a name or an action. Tables are filtered as you type.</td></tr>
+        <tr><td><kbd>1</kbd> … <kbd>9</kbd></td><td>Open a page from the menu.</td></tr>
+        <tr><td><kbd>j</kbd> <kbd>k</kbd></td><td>Select the next or previous link. <kbd>Enter</kbd> opens it.</td></tr>
+        <tr><td><kbd>l</kbd> <kbd>t</kbd></td><td>Go to the service's log, or open a terminal.</td></tr>
+        <tr><td><kbd>?</kbd></td><td>Show this list.</td></tr>
         </tbody></table>
-        <p>A click on the head of a column sorts by it.</p>
+        <p>Click a column header to sort the table.</p>
         """
 }

@@ -1,6 +1,6 @@
 import Escaping
 
-/// HTML in which foreign text stays text: what is put into it is escaped, unless it is HTML itself.
+/// An HTML fragment that escapes every interpolated string. Interpolated `HTML` values are inserted unchanged.
 package struct HTML: ExpressibleByStringInterpolation, Sendable, Equatable {
     package struct StringInterpolation: StringInterpolationProtocol {
         fileprivate var text = ""

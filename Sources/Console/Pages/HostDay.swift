@@ -1,19 +1,20 @@
 import FoundationEssentials
 import Systems
 
-/// What a host had to do in the last day: its processor, its memory, its disks.
+/// Renders the charts of a host's CPU, memory and disk usage over the last 24 hours.
 enum HostDay {
     static func section(_ host: String, _ snapshot: Snapshot, _ now: Date) -> HTML {
         guard let day = snapshot.day else {
-            // Right after the start nobody has been asked yet.
+            // Show no error right after startup, when the metrics have not been requested yet.
             return snapshot.dayIsMissing
-                ? none("No Prometheus answers, which keeps these numbers: <code>trivet status</code> says why.") : ""
+                ? none("Metrics are unavailable because Prometheus does not respond. Check <code>trivet status</code>.")
+                : ""
         }
         guard let hosts = day.hosts else {
-            return none("The agents are of an earlier version: <code>trivet apply</code> brings the one that tells.")
+            return none("The agents are too old to report host metrics. Run <code>trivet apply</code> to upgrade them.")
         }
         guard let parts = hosts[host], !parts.isEmpty else {
-            return none("Nothing is measured yet: the first numbers come ten minutes after <code>trivet apply</code>.")
+            return none("There are no metrics yet. The first ones appear ten minutes after <code>trivet apply</code>.")
         }
         let lines = parts.sorted { order($0.key) < order($1.key) }.prefix(8).map { part, values in
             Plot.Line(title: title(part), values: values, top: 1, text: Plot.percent)
@@ -29,12 +30,12 @@ enum HostDay {
         switch part {
         case "processor": "Processor"
         case "memory": "Memory"
-        case "disks": "Disks at work"
+        case "disks": "Disk activity"
         default: "Disk \(part)"
         }
     }
 
-    /// Those that every host has go first.
+    /// Returns a sort key that puts the charts common to all hosts before those of single disks.
     private static func order(_ part: String) -> String {
         ["processor", "memory", "disks"].firstIndex(of: part).map { "\($0)" } ?? "3\(part)"
     }

@@ -4,7 +4,7 @@ import FoundationEssentials
 import Platform
 import Systems
 
-/// One host: what runs there, and what its systems say.
+/// The page of one host, with its containers, problems, metrics and events.
 struct HostPage: Page {
     static let path = "/hosts"
     static let title = "Hosts"
@@ -13,13 +13,13 @@ struct HostPage: Page {
 
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
         guard let host = snapshot.status.hosts.first(where: { $0.name == name }) else {
-            return "<h1>Not here</h1><p>The estate has no host <b>\(name)</b>. <a href=\"/hosts\">All hosts</a></p>"
+            return "<h1>Not found</h1><p>The estate has no host <b>\(name)</b>. <a href=\"/hosts\">All hosts</a></p>"
         }
         let isDrained = snapshot.nodes.contains { $0.name == name && $0.availability == .drain }
         let state =
             !host.answered
-            ? Words.bad(host.problem ?? "does not answer")
-            : isDrained ? "<span class=\"off\">drained: nothing starts there</span>" : Words.good("answers")
+            ? Words.bad(host.problem ?? "does not respond")
+            : isDrained ? "<span class=\"off\">drained: accepts no tasks</span>" : Words.good("online")
         let actions = ConsoleAction.allCases.filter { $0.isPossible(name, "", snapshot) }.map { $0.link(name) }
         let health = host.health.values.flatMap { $0.problems.map(Words.bad) + $0.notes.map(Words.warning) }
         let events = snapshot.events.filter { $0.host == name || $0.subject == name }.prefix(12).map(EventsPage.row)
@@ -34,7 +34,7 @@ struct HostPage: Page {
     }
 
     private func containers(_ snapshot: Snapshot, _ now: Date) -> HTML {
-        // Of services the tasks that ended are no news.
+        // Hide the stopped tasks of services, but show stopped standalone containers.
         let shown = snapshot.containers.filter { $0.host == name && ($0.state == .running || $0.service.isEmpty) }
         let rows = shown.map { container -> HTML in
             let service = container.stack.isEmpty ? container.service : "\(container.stack)_\(container.service)"
@@ -45,7 +45,7 @@ struct HostPage: Page {
                 """
         }
         return """
-            <table><thead><tr><th scope="col">Container</th><th scope="col">State</th><th scope="col" class="num">For</th></tr></thead><tbody>\(rows)</tbody></table>
+            <table><thead><tr><th scope="col">Container</th><th scope="col">State</th><th scope="col" class="num">Age</th></tr></thead><tbody>\(rows)</tbody></table>
             """
     }
 

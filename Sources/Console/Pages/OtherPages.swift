@@ -4,7 +4,7 @@ import Planning
 import Platform
 import Systems
 
-/// The hosts, one below the other.
+/// The page that lists all hosts.
 struct HostsPage: Page {
     static let path = "/hosts"
     static let title = "Hosts"
@@ -12,7 +12,7 @@ struct HostsPage: Page {
 
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
         let rows = snapshot.status.hosts.map { host -> HTML in
-            let state = host.answered ? Words.good(host.problem ?? "answers") : Words.bad("does not answer")
+            let state = host.answered ? Words.good(host.problem ?? "online") : Words.bad("does not respond")
             let up = host.uptime.map(Words.age) ?? ""
             let load = host.load.first.map { "\(Double(Int($0 * 10)) / 10)" } ?? ""
             return """
@@ -28,7 +28,7 @@ struct HostsPage: Page {
     }
 }
 
-/// Host names of the web, and whether something answers behind them.
+/// The page that lists all routes and their healthy tasks.
 struct RoutesPage: Page {
     static let path = "/routes"
     static let title = "Routes"
@@ -38,7 +38,7 @@ struct RoutesPage: Page {
         guard !snapshot.status.routes.isEmpty else {
             return """
                 <h1>Routes</h1>
-                <p>No stack has a route yet: write <code>routes: { weather.example: web:80 }</code> below it, then <code>trivet apply</code>.</p>
+                <p>No stack has a route yet. Add <code>routes: { weather.example: web:80 }</code> to a stack, then run <code>trivet apply</code>.</p>
                 """
         }
         let rows = snapshot.status.routes.map { Self.row($0, snapshot, "<td>\(Self.service($0.service))</td>") }
@@ -49,7 +49,7 @@ struct RoutesPage: Page {
             """
     }
 
-    /// The site opens beside the console, and hears nothing of it.
+    /// Returns a link that opens the site in a new tab, without a referrer or access to the console's window.
     static func link(_ name: String, _ snapshot: Snapshot) -> HTML {
         let address = snapshot.sites[name] ?? "https://\(name)/"
         return "<a class=\"do\" href=\"\(address)\" target=\"_blank\" rel=\"noopener noreferrer\">\(name)</a>"
@@ -63,14 +63,16 @@ struct RoutesPage: Page {
     private static func service(_ name: String) -> HTML { "<a href=\"/services/\(Escape.url(name))\">\(name)</a>" }
 }
 
-/// What fires, how each watch is, and what is silenced.
+/// The page that lists firing alerts, watches and silences.
 struct AlertsPage: Page {
     static let path = "/alerts"
     static let title = "Alerts"
     let command = "trivet alerts"
 
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
-        guard let report = snapshot.alerts else { return "<h1>Alerts</h1><p>Nobody tells of alerts right now.</p>" }
+        guard let report = snapshot.alerts else {
+            return "<h1>Alerts</h1><p>Alert information is unavailable right now.</p>"
+        }
         let alerts = report.alerts.map { alert -> HTML in
             let text = alert.severity == "critical" ? Words.bad(alert.summary) : Words.warning(alert.summary)
             return """
@@ -83,7 +85,7 @@ struct AlertsPage: Page {
         }
         return """
             <h1>Alerts</h1>
-            \(alerts.isEmpty ? "<p>\(Words.good("Nothing fires."))</p>" : "<ul class=\"todo\">\(alerts)</ul>" as HTML)
+            \(alerts.isEmpty ? "<p>\(Words.good("No alerts are firing."))</p>" : "<ul class=\"todo\">\(alerts)</ul>" as HTML)
             \(report.watches.isEmpty ? "" : "<h2>Watches</h2><table><tbody>\(report.watches.map { Self.row($0, now) })</tbody></table>" as HTML)
             \(silences.isEmpty ? "" : "<h2>Silenced</h2><table><tbody>\(silences)</tbody></table>" as HTML)
             """
@@ -96,7 +98,7 @@ struct AlertsPage: Page {
     }
 }
 
-/// The journal of all hosts, the newest first.
+/// The page that lists the events of all hosts, newest first.
 struct EventsPage: Page {
     static let path = "/events"
     static let title = "Events"
@@ -109,7 +111,7 @@ struct EventsPage: Page {
     static func row(_ event: JournalEntry) -> HTML {
         let who = event.who == "agent" ? "" : " by \(event.who)"
         let detail = event.detail.isEmpty ? "" : ": \(event.detail)"
-        // `2026-12-23T05:31:07Z`
+        // The date and time are cut out of a string such as `2026-12-23T05:31:07Z`.
         let time = event.time.ISO8601Format()
         return """
             <li><time datetime="\(time)">\(String(time.prefix(10))) \(String(time.dropFirst(11).prefix(5))) UTC</time>\

@@ -2,19 +2,19 @@ import FoundationEssentials
 import Platform
 import Systems
 
-/// One of the console's pages: a place in the menu, and what stands on it.
+/// A console page, which renders a snapshot of the estate as HTML.
 protocol Page: Sendable {
-    /// Its address, such as `/services`.
+    /// The page's URL path, such as `/services`.
     static var path: String { get }
     static var title: String { get }
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML
-    /// What prints the same.
+    /// The equivalent command line, which the footer shows.
     var command: String { get }
 }
 
-/// The frame around all pages.
+/// The layout shared by all pages: the head, the navigation bar and the footer.
 enum Frame {
-    /// The menu. A new page is one more here.
+    /// The pages in the menu. Adding a page here also registers its route.
     static let pages: [any Page] = [
         StatusPage(), ServicesPage(), HostsPage(), RoutesPage(), DataPage(), BackupsPage(), AlertsPage(), EventsPage(),
         TerminalsPage(),
@@ -60,12 +60,12 @@ enum Frame {
         """
     }
 
-    /// What is old says so, also where no script runs.
+    /// Shows whether the data is live or stale. The server renders this, so it also works without JavaScript.
     private static func age(of snapshot: Snapshot, _ now: Date) -> HTML {
         let seconds = Int(now.timeIntervalSince(snapshot.at))
         return snapshot.isLive(now)
             ? "<span class=\"live\">live</span>"
-            : "<span class=\"warn\">as it was \(Words.age(seconds)) ago: no host answers</span>"
+            : "<span class=\"warn\">last updated \(Words.age(seconds)) ago: no host responds</span>"
     }
 
     private static let legs: HTML = """
@@ -73,7 +73,7 @@ enum Frame {
         stroke="currentColor" stroke-width="3.2" stroke-linecap="round"/></svg>
         """
 
-    /// Where there is no estate yet, or a visitor is not known.
+    /// Renders a page without navigation, for use before login or before any data has arrived.
     static func plain(_ title: String, _ body: HTML) -> HTML {
         """
         <!doctype html>

@@ -2,16 +2,16 @@ import Engines
 import FoundationEssentials
 import Systems
 
-/// The last day as a picture, drawn here: it needs no script.
+/// Renders charts of the last 24 hours as SVG on the server, so that they need no JavaScript.
 enum Plot {
-    /// A mark for each half hour, and colour where a task was missing.
+    /// Draws a service's availability as one bar per half hour. A bar is coloured if a task was missing.
     static func bars(_ ran: [Double?]) -> HTML {
-        // While a new service starts for the first time nothing that was there is missing.
+        // Ignore a new service's first sample, because its initial startup is not an outage.
         let first = ran.firstIndex { $0 != nil } ?? 0
         let isMissing = ran.enumerated().map { index, value in
             value.map { $0 < 1 && (index == 0 || index != first) }
         }
-        // The style sheet cuts a line into marks: a hundred services draw theirs on one page.
+        // A dashed CSS stroke splits each line into bars, which keeps a page with a hundred services small.
         func path(_ wanted: Bool) -> String {
             var path = ""
             var begin = 0
@@ -34,25 +34,25 @@ enum Plot {
     struct Line {
         var title: String
         var values: [Double?]
-        /// What would fill the picture; else the greatest value does.
+        /// The maximum of the y-axis. Defaults to the largest value.
         var top: Double?
-        /// A value for people.
+        /// Formats a value for display.
         var text: (Double) -> String
     }
 
-    /// Lines that begin together: what was first measured an hour ago fills the pictures too.
+    /// Renders charts with a shared time axis that starts at the first sample, so that a short history fills the width.
     ///
     /// - Parameters:
-    ///   - step: seconds from one value to the next.
-    ///   - end: the time of the last one, in seconds since 1970.
+    ///   - step: the seconds between samples.
+    ///   - end: the Unix time of the last sample.
     static func section(_ lines: [Line], step: Int, until end: Int, _ now: Date) -> HTML {
         let count = lines.map(\.values.count).max() ?? 0
         guard let begin = lines.compactMap({ $0.values.firstIndex { $0 != nil } }).min() else { return "" }
-        // Fewer would be a few dots.
+        // Show at least seven samples, since fewer would look like scattered dots.
         let first = max(0, min(begin, count - 7))
         let span = Words.age((count - first) * step)
         let age = Int(now.timeIntervalSince1970) - end
-        let old = age > 1200 ? ", as it was \(Words.age(age)) ago" : ""
+        let old = age > 1200 ? ", last updated \(Words.age(age)) ago" : ""
         let plots = lines.map { line in
             var line = line
             line.values = Array(line.values.dropFirst(first))
@@ -91,21 +91,21 @@ enum Plot {
         var y: Int
     }
 
-    /// The line, and what lies below it. Both break where nobody measured.
+    /// Returns the SVG paths of the line and the area below it. Both have gaps where samples are missing.
     private static func paths(_ points: [Point]) -> (line: String, area: String) {
         var line = ""
         var area = ""
         for (index, point) in points.enumerated() {
             let isFirst = index == 0 || points[index - 1].x + 10 < point.x
             let isLast = index + 1 == points.count || points[index + 1].x > point.x + 10
-            // `h0` makes a dot of one value alone.
+            // `h0` makes an isolated sample visible as a dot.
             line += isFirst ? "M\(point.x) \(point.y)h0" : "L\(point.x) \(point.y)"
             area += (isFirst ? "M\(point.x) 64" : "") + "L\(point.x) \(point.y)" + (isLast ? "V64z" : "")
         }
         return (line, area)
     }
 
-    /// The picture for those who hear it: up to six means.
+    /// Summarises a chart for screen readers as up to six averages.
     private static func course(_ values: [Double?], _ text: (Double) -> String) -> String {
         let size = max(1, (values.count + 5) / 6)
         return stride(from: 0, to: values.count, by: size).map { begin in
@@ -115,7 +115,7 @@ enum Plot {
         .joined(separator: ", ")
     }
 
-    /// Of one core, or of all there is.
+    /// Formats a fraction as a percentage, with one decimal below 10 %.
     static func percent(_ share: Double) -> String {
         share < 0.0995 ? "\(Double(Int(clamping: share * 1000)) / 10) %" : "\(Int(clamping: share * 100)) %"
     }

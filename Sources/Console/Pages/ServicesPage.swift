@@ -5,7 +5,7 @@ import FoundationEssentials
 import Platform
 import Systems
 
-/// All services, and the containers that nobody's stack started.
+/// The page that lists all services and standalone containers.
 struct ServicesPage: Page {
     static let path = "/services"
     static let title = "Services"
@@ -22,23 +22,23 @@ struct ServicesPage: Page {
             """
         }
         let others: HTML = """
-            <h2>Containers that no service started</h2>
+            <h2>Standalone containers</h2>
             <table><thead><tr><th>Container</th><th>Host</th><th>State</th><th class="wide">Image</th></tr></thead>
             <tbody>\(rows)</tbody></table>
             """
         return "<h1>Services</h1>\(Self.table(snapshot))\(single.isEmpty ? "" : others)"
     }
 
-    /// Services and hosts, with a dot for each task.
+    /// Renders the table of services, with a dot for each host on which a service runs.
     ///
-    /// - Parameter limit: of more services, those that lack a task come first.
+    /// - Parameter limit: the maximum number of services. Those with missing tasks take priority.
     static func table(_ snapshot: Snapshot, atMost limit: Int = .max) -> HTML {
         let hosts = snapshot.status.hosts.map(\.name)
         var services = snapshot.status.services
         if services.isEmpty {
             return snapshot.status.hosts.allSatisfy { $0.docker != nil }
-                ? "<p>Nothing runs yet. Name a Compose file below <code>stacks:</code> in the estate file, then <code>trivet apply</code>.</p>"
-                : "<p>No host tells of services right now.</p>"
+                ? "<p>Nothing runs yet. Add a Compose file under <code>stacks:</code> in the estate file, then run <code>trivet apply</code>.</p>"
+                : "<p>Service information is unavailable right now.</p>"
         }
         if services.count > limit {
             services = Array((services.filter(\.lacksTasks) + services.filter { !$0.lacksTasks }).prefix(limit))
@@ -56,11 +56,11 @@ struct ServicesPage: Page {
         let hasDay = snapshot.day != nil
         let heads = hosts.map { "<th class=\"at\" scope=\"col\"><span class=\"wide\">\($0)</span></th>" as HTML }
         let note = snapshot.servicesAt.map { then in
-            "<p class=\"warn\">Too few hosts answer to tell what runs. It was this \(Words.age(Int(snapshot.at.timeIntervalSince(then)))) ago:</p>"
+            "<p class=\"warn\">Too few hosts respond to list the services. This was their state \(Words.age(Int(snapshot.at.timeIntervalSince(then)))) ago:</p>"
                 as HTML
         }
         return """
-            \(note)<table><thead><tr><th scope="col">Service</th><th scope="col">Runs</th>\(heads)\(hasDay ? "<th scope=\"col\" class=\"wide\">Last day</th>" : "" as HTML)<th scope="col" class="wide">Image</th></tr></thead>
+            \(note)<table><thead><tr><th scope="col">Service</th><th scope="col">Running</th>\(heads)\(hasDay ? "<th scope=\"col\" class=\"wide\">Last day</th>" : "" as HTML)<th scope="col" class="wide">Image</th></tr></thead>
             <tbody>\(rows)</tbody></table>
             """
     }
@@ -87,7 +87,7 @@ struct ServicesPage: Page {
 }
 
 extension ContainerStatus {
-    /// `site_web.1` of `site_web.1.iz6a9yq1d4ejbl2hcz0ufpcw8`: the task's id is for machines.
+    /// The container's name without its task ID, such as `site_web.1` for `site_web.1.iz6a9yq1d4ejbl2hcz0ufpcw8`.
     var title: String {
         let parts = name.split(separator: ".")
         return parts.count > 2 && parts.last?.count == 25 ? parts.dropLast().joined(separator: ".") : name
@@ -98,11 +98,11 @@ extension ServiceStatus {
     fileprivate var lacksTasks: Bool { running < desired }
 }
 
-/// One service or single container, with what it says.
+/// The page of one service or standalone container, with its live log.
 struct ServicePage: Page {
     static let path = "/services"
     static let title = "Services"
-    /// As Swarm names it, or a container's id.
+    /// The Swarm service name, or a container ID.
     let name: String
     var command: String { "trivet logs -f \(name)" }
 
@@ -132,7 +132,7 @@ struct ServicePage: Page {
             <h2>Containers</h2>
             <table><thead><tr><th scope="col">Container</th><th scope="col">Host</th><th scope="col">State</th><th scope="col" class="num wide">Processor</th><th scope="col" class="num">Memory</th></tr></thead><tbody>\(rows)</tbody></table>
             <div class="log"><header><b>Log</b><input type="search" aria-label="Filter" placeholder="Filter …"></header>
-            <pre data-log="\(name)" role="log" tabindex="0" aria-label="Log"><noscript>This needs a script: \(command)</noscript></pre></div>
+            <pre data-log="\(name)" role="log" tabindex="0" aria-label="Log"><noscript>The log needs JavaScript. Run this instead: \(command)</noscript></pre></div>
             </section><aside>
             \(plots(snapshot.day, title, now))
             \(routes.isEmpty ? "" : "<section><h2>Routes</h2><table><tbody>\(routes)</tbody></table></section>" as HTML)

@@ -4,32 +4,32 @@ import Planning
 package import Platform
 package import Systems
 
-/// What the pages show: the estate as it was a moment ago.
+/// The latest known state of the estate, from which all pages are rendered.
 package struct Snapshot: Sendable, Equatable {
     package var status: EstateStatus
     package var containers: [ContainerStatus]
     package var events: [JournalEntry]
-    /// Nil where nobody tells of alerts.
+    /// The alerts, or nil if no agent reported them.
     package var alerts: AlertsReport?
-    /// Nil where nobody tells of backups.
+    /// The backup status, or nil if no agent reported it.
     package var backups: EstateBackups?
-    /// Nil where nobody tells of volumes.
+    /// The volumes, or nil if no agent reported them.
     package var volumes: EstateVolumes?
-    /// Nil where nobody keeps numbers.
+    /// The metrics of the last 24 hours, or nil if there are none.
     package var day: EstateDay?
-    /// Somebody was asked for the day, and had none.
+    /// Whether the metrics were requested and turned out to be unavailable.
     var dayIsMissing = false
-    /// Where a browser on this machine opens the routes, by their names; the others by HTTPS.
+    /// The URL at which a local browser opens each route, by host name. Other routes use `https://NAME/`.
     package var sites: [String: String] = [:]
-    /// Of one core, by container.
+    /// The CPU usage as a fraction of one core, by container ID.
     var shares: [String: Double] = [:]
-    /// Those of this console.
+    /// The terminals that are open in this console.
     var terminals: [Terminals.Terminal] = []
-    /// Who looks at it.
+    /// The user for whom the page is rendered.
     var visitor = Visitor()
-    /// When it was heard.
+    /// When the status was received.
     package var at: Date
-    /// Since when nobody tells of the services any more, which are those of then.
+    /// When the list of services was last current. It is set only if the list comes from an earlier snapshot.
     var servicesAt: Date?
 
     package init(
@@ -50,11 +50,12 @@ package struct Snapshot: Sendable, Equatable {
         self.at = at
     }
 
-    /// What runs each second, and all else less often: it takes its time. Until its host goes or nobody listens any more.
+    /// Streams snapshots until the host is lost or the callback returns false. Slow reports refresh less often than the
+    /// status and the containers.
     ///
     /// - Parameters:
-    ///   - ask: an agent, for the text behind a path.
-    ///   - whole: the estate as others see it, where one host sees a part alone.
+    ///   - ask: sends a GET request for a path to an agent, and returns the response body.
+    ///   - whole: fetches a more complete status if the host sees only part of the estate.
     package static func follow(
         ask: @escaping @Sendable (String) async throws -> String,
         whole: @escaping @Sendable (EstateStatus) async throws -> EstateStatus = { $0 },
@@ -65,7 +66,7 @@ package struct Snapshot: Sendable, Equatable {
 
     func isLive(_ now: Date) -> Bool { now.timeIntervalSince(at) < 20 }
 
-    /// Without a majority no host knows what runs: then it is what was heard last.
+    /// Fills in the services from an earlier snapshot if the Swarm cannot list them for lack of quorum.
     func completed(by earlier: Snapshot?) -> Snapshot {
         guard status.isPartial, status.services.isEmpty, let earlier, !earlier.status.services.isEmpty else {
             return self
@@ -76,19 +77,19 @@ package struct Snapshot: Sendable, Equatable {
         return whole
     }
 
-    /// As a manager of the Swarm sees them.
+    /// The Swarm's nodes, as reported by a manager.
     var nodes: [HostStatus.Node] { status.hosts.lazy.compactMap(\.swarm?.nodes).first { !$0.isEmpty } ?? [] }
 
-    /// The page that everybody sees first.
+    /// The HTML of the status page, which is the console's home page.
     package var firstPage: String { Frame.render(StatusPage(), self, now: at).text }
 
-    /// Those that run, of a service as Swarm names it.
+    /// Returns the running containers of a service.
     func containers(of service: ServiceStatus) -> [ContainerStatus] {
         containers.filter { $0.stack == service.stack && $0.service == service.service && $0.state == .running }
     }
 }
 
-/// What containers take of a core, from two looks at the time that they have had.
+/// Computes the containers' CPU usage from consecutive readings of their CPU time.
 struct Usage {
     private struct Sample {
         var at: Date
@@ -98,7 +99,7 @@ struct Usage {
     private var last: Sample?
     private var shares: [String: Double] = [:]
 
-    /// The shares of a moment: over less than three seconds they would jump.
+    /// Returns each container's share of a core. Values update every three seconds at most, to keep them from jumping.
     mutating func next(_ containers: [ContainerStatus], at now: Date) -> [String: Double] {
         let seconds = last.map { now.timeIntervalSince($0.at) } ?? 0
         guard last == nil || seconds >= (shares.isEmpty ? 0.9 : 3) else { return shares }

@@ -4,7 +4,8 @@ import Planning
 import Platform
 import Systems
 
-/// Keeps a ``Snapshot`` current. It reads the status and the containers after every change, and the slower reports less often.
+/// Keeps a ``Snapshot`` current. It reads the status and the containers after every change, and the slower reports less
+/// often.
 struct SnapshotFeed: Sendable {
     /// Returns an agent's response to a GET request.
     let ask: @Sendable (_ target: String) async throws -> String
@@ -44,7 +45,7 @@ struct SnapshotFeed: Sendable {
 
     private func refresh(_ reports: Shared<Snapshot>) async throws {
         for round in 0... {
-            // The day's figures are slow to compute, so the first page does not wait for them.
+            // The 24-hour metrics are slow to compute, so the first page does not wait for them.
             if round % 24 == 0 || (reports.value.day == nil && round % 3 == 0) {
                 let day = try? await read(MonitoringAPI.day)
                 reports.change { snapshot in
@@ -80,7 +81,7 @@ struct SnapshotFeed: Sendable {
         )
     }
 
-    /// Agents of older versions refuse this route at once.
+    /// Waits until the agent reports a change. It returns immediately if the agent is too old to support that.
     private func awaitChange() async throws {
         do {
             _ = try await read(StatusAPI.nextChange)

@@ -3,19 +3,19 @@ import FoundationEssentials
 import Platform
 import Systems
 
-/// Is all well, and can a host fail right now? Then what needs a person.
+/// The home page, which shows the estate's health, its fault tolerance and the problems that need attention.
 struct StatusPage: Page {
     static let path = "/"
     static let title = "Status"
     let command = "trivet status"
 
-    /// What is wrong or may soon be, and the command that goes on.
+    /// A problem, alert or warning, with the suggested command.
     private struct News {
         var text: String
         var isBad: Bool
         var next = ""
 
-        /// Alerts and problems have no field that names their watch. The alert rules put the name first instead.
+        /// Whether the message concerns a watch. No field identifies the watch, but alert texts start with its name.
         func isAbout(_ watch: AlertsReport.Watch) -> Bool {
             text.hasPrefix("\(watch.name) ") || text.hasPrefix("\(watch.name):")
         }
@@ -24,7 +24,7 @@ struct StatusPage: Page {
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
         let status = snapshot.status
         let news = news(snapshot)
-        // The plate says the first itself.
+        // The banner already shows the first problem, so the list omits it.
         let isSaid = snapshot.isLive(now) && !status.verdict.well
         return """
             \(plate(snapshot, now, next: news.first?.next ?? ""))
@@ -41,19 +41,19 @@ struct StatusPage: Page {
     private func plate(_ snapshot: Snapshot, _ now: Date, next: String) -> HTML {
         let verdict = snapshot.status.verdict
         let more = verdict.problems.count - 1
-        // A host's name keeps its letters.
-        let first = verdict.well ? "All is well" : verdict.problems.first ?? "Not well"
+        // The problem is not capitalised, because it may start with a host name.
+        let first = verdict.well ? "All is well" : verdict.problems.first ?? "Not healthy"
         let others = more > 0 ? ", and \(more) more" : ""
-        // One server for ever is no news.
+        // A single host is never fault-tolerant, so that needs no warning.
         let second =
             snapshot.status.hosts.count == 1
             ? "everything runs on one host"
-            : verdict.mayLoseAHost ? "any one host can fail" : "no host can fail right now"
+            : verdict.mayLoseAHost ? "the estate can survive the loss of any one host" : "not fault-tolerant"
         let running = snapshot.containers.count { $0.state == .running }
         guard snapshot.isLive(now) else {
             let before = Words.age(Int(now.timeIntervalSince(snapshot.at)))
             return """
-                <div class="plate ill"><h1><em>✕</em> No host answers.<span>Below is what was so \(before) ago.</span></h1></div>
+                <div class="plate ill"><h1><em>✕</em> No host responds.<span>This page shows the state from \(before) ago.</span></h1></div>
                 """
         }
         let look = "plate" + (verdict.well ? "" : " ill") + (first.count > 45 ? " long" : "")
@@ -68,7 +68,7 @@ struct StatusPage: Page {
     private func leg(_ host: HostStatus, _ snapshot: Snapshot) -> HTML {
         guard host.answered else {
             return """
-                <section class="leg lost"><h2><a href="/hosts/\(host.name)">\(host.name)</a> \(Words.bad("does not answer"))</h2>
+                <section class="leg lost"><h2><a href="/hosts/\(host.name)">\(host.name)</a> \(Words.bad("does not respond"))</h2>
                 <p>\(host.problem ?? "")</p></section>
                 """
         }
@@ -77,12 +77,12 @@ struct StatusPage: Page {
         let count = snapshot.containers.count { $0.host == host.name && $0.state == .running && !$0.stack.isEmpty }
         let consequence =
             snapshot.status.hosts.count == 1
-            ? "While \(host.name) is off, so is everything that runs there."
+            ? "If \(host.name) fails, all services are down until it returns."
             : snapshot.status.verdict.mayLoseAHost && count == 0
-                ? "If \(host.name) fails, no service notices."
+                ? "If \(host.name) fails, no service is affected."
                 : snapshot.status.verdict.mayLoseAHost
                     ? "If \(host.name) fails, its \(Words.count(count, "container")) start elsewhere within seconds."
-                    : "\(host.name) must not fail now."
+                    : "If \(host.name) fails now, it may cause an outage."
         return """
             <section class="leg"><h2><a href="/hosts/\(host.name)">\(host.name)</a> <small>\(Words.list(roles))</small></h2>
             <dl>\(meter("Memory", host.memory))\(meter("Disk", host.disk))</dl>
@@ -99,7 +99,7 @@ struct StatusPage: Page {
             """
     }
 
-    /// Each once: what an alert says is often a problem of the verdict too.
+    /// Merges problems, alerts and warnings. An alert that repeats a problem is listed only once.
     private func news(_ snapshot: Snapshot) -> [News] {
         let alerts = (snapshot.alerts?.alerts ?? []).filter { $0.quiet == nil }
         let problems = snapshot.status.verdict.problems
@@ -115,7 +115,7 @@ struct StatusPage: Page {
         let rows = news.map { one -> HTML in
             "<li>\(one.isBad ? Words.bad(one.text) : Words.warning(one.text)) <span class=\"soft\">\(Words.command(one.next))</span></li>"
         }
-        return rows.isEmpty ? "" : "<ul class=\"todo\" aria-label=\"Needs somebody\">\(rows)</ul>"
+        return rows.isEmpty ? "" : "<ul class=\"todo\" aria-label=\"Needs attention\">\(rows)</ul>"
     }
 
     private func routes(_ snapshot: Snapshot) -> HTML {
@@ -132,7 +132,7 @@ struct StatusPage: Page {
         if let storage = status.storage, storage.isCeph {
             let share = storage.space.map { $0.total > 0 ? ", \($0.used * 100 / $0.total) % full" : "" } ?? ""
             let state = storage.problems.isEmpty ? Words.good("3 copies\(share)") : Words.bad(storage.problems[0])
-            rows.append("<div class=\"pair\"><span>Files</span>\(state)</div>")
+            rows.append("<div class=\"pair\"><span>Storage</span>\(state)</div>")
         }
         if let database = status.database {
             let state =
@@ -143,7 +143,7 @@ struct StatusPage: Page {
         return rows.isEmpty ? "" : "<section><div class=\"head\"><h2>Data</h2></div>\(rows)</section>"
     }
 
-    /// Lists the watches, except failing ones that the news already mention.
+    /// Lists the watches, except failing ones that already appear among the problems.
     private func watches(_ snapshot: Snapshot, _ news: [News], _ now: Date) -> HTML {
         let all = snapshot.alerts?.watches ?? []
         let rest = all.filter { watch in

@@ -3,7 +3,7 @@ import FoundationEssentials
 import Planning
 import Systems
 
-/// Amounts and states as the pages say them.
+/// Formats durations, amounts and states for the console's pages.
 enum Words {
     static func age(_ seconds: Int) -> String {
         func some(_ count: Int, _ unit: String) -> String { "\(count) \(unit)\(count == 1 ? "" : "s")" }
@@ -21,10 +21,10 @@ enum Words {
 
     static func count(_ count: Int, _ thing: String) -> String { "\(count) \(thing)\(count == 1 ? "" : "s")" }
 
-    /// `all is well` → `All is well.`
+    /// Capitalises the text and adds a full stop.
     static func sentence(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst() + "." }
 
-    /// `a`, `a and b`, `a, b and c`.
+    /// Joins items as in `a, b and c`.
     static func list(_ items: [String]) -> String {
         guard let last = items.last, items.count > 1 else { return items.first ?? "" }
         return "\(items.dropLast().joined(separator: ", ")) and \(last)"
@@ -34,7 +34,7 @@ enum Words {
     static func warning(_ text: String) -> HTML { "<span class=\"warn\">\(text)</span>" }
     static func bad(_ text: String) -> HTML { "<span class=\"bad\">\(text)</span>" }
 
-    /// What to type next; a link where a page shows the same.
+    /// Renders a suggested command. It becomes a link if a console page shows the same information.
     static func command(_ text: String) -> HTML {
         guard !text.isEmpty else { return "" }
         let words = text.split(separator: " ").map(String.init)
@@ -48,7 +48,7 @@ enum Words {
     static func runs(_ service: ServiceStatus) -> HTML {
         let text = "\(service.running) of \(service.desired)"
         if service.paused != nil { return "<span class=\"off\">paused</span>" }
-        if service.desired == 0 { return "<span class=\"off\">\(service.outcome ?? "none wanted")</span>" }
+        if service.desired == 0 { return "<span class=\"off\">\(service.outcome ?? "scaled to 0")</span>" }
         if service.running >= service.desired { return good(text) }
         return service.isUpdating ? warning("\(text), updating") : bad(text)
     }

@@ -2,38 +2,38 @@ import Escaping
 import HTTPTypes
 import Hummingbird
 
-/// Who looks at a page.
+/// A logged-in user of the console.
 package struct Visitor: Sendable, Equatable {
     package enum Rights: Sendable {
-        /// The operator at the machine that the estate is kept on.
+        /// Full access, for the operator who runs `trivet console` locally.
         case all
-        /// Restarts, pauses and moves services.
+        /// Permission to manage services, for example to restart, pause or move them.
         case services
         case reading
     }
 
-    /// Empty on the operator's own machine.
+    /// The user's name. It is empty in the local console.
     package var name = ""
     package var rights = Rights.all
-    /// By which hosts know who it is; empty where they are asked over SSH.
+    /// The session token that identifies the user to the agents. It is empty in the local console, which uses SSH.
     package var session = ""
-    /// For the browser to keep instead of what it has.
+    /// A renewed session cookie to send to the browser.
     var cookie: String?
 }
 
-/// Lets people in, and tells who they are.
+/// Authenticates the console's users.
 protocol ConsoleLogin: Sendable {
-    /// Another name may be another site's way to ask in a visitor's name (DNS rebinding).
+    /// Whether a request's host name is the console's own. Rejecting other names prevents DNS rebinding.
     func isOwn(_ authority: String?) -> Bool
-    /// Nil for somebody who is not known; throws where that cannot be told now.
+    /// Returns the logged-in user, or nil if there is none. Throws if the session cannot be checked now.
     func visitor(_ request: Request) async throws -> Visitor?
-    /// What somebody sees who is not known.
+    /// Returns the response for a user who is not logged in.
     func stranger(_ request: Request) async -> Response
     func addRoutes(to router: Router<Visit>)
 }
 
 extension ConsoleLogin {
-    /// No other site's form or script.
+    /// Whether the request comes from the console's own origin. This check prevents cross-site request forgery.
     func isOwnSite(_ request: Request) -> Bool {
         guard isOwn(request.head.authority) else { return false }
         if let site = HTTPField.Name("Sec-Fetch-Site").flatMap({ request.headers[$0] }) { return site == "same-origin" }

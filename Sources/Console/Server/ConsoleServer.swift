@@ -9,26 +9,26 @@ package import Planning
 import Synchronization
 package import Systems
 
-/// Where the pages get what they show, and what does what their buttons say.
+/// The console's backend, which supplies data for the pages and runs actions.
 package protocol ConsoleSource: Sendable {
-    /// Tells of the estate again and again; returns when its host goes, or when the answer is false: nobody listens any more.
+    /// Streams snapshots of the estate until the host is lost or the callback returns false.
     func follow(_ hear: @escaping @Sendable (Snapshot) async -> Bool) async throws
-    /// Lines of a log, the last ones and those to come.
+    /// Streams a log's recent lines, and then follows new ones.
     ///
-    /// - Parameter target: as the agent takes it, `service=site_web`.
+    /// - Parameter target: the query string for the agent, such as `service=site_web`.
     func log(_ target: String, _ hear: @escaping @Sendable (LogEntry) async -> Void) async throws
-    /// Trivet with these words, for this estate.
+    /// Runs a Trivet command on this estate, and passes each output line to the callback.
     ///
-    /// - Returns: its exit code.
+    /// - Returns: the command's exit code.
     func perform(_ words: [String], for visitor: Visitor, _ hear: @escaping @Sendable (String) -> Void) async throws
         -> Int32
-    /// The same as a command for a terminal; nil where none can be opened.
+    /// Builds a Trivet command to run in a terminal. Returns nil if this backend does not support terminals.
     func command(_ words: [String]) -> Command?
 }
 
-/// The pages, for those whom the login lets in.
+/// Serves the console's pages, actions and event streams to authenticated users.
 struct ConsoleServer: Sendable {
-    /// What a button sends.
+    /// The form fields that an action's button submits.
     struct Order: Decodable {
         var on: String
         var answer: String?
@@ -37,23 +37,23 @@ struct ConsoleServer: Sendable {
 
     struct State {
         var snapshot: Snapshot?
-        /// Grows with each.
+        /// A counter that increases whenever the snapshot or an action's output changes.
         var revision = 0
-        /// All that buttons began, by their numbers.
+        /// All actions started so far. The index is the number in `/done/NUMBER`.
         var runs: [ActionRun] = []
         var terminals: [Terminals.Terminal] = []
-        /// How many pages each session keeps live.
+        /// The number of open event streams, by session.
         var streams: [String: Int] = [:]
-        /// When somebody last looked at a page.
+        /// When a user last had a page open.
         var looked = ContinuousClock.now
     }
 
     let source: any ConsoleSource
     let login: any ConsoleLogin
-    /// Nil where none can be opened.
+    /// The terminal sessions, or nil if this console does not offer terminals.
     var terminals: Terminals?
     let state = Shared(State())
-    /// Numbers of what buttons began.
+    /// The queue of actions to start, as indices into `State.runs`.
     private let orders = AsyncStream.makeStream(of: Int.self)
     private let looks = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
@@ -63,9 +63,9 @@ struct ConsoleServer: Sendable {
         self.terminals = terminals
     }
 
-    /// What goes on beside requests, until the task is cancelled.
+    /// Refreshes the snapshot and runs actions in the background, until the task is cancelled.
     func work() async {
-        // The first page need not wait for the first session.
+        // Start fetching now, so that the first page does not wait for the connection to a host.
         looks.continuation.yield()
         await listTerminals()
         await withDiscardingTaskGroup { group in
@@ -74,7 +74,7 @@ struct ConsoleServer: Sendable {
         }
     }
 
-    /// While somebody looks. When one host goes, another one is asked; meanwhile the pages say how old they are.
+    /// Keeps the snapshot current while a page is open. If the host is lost, it reconnects to another one.
     private func follow() async {
         for await _ in looks.stream {
             try? await source.follow { snapshot in
@@ -88,7 +88,7 @@ struct ConsoleServer: Sendable {
         }
     }
 
-    /// The estate as it was heard last; after a rest as it is now.
+    /// Returns the latest snapshot. After an idle period it first waits up to three seconds for a fresh one.
     private func current() async -> Snapshot? {
         let (revision, hasRested) = state.change { state in
             defer { state.looked = .now }
@@ -102,7 +102,7 @@ struct ConsoleServer: Sendable {
         return state.value.snapshot
     }
 
-    /// Goes on when the tab that began one is closed.
+    /// Runs queued actions outside their requests, so that closing a browser tab does not cancel them.
     private func performAll() async {
         await withDiscardingTaskGroup { group in
             for await number in orders.stream { group.addTask { await perform(number) } }
@@ -135,10 +135,10 @@ struct ConsoleServer: Sendable {
         }
     }
 
-    // MARK: Answers
+    // MARK: Routes
 
     func addRoutes(to router: Router<Visit>) {
-        // First: it may look at each visit.
+        // The login goes first, because its middleware must apply to all routes.
         login.addRoutes(to: router)
         router.get("trivet.css") { _, _ in Self.answer(Look.style, type: "text/css; charset=utf-8") }
         router.get("trivet.js") { _, _ in Self.answer(Look.script, type: "text/javascript; charset=utf-8") }
@@ -187,7 +187,7 @@ struct ConsoleServer: Sendable {
         guard login.isOwn(request.head.authority) else { return Self.refusal }
         guard let visitor = try await login.visitor(request) else { return await login.stranger(request) }
         guard var snapshot = await current() else {
-            let text: HTML = "<p>No host has answered yet. This page asks again by itself.</p>"
+            let text: HTML = "<p>No host has responded yet. This page reloads automatically.</p>"
             var response = Self.page(Frame.plain("One moment", text), status: .serviceUnavailable)
             if let name = HTTPField.Name("Refresh") { response.headers[name] = "2" }
             return response
@@ -195,7 +195,7 @@ struct ConsoleServer: Sendable {
         if let service = page as? ServicePage, !service.isThere(snapshot) {
             let text: HTML =
                 "<p>There is no service or container <b>\(service.name)</b>. <a href=\"/services\">All services</a></p>"
-            return Self.page(Frame.plain("Not here", text), status: .notFound)
+            return Self.page(Frame.plain("Not found", text), status: .notFound)
         }
         snapshot.terminals = state.value.terminals
         snapshot.visitor = visitor
@@ -217,7 +217,7 @@ struct ConsoleServer: Sendable {
         let run = ActionRun(action: action, subject: order.on, answer: answer, isPlan: isPlan, visitor: visitor)
         let number = state.change { state in
             state.runs.append(run)
-            // What somebody did long ago is in the journal.
+            // Keep the output of only the last 100 actions. Older actions remain in the event journal.
             if state.runs.count > 100 { state.runs[state.runs.count - 101].lines = [] }
             return state.runs.count - 1
         }
@@ -225,14 +225,14 @@ struct ConsoleServer: Sendable {
         return Response(status: .seeOther, headers: [.location: "/done/\(number)"])
     }
 
-    /// One stream a tab: that something changed, and the lines of a log.
+    /// Serves a browser tab's server-sent events: change notifications and log lines.
     private func live(_ request: Request) async throws -> Response {
         guard login.isOwn(request.head.authority), let visitor = try await login.visitor(request) else {
             return Self.refusal
         }
-        // One cookie, stolen or not, must not take all the room that others need.
+        // Limit the streams per session, so that one cookie, possibly stolen, cannot exhaust the server.
         guard state.value.streams[visitor.session, default: 0] < 50 else {
-            let words = "This login keeps 50 pages live: close some.\n"
+            let words = "This session already has 50 live pages open. Close some of them.\n"
             return Self.answer(words, type: "text/plain", status: .tooManyRequests)
         }
         let log = request.uri.queryParameters["log"].map(String.init)
@@ -249,7 +249,7 @@ struct ConsoleServer: Sendable {
                     }
                 }
                 let (stream, events) = AsyncStream.makeStream(of: String.self, bufferingPolicy: .bufferingNewest(20))
-                // Until a write finds that the tab is gone.
+                // The stream runs until a write fails because the tab was closed.
                 try await withThrowingTaskGroup(of: Void.self) { group in
                     group.addTask { await tellChanges(request, to: events) }
                     if let terminal, let terminals {
@@ -264,7 +264,7 @@ struct ConsoleServer: Sendable {
         )
     }
 
-    /// An event every ten seconds even if nothing changes: what goes silent is not live. A session that is over hears no more.
+    /// Sends an event after each change, and a heartbeat every ten seconds. It ends the stream when the session ends.
     private func tellChanges(_ request: Request, to events: AsyncStream<String>.Continuation) async {
         var seen = 0
         var told = ContinuousClock.now - .seconds(60)
@@ -275,7 +275,7 @@ struct ConsoleServer: Sendable {
             }
             looks.continuation.yield()
             if revision != seen || .now - told > .seconds(10) {
-                // An agent that restarts ends no session.
+                // A failed session check, as during an agent restart, does not log the user out.
                 let isOver = (try? await login.visitor(request) == nil) ?? false
                 if isOver { break }
                 seen = revision
@@ -287,7 +287,7 @@ struct ConsoleServer: Sendable {
         events.finish()
     }
 
-    /// Often while something happens there.
+    /// Polls a terminal's screen, and sends an event when it changes. It polls faster after recent activity.
     private static func tellScreen(
         _ id: String,
         _ terminals: Terminals,
@@ -326,16 +326,16 @@ struct ConsoleServer: Sendable {
             }
             signals.finish()
             await telling
-            // The host that told has gone, or the service has no container now.
+            // The log ended because its host was lost or the service has no container. Retry after a pause.
             guard (try? await Task.sleep(for: .seconds(2))) != nil else { return }
         }
     }
 
-    // MARK: Who asks
+    // MARK: Responses
 
     static var refusal: Response {
         answer(
-            "Ask at the console's own address, from its own pages.\n",
+            "Request refused. Open the console at its own address, and use its own pages.\n",
             type: "text/plain",
             status: .forbidden
         )
@@ -359,7 +359,7 @@ struct ConsoleServer: Sendable {
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 }
 
-/// A value that tasks share.
+/// A mutex-protected value that several tasks can share.
 final class Shared<Value: Sendable>: Sendable {
     private let current: Mutex<Value>
 

@@ -9,22 +9,22 @@ import Logging
 import NIOCore
 import Systems
 
-/// What people and jobs ask of Trivet itself through the edge. It reads strangers' bytes without any privilege, and the agent
-/// hears of what is in order alone.
+/// The server behind Caddy on each host, which handles the console, heartbeats and webhooks. It parses untrusted
+/// requests without privileges, and forwards only valid ones to the agent.
 package enum EdgeConsole {
-    /// Returns after SIGTERM or SIGINT.
+    /// Runs the server until it receives SIGTERM or SIGINT.
     ///
     /// - Parameters:
-    ///   - socket: where the edge passes requests on.
-    ///   - agent: where the agent listens to it.
-    ///   - name: under which people open the console; nil where they do not.
+    ///   - socket: the Unix socket to which Caddy forwards requests.
+    ///   - agent: the agent's Unix socket for the console.
+    ///   - name: the console's host name, or nil to serve no pages.
     package static func run(socket: String, agent: String, name: String?) async throws {
-        // Who reaches the socket on this host reaches the edge as well, which passes the same on.
+        // The socket can be open to all local users, since they could send the same requests through Caddy.
         umask(0)
         NIOSingletons.groupLoopCountSuggestion = 1
         NIOSingletons.blockingPoolThreadCountSuggestion = 1
         var logger = Logger(label: "trivet") { label in StreamLogHandler.standardError(label: label) }
-        // A connection that breaks is news for nobody.
+        // Broken connections are not worth logging.
         logger.logLevel = .critical
         let http = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
         defer { http.shutdown { _ in } }
@@ -47,13 +47,13 @@ package enum EdgeConsole {
         try await withThrowingTaskGroup(of: Void.self) { group in
             if let console { group.addTask { await console.work() } }
             group.addTask { try await application.runService() }
-            // The server ends with a signal, the console's work never.
+            // Only the server task ever finishes, when it receives a signal.
             try await group.next()
             group.cancelAll()
         }
     }
 
-    /// Logs that are followed each hold a connection to the agent, and may be silent for hours.
+    /// The HTTP client's settings. Each followed log holds a connection to the agent, which may be idle for hours.
     private static var configuration: HTTPClient.Configuration {
         var configuration = HTTPClient.Configuration()
         configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = 256
@@ -63,8 +63,8 @@ package enum EdgeConsole {
     }
 }
 
-/// What may be asked. Jobs call an address when they start, succeed or fail, with whatever method their tools have; Grafana asks for
-/// numbers.
+/// Forwards job heartbeats, update webhooks and Grafana's Prometheus queries to the agent. Heartbeats accept GET, HEAD
+/// and POST, so that jobs can use any tool.
 struct Relay: Sendable {
     let agent: Wire
 
@@ -107,7 +107,7 @@ struct Relay: Sendable {
             && word.utf8.allSatisfy { (48...57).contains($0) || (97...122).contains($0) }
     }
 
-    private static var silence: Response { text("the agent of this host does not answer: try again\n", 503) }
+    private static var silence: Response { text("the agent of this host does not respond: try again\n", 503) }
 
     private static func text(_ text: String, _ status: Int, type: String = "text/plain; charset=utf-8") -> Response {
         Response(

@@ -1,8 +1,8 @@
 import Systems
 
-/// Lines of a log on their way to a browser. When a program says more than anybody can read, the newest are kept.
+/// Buffers log lines for a browser. If they arrive too quickly, the oldest are dropped.
 struct FreshLines {
-    /// At first as many as a page holds: the last ones of each task come at once.
+    /// The buffer's capacity. It starts at a full page, because all tasks send their backlog at once.
     private var most = 3000
     private var lines: [LogEntry] = []
     private var leftOut = 0
@@ -14,7 +14,7 @@ struct FreshLines {
         lines.removeFirst(most / 2)
     }
 
-    /// Those since the last time, and how many were left out before them.
+    /// Empties the buffer and returns its lines, preceded by a note if some were dropped.
     mutating func take() -> [LogEntry] {
         defer {
             lines = []

@@ -7,10 +7,10 @@ import Planning
 import Platform
 import Systems
 
-/// The estate as the agent of this host tells of it.
+/// The backend of the console on a host. It sends all requests to the local agent.
 struct HostSource: ConsoleSource {
     let agent: Wire
-    /// For what takes minutes.
+    /// A connection to the agent with a long timeout, for actions that take minutes.
     let orders: Wire
 
     func follow(_ hear: @escaping @Sendable (Snapshot) async -> Bool) async throws {

@@ -4,14 +4,15 @@ import Hummingbird
 import Logging
 import NIOCore
 
-/// The console on the operator's machine, for as long as its command runs.
+/// The web console that `trivet console` serves on the operator's machine.
 package enum LocalConsole {
-    /// Beside the ports that a host's own agent takes: the operator's machine may be one.
+    /// The default port. It differs from the agent's ports, because the operator's machine may also be a host.
     package static let port = 9743
-    /// Terminals that consoles of earlier versions opened are found by it.
+    /// The tmux socket name for the default port. It keeps the old port number, so that terminals opened by earlier
+    /// versions are still found.
     private static let terminals = "trivet-9742"
 
-    /// - Parameter say: prints a link into the terminal.
+    /// - Parameter say: prints a login link in the operator's terminal.
     package static func run(
         source: any ConsoleSource,
         port: Int,
@@ -33,14 +34,14 @@ package enum LocalConsole {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { await server.work() }
             group.addTask { try await application.run() }
-            // The server, when it cannot listen: the other one goes on for ever.
+            // Only the server task ever finishes, for example if it cannot listen on the port.
             try await group.next()
             group.cancelAll()
         }
     }
 }
 
-/// Lets in those who can read the terminal that the console was started in.
+/// Authenticates users with a one-time link that is printed in the terminal running `trivet console`.
 struct LinkLogin: ConsoleLogin {
     let port: Int
     let say: @Sendable (String) -> Void
@@ -61,9 +62,9 @@ struct LinkLogin: ConsoleLogin {
     func stranger(_ request: Request) async -> Response {
         printLink()
         let text: HTML = """
-            <p>This console belongs to the person who started it. The terminal where <code>trivet console</code> runs has just printed a link that lets you in.</p>
+            <p>This console belongs to the person who started it. The terminal where <code>trivet console</code> runs has just printed a login link.</p>
             """
-        return ConsoleServer.page(Frame.plain("Who is it?", text), status: .unauthorized)
+        return ConsoleServer.page(Frame.plain("Login required", text), status: .unauthorized)
     }
 
     func printLink() {
@@ -76,7 +77,7 @@ struct LinkLogin: ConsoleLogin {
         router.add(middleware: OwnPeople(port: port))
         router.get("enter") { request, _ in
             isOwn(request.head.authority)
-                ? ConsoleServer.page(Frame.plain("Come in", Self.form)) : ConsoleServer.refusal
+                ? ConsoleServer.page(Frame.plain("Log in", Self.form)) : ConsoleServer.refusal
         }
         router.post("enter") { request, _ in
             guard isOwnSite(request) else { return ConsoleServer.refusal }
@@ -90,8 +91,9 @@ struct LinkLogin: ConsoleLogin {
         let visitor = LocalVisitors.word()
         guard login.change({ $0.enter(word, as: visitor, now: Date().timeIntervalSince1970) }) else {
             printLink()
-            let text: HTML = "<p>This link was used or is too old. The terminal has just printed another one.</p>"
-            return ConsoleServer.page(Frame.plain("Not with this link", text), status: .forbidden)
+            let text: HTML =
+                "<p>This link was already used or has expired. The terminal has just printed another one.</p>"
+            return ConsoleServer.page(Frame.plain("Invalid link", text), status: .forbidden)
         }
         var response = Response(status: .seeOther, headers: [.location: "/"])
         response.headers[.setCookie] = "trivet=\(visitor); HttpOnly; SameSite=Lax; Path=/"
@@ -99,7 +101,7 @@ struct LinkLogin: ConsoleLogin {
     }
 
     private static let form: HTML = """
-        <form method="post" action="/enter"><label>The code that the terminal printed, behind the #: <input name="code" autocomplete="off"></label>
-        <button class="button main">Come in</button></form>
+        <form method="post" action="/enter"><label>Login code (the part of the printed link after #): <input name="code" autocomplete="off"></label>
+        <button class="button main">Log in</button></form>
         """
 }

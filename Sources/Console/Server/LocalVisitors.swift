@@ -1,15 +1,16 @@
-/// Who may see the console on the operator's machine, where other users reach its port too: people who can read the terminal that
-/// it was started in. Pure.
+/// The login codes and sessions of the local console. It needs a login because other users of the machine can also
+/// reach its port.
 struct LocalVisitors {
-    /// What a link that was printed lets in, once.
+    /// The one-time code of the last printed login link.
     private var code: String?
-    /// When that link ends, in seconds since 1970.
+    /// The Unix time at which the login code expires.
     private var until = 0.0
     private var visitors: Set<String> = []
     /// When the last link was printed.
     private var printed = 0.0
 
-    /// A link's code; nil when there was one a moment ago, so that nobody floods the terminal.
+    /// Activates a new login code. Returns nil within five seconds of the last one, so that requests cannot flood the
+    /// terminal with links.
     mutating func open(_ fresh: String, now: Double) -> String? {
         guard now - printed >= 5 else { return nil }
         code = fresh
@@ -18,7 +19,7 @@ struct LocalVisitors {
         return fresh
     }
 
-    /// - Returns: whether the visitor may stay, by the name that its cookie will have.
+    /// Redeems a login code, and registers `visitor` as a session token. Returns false if the code is wrong or expired.
     mutating func enter(_ word: String, as visitor: String, now: Double) -> Bool {
         guard let code, word == code, now < until else { return false }
         self.code = nil
@@ -28,17 +29,18 @@ struct LocalVisitors {
 
     func knows(_ visitor: String?) -> Bool { visitor.map(visitors.contains) ?? false }
 
-    /// Other names for this machine would let another site's script ask here (DNS rebinding).
+    /// Whether the Host header names the local console. Accepting other names would allow DNS rebinding.
     static func isOwn(_ host: String?, port: Int) -> Bool {
         host.map { ["localhost:\(port)", "127.0.0.1:\(port)"].contains($0) } ?? false
     }
 
-    /// Whose connection from this machine it is: cookies know no ports, and a link may be read by somebody else's server. Of one
-    /// that its client has closed the kernel says root, whoever that was.
+    /// Returns the UID that owns a local TCP connection. A cookie alone is not enough, because browsers also send it to
+    /// other users' servers on other ports. Only established connections count, since the kernel attributes closed ones
+    /// to root.
     ///
     /// - Parameters:
-    ///   - port: the visitor's end.
-    ///   - table: the kernel's, `/proc/net/tcp`.
+    ///   - port: the client's port.
+    ///   - table: the contents of `/proc/net/tcp`.
     static func owner(of port: Int, to own: Int, in table: String) -> Int? {
         func end(_ port: Int) -> String {
             let digits = String(port, radix: 16, uppercase: true)
@@ -51,13 +53,13 @@ struct LocalVisitors {
         return nil
     }
 
-    /// The value of a cookie.
+    /// Extracts the value of one cookie from a Cookie header.
     static func cookie(_ name: String, in header: String?) -> String? {
         header?.split(separator: ";").map { $0.drop { $0 == " " } }.first { $0.hasPrefix("\(name)=") }
             .map { String($0.dropFirst(name.count + 1)) }
     }
 
-    /// 128 bits from the system.
+    /// Returns a random 128-bit token in hexadecimal.
     static func word() -> String {
         var random = SystemRandomNumberGenerator()
         return (0..<2).map { _ in

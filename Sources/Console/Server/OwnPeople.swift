@@ -4,7 +4,7 @@ import Hummingbird
 import Logging
 import NIOCore
 
-/// A request, and the end of the connection that it came by.
+/// A request context that includes the client's socket address.
 struct Visit: RequestContext {
     var coreContext: CoreRequestContextStorage
     let peer: SocketAddress?
@@ -15,7 +15,7 @@ struct Visit: RequestContext {
     }
 }
 
-/// Lets in the person who started the console, by the kernel's word: other users of this machine reach its port as well.
+/// Rejects connections from other users of this machine. The kernel's TCP table identifies each connection's owner.
 struct OwnPeople: RouterMiddleware {
     let port: Int
 
@@ -33,7 +33,7 @@ struct OwnPeople: RouterMiddleware {
         return try await next(request, context)
     }
 
-    /// Who became root for it has their browser all the same.
+    /// The allowed UIDs. Under sudo they include the original user, who owns the browser.
     private static let own: Set<Int> = {
         let before = unsafe getenv("SUDO_UID").flatMap { unsafe Int(String(cString: $0)) }
         return Set([Int(getuid()), before].compactMap(\.self))

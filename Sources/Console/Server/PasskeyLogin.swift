@@ -6,7 +6,7 @@ import Hummingbird
 import NIOCore
 import Systems
 
-/// On hosts: a passkey lets people in. The agent knows them; this only hands on what their browsers say.
+/// Authenticates users of the console on a host with passkeys. It forwards credentials to the agent for verification.
 struct PasskeyLogin: ConsoleLogin {
     private static let cookie = "__Host-trivet"
 
@@ -18,7 +18,7 @@ struct PasskeyLogin: ConsoleLogin {
     func visitor(_ request: Request) async throws -> Visitor? {
         guard isOwn(request.head.authority), let session = session(request) else { return nil }
         guard let answer = try? await agent.send(.get, ConsoleAPI.visitor.filling(session).target) else {
-            throw HTTPError(.serviceUnavailable, message: "this host's agent does not answer: load the page again")
+            throw HTTPError(.serviceUnavailable, message: "this host's agent does not respond: reload the page")
         }
         guard answer.status == 200 else { return nil }
         let known = try StatusCoding.decoder().decode(ConsoleVisitor.self, from: Data(answer.body))
@@ -42,14 +42,14 @@ struct PasskeyLogin: ConsoleLogin {
     func addRoutes(to router: Router<Visit>) {
         router.get("join") { request, _ in
             let text: HTML = """
-                <p>This device becomes a way into the console: its finger, face or code is asked for from then on.</p>
+                <p>Create a passkey on this device. You will then log in with your fingerprint, face or PIN.</p>
                 <p data-passkey=""><button class="button main">Add this device</button></p><p role="status"></p>
                 <p class="soft">A device that was added before needs no link: <a href="/">open the console</a>.</p>
                 """
             return isOwn(request.head.authority)
                 ? ConsoleServer.page(Frame.plain("Add a device", text)) : ConsoleServer.refusal
         }
-        // Whether the link still lets in a device. In the body, so that no log has it.
+        // Checks whether an invitation link is still valid. The link is sent in the body to keep it out of logs.
         router.post("join") { request, _ in
             guard isOwnSite(request) else { return ConsoleServer.refusal }
             let link = try await request.body.collect(upTo: 1 << 12)
@@ -87,7 +87,8 @@ struct PasskeyLogin: ConsoleLogin {
         LocalVisitors.cookie(Self.cookie, in: request.headers[.cookie]).flatMap { ConsolePeople.isPlain($0) ? $0 : nil }
     }
 
-    /// A tap on the link in an alert must find somebody logged in, so other sites may lead here.
+    /// Builds the session cookie. It uses `SameSite=Lax`, so that a user who follows a link in an alert stays logged
+    /// in.
     private static func keep(_ session: String) -> String {
         "\(cookie)=\(session); Secure; HttpOnly; SameSite=Lax; Path=/; Max-Age=2592000"
     }

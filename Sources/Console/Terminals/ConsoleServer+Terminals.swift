@@ -20,7 +20,7 @@ extension ConsoleServer {
             }
             return try await show(TerminalPage(screen: screen), to: request)
         }
-        // What a browser's script sends is JSON; an empty form closes it.
+        // A JSON body carries terminal input. An empty body comes from the Close button.
         router.post("terminals/:id") { request, context in
             guard login.isOwnSite(request), try await login.visitor(request) != nil else { return Self.refusal }
             let id = try context.parameters.require("id")
@@ -53,8 +53,8 @@ extension ConsoleServer {
             return Response(status: .seeOther, headers: [.location: "\(TerminalsPage.path)/\(id)"])
         } catch {
             let text: HTML =
-                "<p>\("\(error)")</p><p>tmux keeps the terminals of the console: <code>apt-get install tmux</code></p>"
-            return Self.page(Frame.plain("No terminal", text), status: .serviceUnavailable)
+                "<p>\("\(error)")</p><p>The console needs tmux for terminals. Install it with <code>apt-get install tmux</code></p>"
+            return Self.page(Frame.plain("Cannot open a terminal", text), status: .serviceUnavailable)
         }
     }
 }

@@ -1,4 +1,4 @@
-/// A terminal's screen as tmux tells it: where the cursor is, whether the program has ended, its name, and the lines with their colours.
+/// A terminal's screen as captured by tmux, with its cursor position and coloured lines.
 struct Screen: Sendable, Equatable {
     struct Position: Equatable {
         var column: Int
@@ -14,7 +14,7 @@ struct Screen: Sendable, Equatable {
         one.lines == other.lines && one.cursor == other.cursor && one.hasEnded == other.hasEnded
     }
 
-    /// Colours and weights go on from one line to the next.
+    /// The screen's lines as HTML. Text styles carry over from one line to the next.
     var html: [HTML] {
         var style = Style()
         return lines.enumerated().map { row, line in
@@ -37,7 +37,7 @@ struct Screen: Sendable, Equatable {
             switch letter {
             case "\u{1b}":
                 end(style)
-                // Besides colours there are only links.
+                // Apart from styles, tmux only emits hyperlink sequences, which are skipped.
                 guard rest.popFirst() == "[" else {
                     rest = rest.drop { $0 != "\\" && $0 != "\u{07}" }.dropFirst()
                     continue
@@ -66,13 +66,14 @@ struct Screen: Sendable, Equatable {
         return "\(parts)\n"
     }
 
-    /// `4:3` is a wavy underline and `4:0` none, `58:5:1` the underline's colour.
+    /// Parses one ANSI style parameter with colons. `4:3` is a wavy underline, `4:0` is none, and `58:5:1` is its
+    /// colour.
     private static func codes(_ text: Substring.UnicodeScalarView) -> [Int] {
         let codes = text.split(separator: ":").map { Int(String($0)) ?? 0 }
         return codes.first == 4 && codes.count > 1 ? [codes[1] == 0 ? 24 : 4] : codes
     }
 
-    /// The old way to draw lines, which programs still use.
+    /// Maps the VT100 line-drawing characters, which some programs still use, to Unicode.
     private static let drawing: [Unicode.Scalar: Unicode.Scalar] = [
         "j": "┘", "k": "┐", "l": "┌", "m": "└", "n": "┼", "q": "─", "t": "├", "u": "┤", "v": "┴", "w": "┬", "x": "│",
         "a": "▒",
@@ -96,7 +97,7 @@ extension Screen {
     }
 }
 
-/// How letters look, as classes of the style sheet.
+/// The current ANSI text style, which is rendered as CSS classes.
 private struct Style {
     var draws = false
     private var ink: Int?
@@ -142,7 +143,7 @@ private struct Style {
         }
     }
 
-    /// One of 256 or of all colours is the nearest of 16.
+    /// Parses a 256-colour or RGB value, and returns the nearest of the 16 basic colours.
     private static func colour(_ rest: inout ArraySlice<Int>) -> Int? {
         func nearest(_ parts: [Int]) -> Int {
             let strong = parts.enumerated().reduce(0) { $0 + ($1.element > 110 ? 1 << $1.offset : 0) }

@@ -4,7 +4,7 @@ import Planning
 import Platform
 import Systems
 
-/// The terminals that are open, and where another can be opened.
+/// The page that lists open terminals, with a button to open one on each host.
 struct TerminalsPage: Page {
     static let path = "/terminals"
     static let title = "Terminals"
@@ -15,12 +15,12 @@ struct TerminalsPage: Page {
         let hosts = snapshot.status.hosts.filter(\.answered).map { Self.button("host/\($0.name)", snapshot, $0.name) }
         return """
             <h1>Terminals</h1>
-            \(open.isEmpty ? "<p>None is open. Each container has a button for one on its service's page.</p>" : "<ul class=\"todo\">\(open)</ul>" as HTML)
+            \(open.isEmpty ? "<p>No terminals are open. To open one in a container, go to its service's page.</p>" : "<ul class=\"todo\">\(open)</ul>" as HTML)
             <h2>On a host, as root</h2><div class="buttons">\(hosts)</div>
             """
     }
 
-    /// - Parameter place: `host/kestrel` or `container/site_web`.
+    /// - Parameter place: the terminal's target, such as `host/kestrel` or `container/site_web`.
     static func button(_ place: String, _ snapshot: Snapshot, _ title: String = "Terminal") -> HTML {
         snapshot.visitor.rights != .all
             ? ""
@@ -35,7 +35,7 @@ struct TerminalsPage: Page {
         var words: [String]
     }
 
-    /// The command behind a button; nil where there is no such thing.
+    /// Returns the command that opens a shell in `place`, or nil if no such host, service or container exists.
     static func words(_ place: String, _ snapshot: Snapshot) -> Launch? {
         let parts = place.splitBytes(at: "/", maxSplits: 1)
         guard parts.count == 2 else { return nil }
@@ -50,7 +50,7 @@ struct TerminalsPage: Page {
     }
 }
 
-/// One terminal. Its screen is a part of the page as any other, so that it can be selected, copied and read aloud.
+/// The page of one terminal. The screen is ordinary HTML, so it supports selection, copying and screen readers.
 struct TerminalPage: Page {
     static let path = "/terminals"
     static let title = "Terminals"
@@ -60,7 +60,7 @@ struct TerminalPage: Page {
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
         """
         <div class="title"><div><h1>\(screen.name)</h1>\
-        <p>\(screen.hasEnded ? "<span class=\"off\">The program has ended.</span>" : "It goes on when this page is closed." as HTML)</p></div>\
+        <p>\(screen.hasEnded ? "<span class=\"off\">The program has ended.</span>" : "The terminal keeps running if you leave this page." as HTML)</p></div>\
         <form method="post"><button class="button">Close</button></form></div>
         <div class="log"><pre data-terminal role="application" tabindex="0" aria-label="Terminal">\(screen.html)</pre></div>
         """

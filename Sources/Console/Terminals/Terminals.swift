@@ -2,30 +2,31 @@ import Escaping
 import Hosts
 import Planning
 
-/// Shells that the console opened, kept by tmux on this machine: neither a reload, nor a sleeping laptop, nor the end of the console
-/// ends one.
+/// Manages the console's shells as local tmux sessions. They survive page reloads, laptop sleep and the console's exit.
 struct Terminals: Sendable {
     struct Terminal: Sendable, Equatable {
         var id: String
-        /// Whose shell it is.
+        /// The name of the host, service or container in which the shell runs.
         var name: String
     }
 
-    /// What a browser sends: `text` and `paste` with what was typed, `key` with tmux' name of a key, `size` as `120x32`.
+    /// An input event from the browser, as a kind and a value. `text` and `paste` carry text, `key` carries a tmux key
+    /// name, and `size` carries a size such as `120x32`.
     typealias Piece = [String]
 
-    /// By which tmux tells them from other people's.
+    /// The tmux socket name, which separates these sessions from other tmux sessions.
     let server: String
 
-    /// A name is a format to tmux, in which `#(…)` runs a command, and a word that ends in `;` begins another command.
+    /// Runs tmux. Callers must escape names, because tmux executes `#(…)` in them and treats a trailing `;` as a
+    /// command separator.
     private func tmux(_ words: [String], input: String? = nil) async throws -> CommandResult {
         try await Shell.run(Command("tmux", ["-L", server, "-f", "/dev/null"] + words, input: input, timeout: 10))
     }
 
-    /// - Returns: its id.
+    /// Starts a command in a new terminal, and returns the terminal's ID.
     func open(_ name: String, _ command: Command) async throws -> String {
         let id = "t\(LocalVisitors.word().prefix(12))"
-        // What a program said last can be read when it has ended, and none writes into the clipboard here.
+        // Keep the screen readable after the program exits, and do not let programs write to the clipboard.
         let settings = [
             "start-server", ";", "set", "-g", "remain-on-exit", "on", ";", "set", "-s", "set-clipboard", "off", ";",
         ]
@@ -48,7 +49,7 @@ struct Terminals: Sendable {
         }
     }
 
-    /// Nil where there is none.
+    /// Captures a terminal's screen. Returns nil if the terminal does not exist.
     func screen(_ id: String) async -> Screen? {
         let facts = "#{cursor_x} #{cursor_y} #{pane_dead} #{window_name}"
         let words = ["display-message", "-p", "-t", id, facts, ";", "capture-pane", "-p", "-e", "-t", id]
@@ -68,7 +69,7 @@ struct Terminals: Sendable {
                     input: piece[1]
                 )
             case "paste":
-                // Nothing in it may say that the paste is over, and be a command then.
+                // Strip control characters, which could end the bracketed paste early and run the rest as a command.
                 let text = piece[1].filter {
                     $0.isNewline || $0 == "\t" || !$0.unicodeScalars.contains { $0.value < 32 || $0.value == 127 }
                 }
@@ -89,7 +90,7 @@ struct Terminals: Sendable {
         }
     }
 
-    /// A program that has ended must not be asked: tmux 3.3 would end with all terminals.
+    /// Runs a tmux command only if the pane is alive. Input to a dead pane crashes tmux 3.3, with all its terminals.
     private func ask(_ before: [String], _ order: String, _ id: String, input: String? = nil) async throws {
         _ = try await tmux(before + ["if-shell", "-F", "-t", id, "#{?pane_dead,,1}", order], input: input)
     }
@@ -99,7 +100,7 @@ struct Terminals: Sendable {
         _ = try? await tmux(["kill-session", "-t", id])
     }
 
-    /// Letters that follow each other are one piece.
+    /// Merges consecutive text events into one, and drops malformed events.
     static func joined(_ pieces: [Piece]) -> [Piece] {
         pieces.filter { $0.count == 2 }.reduce(into: []) { all, piece in
             if piece[0] == "text", all.last?[0] == "text" {
