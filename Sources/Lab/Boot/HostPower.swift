@@ -33,7 +33,7 @@ extension Lab {
 
 extension HostPower {
     /// Erases the spare disk of a powered-off host, or the whole host. In the latter case, it gets a new SSH host key.
-    func renew(_ host: LabHost, _ part: LabPower.Part) async throws {
+    func renew(_ host: LabHost, _ part: LabHostPart) async throws {
         guard try await process(of: host) == nil else {
             throw Failure(.invalid, "the host is running", host: host.name, next: "trivet lab kill \(host.name)")
         }
@@ -74,4 +74,9 @@ extension HostPower {
 extension CommandResult {
     /// Whether this output of `systemctl is-system-running` says that the boot has ended.
     var saysBooted: Bool { ["running", "degraded"].contains(output.filter { !$0.isNewline }) }
+}
+
+/// The part of a lab host to replace.
+package enum LabHostPart: Sendable {
+    case machine, disk
 }

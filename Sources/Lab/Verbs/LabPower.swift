@@ -4,11 +4,6 @@ import Planning
 
 /// Starts, powers off and disconnects lab hosts in parallel. A failure on one host does not interrupt the others.
 package struct LabPower: Sendable {
-    /// The part of a lab host to replace.
-    package enum Part: Sendable {
-        case machine, disk
-    }
-
     let lab: Lab
     let paths: LabPaths
     let talk: LabOutput
@@ -20,7 +15,7 @@ package struct LabPower: Sendable {
     }
 
     /// Replaces powered-off hosts with new machines, or replaces only their spare disks.
-    package func renew(_ hosts: [LabHost], _ part: Part) async throws {
+    package func renew(_ hosts: [LabHost], _ part: LabHostPart) async throws {
         try await each(hosts, failing: "could not be renewed") { host in
             try await power(of: host).renew(host, part)
             talk.say("\(host.name) \(part == .disk ? "now has an empty disk" : "is a new machine")")

@@ -72,3 +72,11 @@ struct MemberReport: Sendable, Equatable {
         return newest.size <= views.filter { $0.number == newest.number }.count
     }
 }
+
+extension MemberReport {
+    /// Whether all members have committed the same changes, and none is running a schema change.
+    static func areIdle(_ reports: [MemberReport]) -> Bool {
+        Set(reports.map { $0.values["wsrep_last_committed"] }).count == 1
+            && reports.allSatisfy { $0.values["wsrep_open_connections"] == "0" }
+    }
+}

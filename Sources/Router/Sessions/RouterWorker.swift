@@ -94,7 +94,7 @@ final class RouterWorker {
         for session in sessions.values { session.leaveRemoved() }
     }
 
-    func noteSlow(_ line: ControlAnswers.SessionLine, nanoseconds: Int64) {
+    func noteSlow(_ line: SessionLine, nanoseconds: Int64) {
         logger.notice(
             "slow statement",
             metadata: [

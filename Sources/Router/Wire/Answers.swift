@@ -121,3 +121,8 @@ struct EndAnswer: Sendable, Equatable {
         packet.setInteger(status.rawValue, at: packet.readerIndex + Packet.headerSize + 3, endianness: .little)
     }
 }
+
+extension ErrorAnswer {
+    /// MariaDB gives the same error when a lock is not granted in time and when `wsrep_sync_wait` times out.
+    var isWaitTimeout: Bool { code == 1205 }
+}

@@ -69,16 +69,3 @@ struct LagWatch: Sendable {
         )
     }
 }
-
-extension MemberReport {
-    /// Whether all members have committed the same changes, and none is running a schema change.
-    static func areIdle(_ reports: [MemberReport]) -> Bool {
-        Set(reports.map { $0.values["wsrep_last_committed"] }).count == 1
-            && reports.allSatisfy { $0.values["wsrep_open_connections"] == "0" }
-    }
-}
-
-extension ErrorAnswer {
-    /// MariaDB gives the same error when a lock is not granted in time and when `wsrep_sync_wait` times out.
-    var isWaitTimeout: Bool { code == 1205 }
-}
