@@ -119,7 +119,7 @@ let package = Package(
                 "AgentAPI", "Platform", "Systems", "Hosts", "Engines", "Planning", "Estate", "EngineTypes", "Escaping",
                 logging, httpClient, nioCore, hummingbird, httpTypes,
             ],
-            files: ["Look/icon.svg", "Look/script.js", "Look/style.css"]
+            files: ["Assets/icon.svg", "Assets/script.js", "Assets/style.css"]
         ),
         module(
             "Operations",

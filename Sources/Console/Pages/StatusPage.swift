@@ -163,3 +163,8 @@ struct StatusPage: Page {
             """
     }
 }
+
+extension Snapshot {
+    /// The HTML of the status page, which is the console's home page.
+    package var firstPage: String { Frame.render(StatusPage(), self, now: at).text }
+}

@@ -6,7 +6,6 @@ import Hummingbird
 import Logging
 import NIOCore
 package import Planning
-import Synchronization
 package import Systems
 
 /// The console's backend, which supplies data for the pages and runs actions.
@@ -140,9 +139,9 @@ struct ConsoleServer: Sendable {
     func addRoutes(to router: Router<Visit>) {
         // The login goes first, because its middleware must apply to all routes.
         login.addRoutes(to: router)
-        router.get("trivet.css") { _, _ in Self.answer(Look.style, type: "text/css; charset=utf-8") }
-        router.get("trivet.js") { _, _ in Self.answer(Look.script, type: "text/javascript; charset=utf-8") }
-        router.get("favicon.ico") { _, _ in Self.answer(Look.icon, type: "image/svg+xml") }
+        router.get("trivet.css") { _, _ in Self.answer(Assets.style, type: "text/css; charset=utf-8") }
+        router.get("trivet.js") { _, _ in Self.answer(Assets.script, type: "text/javascript; charset=utf-8") }
+        router.get("favicon.ico") { _, _ in Self.answer(Assets.icon, type: "image/svg+xml") }
         for page in Frame.pages {
             router.get(RouterPath(type(of: page).path)) { request, _ in try await show(page, to: request) }
         }
@@ -357,14 +356,4 @@ struct ConsoleServer: Sendable {
 
     private static let policy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
-}
-
-/// A mutex-protected value that several tasks can share.
-final class Shared<Value: Sendable>: Sendable {
-    private let current: Mutex<Value>
-
-    init(_ value: Value) { current = Mutex(value) }
-
-    var value: Value { current.withLock { $0 } }
-    func change<Result: Sendable>(_ body: (inout Value) -> Result) -> Result { current.withLock { body(&$0) } }
 }

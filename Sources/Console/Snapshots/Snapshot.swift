@@ -80,9 +80,6 @@ package struct Snapshot: Sendable, Equatable {
     /// The Swarm's nodes, as reported by a manager.
     var nodes: [HostStatus.Node] { status.hosts.lazy.compactMap(\.swarm?.nodes).first { !$0.isEmpty } ?? [] }
 
-    /// The HTML of the status page, which is the console's home page.
-    package var firstPage: String { Frame.render(StatusPage(), self, now: at).text }
-
     /// Returns the running containers of a service.
     func containers(of service: ServiceStatus) -> [ContainerStatus] {
         containers.filter { $0.stack == service.stack && $0.service == service.service && $0.state == .running }
