@@ -12,7 +12,7 @@ extension Docker {
 }
 
 extension Docker.Client {
-    /// Returns the Swarm service described by ``Docker/Anchor``, or nil if it does not exist.
+    /// Returns the internal service that keeps hosts attached to the stacks' networks, or nil if it does not exist.
     package func anchor() async throws -> Docker.Service? {
         do {
             return try await service(Docker.Anchor.name)
