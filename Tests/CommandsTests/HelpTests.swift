@@ -24,7 +24,7 @@ import Testing
     func `help fits into 80 columns`(name: String) {
         for command in Self.all where command._commandName == name {
             let wide = Self.help(of: command).split(separator: "\n").filter { $0.count > 80 }
-            #expect(wide.isEmpty, "write the example shorter, or as two: prose is broken by itself")
+            #expect(wide.isEmpty, "shorten or split the example: only prose is wrapped automatically")
         }
     }
 
@@ -90,7 +90,7 @@ import Testing
     }
 }
 
-/// What help and documents tell people to type.
+/// Checks the example command lines in the help and the manual.
 @Suite struct ExamplesTests {
     private static let project = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
         .deletingLastPathComponent().path
@@ -127,7 +127,7 @@ import Testing
         #expect(missing.isEmpty, "add a row to the table below `## JSON` in docs/reference/scripting.md")
     }
 
-    /// The words behind each `trivet` of a shell's line, up to a pipe, a redirection or what it means.
+    /// Extracts the arguments of each `trivet` call in an example, up to a pipe, a redirection or the description.
     private static func commands(in line: Substring) -> [[String]] {
         let rest = line.drop { $0 == " " }
         let command = rest.firstRange(of: "  ").map { rest[..<$0.lowerBound] } ?? rest

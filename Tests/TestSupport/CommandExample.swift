@@ -37,13 +37,13 @@ package struct CommandExample: Sendable {
             lines: [
                 "status --format json", "storage --format json", "jobs --format json", "alerts list --format json",
                 "events --limit 1 --format json", "init --name weather-watch", "check --format json",
-                "check --show site",
+                "check --show site", "check --notes",
                 "plan --only base --skip firewall --host kestrel --allow-low-memory --exit-code --full --take-over --format json",
                 "apply --only base --skip firewall --host kestrel --allow-low-memory --take-over --yes --timeout 60",
                 "deploy almanac --yes --timeout 60", "secret set tried --from /etc/hostname",
                 "secret list --format json", "secret remove tried --force", "trust kestrel --replace --yes",
-                "authority show", "console --port 9750 --people", "console --add tried --view",
-                "console --remove tried", "alerts silence kestrel --for 2m --because tried", "alerts unsilence kestrel",
+                "authority show", "console --port 9750 --users", "console --add tried --read-only",
+                "console --remove tried", "alerts silence kestrel --for 2m --reason tried", "alerts unsilence kestrel",
                 "update list --check --format json", "update hook", "host shell kestrel -- true",
                 "add LAB/tried.yaml --name tried --route tried.example=app:80 --set TAG=1 --yes --format json",
             ]
@@ -164,7 +164,7 @@ package struct CommandExample: Sendable {
         Self(
             test: "an estate of which nothing is left comes back from its recovery sheet",
             lines: [
-                "backup check", "backup tidy --yes", "backup sheet --check", "recover PLACE --into PATH --yes",
+                "backup check", "backup prune --yes", "backup sheet --check", "recover PLACE --into PATH --yes",
                 "restore --all",
             ]
         ),
@@ -174,7 +174,7 @@ package struct CommandExample: Sendable {
         ),
         Self(
             test: "a bad migration is undone with its database, and a volume that two stacks share",
-            lines: ["update back NAME --with-data --yes"]
+            lines: ["update rollback NAME --with-data --yes"]
         ),
         Self(
             test: "a dead host is replaced by a new machine, interrupted half-way, and nothing acknowledged is lost",
@@ -187,7 +187,8 @@ package struct CommandExample: Sendable {
         Self(
             test: "an old server's six applications move in through failures, and visitors lose nothing",
             lines: [
-                "move NAME --warm", "move NAME --back", "db check SOURCE --fix --yes", "db check SOURCE --format json",
+                "move NAME --copy-only", "move NAME --back", "db check SOURCE --fix --yes",
+                "db check SOURCE --format json",
                 "db follow SOURCE --back --yes", "db follow SOURCE --stop",
             ]
         ),

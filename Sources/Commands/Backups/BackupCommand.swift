@@ -21,7 +21,7 @@ struct BackupCommand: AsyncParsableCommand {
             """,
         subcommands: [
             BackupStatusCommand.self, BackupInitCommand.self, BackupRunCommand.self, BackupListCommand.self,
-            BackupCheckCommand.self, BackupTidyCommand.self, BackupSheetCommand.self,
+            BackupCheckCommand.self, BackupPruneCommand.self, BackupSheetCommand.self,
         ],
         defaultSubcommand: BackupStatusCommand.self
     )
@@ -153,7 +153,8 @@ struct BackupListCommand: AsyncParsableCommand {
             EXAMPLES
               trivet backup list
               trivet backup list site_pages
-            """
+            """,
+        aliases: ["ls"]
     )
 
     struct Row: Listable, Decodable {
@@ -214,9 +215,9 @@ struct BackupCheckCommand: AsyncParsableCommand {
     }
 }
 
-struct BackupTidyCommand: AsyncParsableCommand {
+struct BackupPruneCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "tidy",
+        commandName: "prune",
         abstract: "Remove expired backups and free their space.",
         discussion: """
             `backup.keep` sets the retention. Backups younger than 30 days never expire.
@@ -225,9 +226,10 @@ struct BackupTidyCommand: AsyncParsableCommand {
             yourself. It then needs your key and restic on this machine.
 
             EXAMPLES
-              trivet backup tidy
-              trivet backup tidy 3d3dd757      also remove this backup, whatever its age
-            """
+              trivet backup prune
+              trivet backup prune 3d3dd757      also remove this backup, whatever its age
+            """,
+        aliases: ["tidy"]
     )
 
     @OptionGroup var estate: EstateOption

@@ -26,8 +26,8 @@ struct ConsoleCommand: AsyncParsableCommand {
               trivet console
               trivet console --port 8000
               trivet console --add ann          invite Ann, who can restart and move services
-              trivet console --add bob --view   invite Bob with read-only access
-              trivet console --people
+              trivet console --add bob --read-only   invite Bob with read-only access
+              trivet console --users
               trivet console --remove ann       revoke all of Ann's devices
             """
     )
@@ -36,18 +36,21 @@ struct ConsoleCommand: AsyncParsableCommand {
     @Option(help: "Listen on this local port.") var port = LocalConsole.port
     @Option(help: ArgumentHelp("Print an invitation link for one device of this person.", valueName: "person")) var add:
         String?
-    @Flag(help: "Grant read-only access. Requires --add.") var view = false
+    @Flag(name: [.customLong("read-only"), .long], help: "Grant read-only access. Requires --add.") var view = false
     @Option(help: ArgumentHelp("Revoke all devices of this person.", valueName: "person")) var remove: String?
-    @Flag(help: "List the people who can log in to the console on the hosts.") var people = false
+    @Flag(name: [.customLong("users"), .long], help: "List the people who can log in to the console on the hosts.")
+    var people = false
     @Option(help: .hidden) var socket: String?
     @Option(help: .hidden) var name: String?
 
     func validate() throws {
         guard (1...65535).contains(port) else { throw ValidationError("--port takes 1 to 65535") }
         guard [add != nil, remove != nil, people].filter(\.self).count < 2 else {
-            throw ValidationError("use only one of --add, --remove and --people")
+            throw ValidationError("use only one of --add, --remove and --users")
         }
-        if view, add == nil { throw ValidationError("--view requires --add, as in: trivet console --add bob --view") }
+        if view, add == nil {
+            throw ValidationError("--read-only requires --add, as in: trivet console --add bob --read-only")
+        }
         if let name = add ?? remove, !ConsolePeople.isName(name) {
             throw ValidationError(
                 "`\(name)` is not a valid name for a person: use letters, digits, - and _, such as ann-lee"

@@ -17,9 +17,9 @@ struct UpdateCommand: AsyncParsableCommand {
               trivet update
               trivet update site_web --now
               trivet update skip site_web
-              trivet update back blog_web --with-data
+              trivet update rollback blog_web --with-data
             """,
-        subcommands: [List.self, Skip.self, Back.self, Hook.self],
+        subcommands: [List.self, Skip.self, Rollback.self, Hook.self],
         defaultSubcommand: List.self
     )
 
@@ -33,7 +33,8 @@ struct UpdateCommand: AsyncParsableCommand {
                 EXAMPLES
                   trivet update list --check
                   trivet update site --now
-                """
+                """,
+            aliases: ["ls"]
         )
 
         @OptionGroup var estate: EstateOption
@@ -79,7 +80,7 @@ struct UpdateCommand: AsyncParsableCommand {
         }
     }
 
-    struct Back: AsyncParsableCommand {
+    struct Rollback: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Roll back to the previous image, and skip the newer one.",
             discussion: """
@@ -88,9 +89,10 @@ struct UpdateCommand: AsyncParsableCommand {
                 another name.
 
                 EXAMPLES
-                  trivet update back site_web
-                  trivet update back blog_web --with-data
-                """
+                  trivet update rollback site_web
+                  trivet update rollback blog_web --with-data
+                """,
+            aliases: ["back"]
         )
 
         @OptionGroup var estate: EstateOption

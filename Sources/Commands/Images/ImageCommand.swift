@@ -14,7 +14,8 @@ struct ImageCommand: AsyncParsableCommand {
     struct ListCommand: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "list",
-            abstract: "List the images in the estate's registry, with their stored sizes."
+            abstract: "List the images in the estate's registry, with their stored sizes.",
+            aliases: ["ls"]
         )
         @OptionGroup var estate: EstateOption
         @Option(help: "Choose the output format.") var format = OutputFormat.text

@@ -35,7 +35,8 @@ struct MoveCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp("Connect to this old server. Defaults to the stack's `from`.", valueName: "login"))
     var from: String?
     @Flag(help: "Move back to the old server, with all data written since the move.") var back = false
-    @Flag(help: "Copy the data and show the timings, but do not cut over.") var warm = false
+    @Flag(name: [.customLong("copy-only"), .long], help: "Copy the data and show the timings, but do not cut over.")
+    var warm = false
     @Flag(help: "Remove the link to the old server, which stops all forwarding.") var finish = false
     @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
     @Option(help: ArgumentHelp("Wait at most this long for the moved application to respond.", valueName: "seconds"))

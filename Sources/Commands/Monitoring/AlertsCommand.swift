@@ -15,7 +15,7 @@ struct AlertsCommand: AsyncParsableCommand {
             EXAMPLES
               trivet alerts                                                list the firing alerts
               trivet alerts test                                           send a test message to all receivers
-              trivet alerts silence merlin --for 2h --because "new disk"   silence a host, alert or watch
+              trivet alerts silence merlin --for 2h --reason "new disk"   silence a host, alert or watch
               trivet alerts chat                                           find the ID of a Telegram chat
             """,
         subcommands: [
@@ -36,7 +36,8 @@ struct AlertsListCommand: AsyncParsableCommand {
             EXAMPLES
               trivet alerts
               trivet alerts list --format json
-            """
+            """,
+        aliases: ["ls"]
     )
 
     @OptionGroup var estate: EstateOption
@@ -98,8 +99,8 @@ struct AlertsSilenceCommand: AsyncParsableCommand {
             Every silence expires. Trivet silences a host automatically while it is drained or rebooted.
 
             EXAMPLES
-              trivet alerts silence merlin --for 2h --because "new disk"
-              trivet alerts silence DiskFills --for 3d --because "the new disks are ordered"
+              trivet alerts silence merlin --for 2h --reason "new disk"
+              trivet alerts silence DiskFills --for 3d --reason "the new disks are ordered"
             """
     )
 
@@ -108,7 +109,7 @@ struct AlertsSilenceCommand: AsyncParsableCommand {
     @Option(name: .customLong("for"), help: ArgumentHelp("Set the duration, such as 2h or 3d.", valueName: "time"))
     var length: String
     @Option(
-        name: .customLong("because"),
+        name: [.customLong("reason"), .customLong("because")],
         help: ArgumentHelp("Give a reason, which other operators can see.", valueName: "text")
     ) var why: String
 

@@ -46,7 +46,7 @@ enum CommandWords {
         var rest = words[...]
         while let word = rest.first {
             let below = (path.last ?? TrivetCommand.self).configuration.subcommands
-            if let next = below.first(where: { $0._commandName == word }) {
+            if let next = below.first(where: { $0._commandName == word || $0.configuration.aliases.contains(word) }) {
                 path.append(next)
                 rest = rest.dropFirst()
             } else if word == "--estate" || word.hasPrefix("--estate=") {
@@ -63,7 +63,8 @@ enum CommandWords {
     private static func paths(to word: String, below command: Command, _ place: String) -> [String] {
         command.configuration.subcommands.flatMap { next in
             let path = "\(place) \(next._commandName)"
-            return next._commandName == word ? [path] : paths(to: word, below: next, path)
+            let isMatch = next._commandName == word || next.configuration.aliases.contains(word)
+            return isMatch ? [path] : paths(to: word, below: next, path)
         }
     }
 }

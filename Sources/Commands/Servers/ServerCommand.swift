@@ -25,7 +25,8 @@ struct ServerCommand: AsyncParsableCommand {
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "List the estate's cloud servers and their monthly cost.",
-            discussion: "EXAMPLES\n  trivet server list --format json"
+            discussion: "EXAMPLES\n  trivet server list --format json",
+            aliases: ["ls"]
         )
 
         @OptionGroup var estate: EstateOption
@@ -70,7 +71,8 @@ struct ServerCommand: AsyncParsableCommand {
 
                 EXAMPLES
                   trivet server delete heron
-                """
+                """,
+            aliases: ["rm"]
         )
 
         @OptionGroup var estate: EstateOption

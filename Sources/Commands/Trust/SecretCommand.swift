@@ -80,7 +80,8 @@ struct SecretCommand: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "List the names of all secrets, and whether the estate uses them."
+            abstract: "List the names of all secrets, and whether the estate uses them.",
+            aliases: ["ls"]
         )
         @OptionGroup var estate: EstateOption
         @Option(help: "Choose the output format.") var format = OutputFormat.text
@@ -107,7 +108,8 @@ struct SecretCommand: AsyncParsableCommand {
     struct Remove: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Remove one secret that the estate does not use.",
-            discussion: "Afterwards you can recover the value only from an older secrets.yaml.age in version control."
+            discussion: "Afterwards you can recover the value only from an older secrets.yaml.age in version control.",
+            aliases: ["rm"]
         )
         @OptionGroup var estate: EstateOption
         @Argument(help: "The secret's name.") var name: String

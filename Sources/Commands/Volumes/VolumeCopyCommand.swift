@@ -21,7 +21,8 @@ struct VolumeCopyCommand: AsyncParsableCommand {
               trivet volume copy site_pages --from ada@old.example:/srv/pages
               trivet volume copy site_pages --from kestrel:/srv/old/pages
               trivet volume copy site_pages --from-volume kestrel:old_pages
-            """
+            """,
+        aliases: ["cp"]
     )
 
     @OptionGroup var estate: EstateOption

@@ -13,7 +13,8 @@ struct VolumeListCommand: AsyncParsableCommand {
               trivet volume list
               trivet volume list --removed        list the volumes in the trash
               trivet volume list --format json
-            """
+            """,
+        aliases: ["ls"]
     )
 
     @OptionGroup var estate: EstateOption

@@ -12,7 +12,8 @@ struct VolumeRemoveCommand: AsyncParsableCommand {
             EXAMPLES
               trivet volume remove old_data
               trivet volume remove old_data --yes
-            """
+            """,
+        aliases: ["rm"]
     )
 
     @OptionGroup var estate: EstateOption

@@ -11,7 +11,8 @@ struct VolumeShowCommand: AsyncParsableCommand {
             EXAMPLES
               trivet volume show site_pages
               trivet volume show site_pages --format json
-            """
+            """,
+        aliases: ["inspect"]
     )
 
     @OptionGroup var estate: EstateOption

@@ -37,6 +37,8 @@ enum ConsoleAction: String, CaseIterable, Sendable {
         let answer = answer.isEmpty ? question?.example ?? "" : answer
         return switch self {
         case .restore: "trivet restore \(subject)" + (answer.isEmpty ? "" : " --at \(answer)")
+        // The request itself keeps the alias `back`, which agents of all versions accept.
+        case .back: "trivet update rollback \(subject)"
         default: "trivet " + words(subject, answer).filter { $0 != "--" }.joined(separator: " ")
         }
     }
