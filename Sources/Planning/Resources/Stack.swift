@@ -94,11 +94,14 @@ extension Stack: ResourceValue {
             let there = observed.services.first { $0.name == service.name }
             let wanted = ImageReference(service.image)
             guard wanted.digest == nil else { return }
+            let isRecovered = there == nil && Self.runsAgain(service, observed)
+            if isRecovered {
+                images[service.name] = service.lastImage
+                return
+            }
             let running = there.flatMap { $0.origin.tag == wanted.tag ? $0.origin.digest : nil }
-            images[service.name] =
-                there == nil && Self.runsAgain(service, observed)
-                ? service.lastImage
-                : kept(of: service, observed) ?? (observed.published[service.image] ?? running).map(wanted.pinned(to:))
+            let digest = observed.published[service.image] ?? running
+            images[service.name] = kept(of: service, observed) ?? digest.map(wanted.pinned(to:))
         }
     }
 
@@ -114,16 +117,21 @@ extension Stack: ResourceValue {
         // A new service, or a job whose image was later rejected, follows another service with the same `image`.
         let sibling = good.first { other in services.contains { $0.name == other.name && $0.image == service.image } }
         guard let there = good.first(where: { $0.name == service.name }) ?? sibling else { return nil }
-        let isCurrent =
-            there.origin.tag != wanted.tag
-            || there.origin.digest != nil && published ?? there.origin.digest == there.origin.digest
-        return observed.refuses(published) || service.accepts(there.origin) && isCurrent ? there.image : nil
+        if observed.refuses(published) { return there.image }
+        guard service.accepts(there.origin) else { return nil }
+        let runsAnotherAllowedTag = there.origin.tag != wanted.tag
+        let hasTagMoved = published != nil && published != there.origin.digest
+        let runsCurrentDigest = there.origin.digest != nil && !hasTagMoved
+        return (runsAnotherAllowedTag || runsCurrentDigest) ? there.image : nil
     }
 
     /// Whether a recovered service can use the image that it last ran, which the registry may have deleted. A registry
     /// that does not respond is assumed to have it.
     private static func runsAgain(_ service: Service, _ observed: Observed) -> Bool {
-        service.lastImage.map { observed.published[$0] != nil || observed.published[service.image] == nil } ?? false
+        guard let lastImage = service.lastImage else { return false }
+        let isAvailable = observed.published[lastImage] != nil
+        let isRegistrySilent = observed.published[service.image] == nil
+        return isAvailable || isRegistrySilent
     }
 
     private func difference(from observed: Observed) -> Change? {
@@ -164,7 +172,7 @@ extension Stack: ResourceValue {
         let new = ImageReference(service.image)
         let published = observed.published[service.image]
         let kept = kept(of: service, observed)
-        let stays = kept == there.image || kept != nil && service.isJob
+        let stays = kept == there.image || (service.isJob && kept != nil)
         if !stays, old.tag != new.tag {
             details.append("\(service.name): image \(old.tag ?? there.image) → \(service.image)")
         } else if !stays, let digest = new.digest ?? published, digest != old.digest {
@@ -238,6 +246,6 @@ extension Stack.Service {
     /// Returns the ports that should be dynamic but still have a fixed host port. Swarm releases a fixed port only
     /// after it is unpublished, and cannot schedule the next task until then.
     package func portsToFree(in there: Stack.Observed.Service) -> [String] {
-        chosenPorts.filter { there.ports?[$0] ?? 0 != 0 }
+        chosenPorts.filter { (there.ports?[$0] ?? 0) != 0 }
     }
 }
