@@ -93,7 +93,7 @@ package struct EnvironmentFile {
             faults.note("the text after the closing quote is not part of the value", path: "", at: start)
         } else if values[name] == nil {
             faults.note(
-                "this line is ignored because it has a name but no value a value is left out",
+                "this line is ignored because it has a name but no value",
                 path: "",
                 at: start
             )
