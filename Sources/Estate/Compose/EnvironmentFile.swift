@@ -90,9 +90,9 @@ package struct EnvironmentFile {
         if let value = variables(name) {
             if faults.spend(value.utf8.count, of: .bytes, at: start) { values[name] = value }
         } else if isBehindAnother {
-            faults.note("the text after the closing quote is not part of the value", path: "", at: start)
+            faults.warn("the text after the closing quote is not part of the value", path: "", at: start)
         } else if values[name] == nil {
-            faults.note(
+            faults.warn(
                 "this line is ignored because it has a name but no value",
                 path: "",
                 at: start
@@ -113,7 +113,7 @@ package struct EnvironmentFile {
         }
         let line = takeLine()
         if !blanks.isEmpty, line.first == "#", line.dropFirst().first?.properties.isWhitespace != false {
-            faults.note(
+            faults.warn(
                 "`\(name)` is set to an empty value, whereas Compose would use the comment as its value",
                 path: "",
                 at: start
@@ -133,7 +133,7 @@ package struct EnvironmentFile {
             if line[index] == "#", previous == "\t" {
                 let text =
                     "a `#` after a tab is part of the value, as in Compose: put a space before it to start a comment"
-                faults.note(text, path: "", at: start)
+                faults.warn(text, path: "", at: start)
             }
             previous = line[index]
         }
@@ -146,7 +146,7 @@ package struct EnvironmentFile {
             if case .required(let name, let message) = problem {
                 faults.add("`\(name)` is required: \(message)", "add `\(name)=…` above this line", at: start)
             } else if case .unset(let name) = problem {
-                faults.note("`\(name)` is not set, so it expands to an empty string", path: "", at: start)
+                faults.warn("`\(name)` is not set, so it expands to an empty string", path: "", at: start)
             }
         }.expand(text)
     }

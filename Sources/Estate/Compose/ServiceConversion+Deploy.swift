@@ -38,7 +38,7 @@ extension ServiceConversion {
         deploy = mapping["deploy"]?.value(.object(Self.shapes)) ?? .mapping([])
         constraints(mapping["deploy"]?.mappingValue("placement")?.mappingValue("constraints"))
         if deploy["endpoint_mode"]?.text == "vip" {
-            mapping["deploy"]?.mappingValue("endpoint_mode")?.note(
+            mapping["deploy"]?.mappingValue("endpoint_mode")?.warn(
                 "changed to `dnsrr`: Trivet does not use Swarm's virtual IP addresses"
             )
         }
@@ -71,7 +71,7 @@ extension ServiceConversion {
             }
             // This is not an error, because nodes may have manually added labels, which only `trivet plan` can see.
             if !hosts.contains(where: { constraint.isMet(hostname: $0.name, labels: $0.labels) }) {
-                item.note(
+                item.warn(
                     "no host in the estate file satisfies this constraint; \(constraint.remedy(hosts: hosts.map(\.name)))"
                 )
             }
@@ -141,7 +141,7 @@ extension ServiceConversion {
         let order = chosen ?? (stopFirst == nil ? "start-first" : "stop-first")
         if let reason = stopFirst, chosen == nil { cursor.note("updates use `order: stop-first`, because \(reason)") }
         if chosen == "start-first", !published.isEmpty {
-            cursor.note(
+            cursor.warn(
                 "`order: start-first` needs a host that does not run the service yet, because only one task per host can publish its fixed port"
             )
         }

@@ -38,7 +38,7 @@ extension ServiceConversion {
         }
         for name in values.keys.sorted() where values[name] == .some(nil) {
             let colon = name.firstIndex(of: ":").map { name[..<$0] }
-            cursor.note(
+            cursor.warn(
                 colon.map { "`\($0)` has no value and is left out: in a list, use `\($0)=…`" }
                     ?? "`\(name)` has no value and is left out; Trivet never takes values from your shell's environment"
             )
@@ -54,7 +54,7 @@ extension ServiceConversion {
             let value = text[text.index(after: cut)...]
             guard value.count > 1, let quote = value.first, quote == value.last, "\"'".contains(quote) else { continue }
             Cursor(node: item, path: "\(cursor.path)[\(index)]", faults: cursor.faults)
-                .note(
+                .warn(
                     "the quotes are part of the value of `\(text[..<cut])`, as in Compose: remove them if that is not intended"
                 )
         }

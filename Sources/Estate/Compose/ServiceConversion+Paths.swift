@@ -37,7 +37,7 @@ extension ServiceConversion {
             $0.hasBytePrefix(below) || path.hasBytePrefix($0) && Paths.isWithin(path, $0)
         }
         for other in nested.sorted() {
-            cursor.note(
+            cursor.warn(
                 "`\(path)` and `\(other)` become separate volumes: files written to one do not appear in the other"
             )
         }
@@ -72,9 +72,12 @@ extension ServiceConversion {
         let filling = volume.seed.map {
             "which is filled from the directory only once; copy later changes with `trivet volume copy \(volume.name) --from \(Quote.shell($0))`"
         }
-        cursor.note("converted to the volume `\(volume.name)`, \(filling ?? "which starts empty")")
+        cursor.note(
+            "converted to the volume `\(volume.name)`, \(filling ?? "which starts empty")",
+            level: filling == nil ? .note : .warning
+        )
         if stack.estate.storage.engine == .directory, stack.estate.hosts.count > 1 {
-            cursor.note(
+            cursor.warn(
                 "this volume is stored separately on each host: its data does not follow the service to another host"
             )
         }
@@ -107,7 +110,8 @@ extension ServiceConversion {
         parts.remarks.insert("\(source) becomes a config")
         cursor.note(
             "converted to a Swarm config: changes to the file take effect at the next deployment"
-                + (isReadOnly ? "" : ", and the service cannot write to it")
+                + (isReadOnly ? "" : ", and the service cannot write to it"),
+            level: isReadOnly ? .note : .warning
         )
     }
 }

@@ -32,7 +32,7 @@ extension ServiceConversion {
         for item in capabilities?.items ?? [] {
             let name = (item.node.text ?? "").uppercased().trimmingBytePrefix("CAP_")
             guard name == "SYS_ADMIN" || name == "ALL" else { continue }
-            item.note(
+            item.warn(
                 "on hosts with AppArmor, the container cannot mount file systems even with this capability. If it needs to, use a volume or mount them on the host"
             )
         }

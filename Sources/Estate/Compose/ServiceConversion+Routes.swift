@@ -51,7 +51,7 @@ extension ServiceConversion {
             nginx.isEmpty ? mapping["deploy"]?.mappingValue("labels") ?? mapping["labels"] : mapping["environment"]
         let text =
             "these settings are for another reverse proxy: set `routes: { \(lines.joined(separator: ", ")) }` for `\(stack.spec.name)` in the estate file"
-        (place ?? cursor).note(([text] + missing.compactMap(\.caution).unique).joined(separator: "; "))
+        (place ?? cursor).warn(([text] + missing.compactMap(\.caution).unique).joined(separator: "; "))
     }
 
     /// The names of the external networks that the service joins only so that a proxy can reach it.

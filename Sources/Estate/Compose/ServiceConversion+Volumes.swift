@@ -39,7 +39,7 @@ extension ServiceConversion {
         let options = halves.count == 2 ? halves[1].split(separator: ",").map(String.init) : []
         let size = options.first { $0.hasPrefix("size=") }.flatMap { ByteCount.parse(String($0.dropFirst(5))) }
         if options.contains(where: { !$0.hasPrefix("size=") }) {
-            cursor.note("only the size is kept: Swarm stacks support no other `tmpfs` option")
+            cursor.warn("only the size is kept: Swarm stacks support no other `tmpfs` option")
         }
         return Self.temporary(target, bytes: size)
     }
@@ -83,7 +83,7 @@ extension ServiceConversion {
         else { return nil }
         if type == "tmpfs" {
             let options = mapping["tmpfs"]?.mapping("`{ size: 64M }`", known: ["size", "mode"])
-            options?["mode"]?.note("ignored: Swarm stacks support only the size of a tmpfs mount")
+            options?["mode"]?.warn("ignored: Swarm stacks support only the size of a tmpfs mount")
             return Self.temporary(target, bytes: options?["size"]?.value(.size)?.text.flatMap(ByteCount.parse))
         }
         let isReadOnly = mapping["read_only"]?.flag() ?? false
@@ -165,12 +165,12 @@ extension ServiceConversion {
         let isOfTheSystem =
             ofTheSystem.contains(source) || source.hasBytePrefix("/sys/") || source.hasBytePrefix("/proc/")
         if source == "/etc/timezone" {
-            cursor.note("a fresh Debian 13 has no /etc/timezone, so the service would not start: remove this mount")
+            cursor.warn("a fresh Debian 13 has no /etc/timezone, so the service would not start: remove this mount")
         }
         if !isOfTheSystem {
             if !isReadOnly { sharesData = true }
             if stack.estate.hosts.count > 1 {
-                cursor.note(
+                cursor.warn(
                     "`\(source)` must exist on every host, and its data does not follow the service to another host"
                 )
             }

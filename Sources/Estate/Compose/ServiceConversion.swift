@@ -88,7 +88,7 @@ package final class ServiceConversion {
         for entry in mapping.given where !stack.faults.budget.isExhausted {
             let key = entry.key
             if let reason = ServiceKeys.ignored[key] {
-                entry.name.note("ignored: \(reason)")
+                entry.name.note("ignored: \(reason)", level: ServiceKeys.harmless.contains(key) ? .note : .warning)
             } else if let remedy = ServiceKeys.refused[key] {
                 guard !entry.value.asksForNothing else { continue }
                 entry.name.fault("Swarm cannot honour `\(key)`", remedy)
@@ -171,7 +171,7 @@ package final class ServiceConversion {
         }
         for (index, line) in lines.enumerated() where line.hasSuffix(":host-gateway") {
             lines[index] = line.dropLast("host-gateway".count) + stack.estate.network.service
-            cursor.note(
+            cursor.warn(
                 "converted to `\(lines[index])`: at this address, containers can reach only the database and the edge proxy on their host"
             )
         }

@@ -33,6 +33,12 @@ enum ServiceKeys {
         "storage_opt": notInSwarm,
     ]
 
+    /// The ignored keys that a service normally works without. Ignoring any other key causes a warning.
+    static let harmless: Set<String> = [
+        "annotations", "attach", "container_name", "develop", "exclude_from_hc", "expose", "isolation", "links",
+        "platform", "pull_policy",
+    ]
+
     /// The keys that have their own conversion code in ``ServiceConversion``.
     static let translated: Set<String> = [
         "build", "configs", "cpus", "depends_on", "deploy", "env_file", "environment", "extends", "extra_hosts",

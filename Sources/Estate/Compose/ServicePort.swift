@@ -54,7 +54,7 @@ extension ServiceConversion {
             let kept = first["\(port.target)/\(port.transport)", default: port]
             first["\(port.target)/\(port.transport)"] = kept
             guard kept.published != port.published else { continue }
-            port.cursor.note(
+            port.cursor.warn(
                 "Swarm publishes port \(port.target) only once: either host port \(kept.published) or \(port.published) will not work"
             )
         }
@@ -76,7 +76,7 @@ extension ServiceConversion {
                 open.isEmpty
                 ? "add `open: [\(written)]` under `network:` in the estate file"
                 : "add `\(written)` to `network.open` in the estate file"
-            first.cursor.note(
+            first.cursor.warn(
                 "the firewall blocks external access to port \(written): \(line), or add a route if it serves HTTP",
                 keepsVisitorsOut: true
             )
@@ -108,7 +108,7 @@ extension ServiceConversion {
         guard let mapping = cursor.mapping("`{ target: 80, published: 8080 }`", known: known),
             let target = mapping.require("target", "add `target: 80`")?.port("a port from 1 to 65535")
         else { return [] }
-        mapping["host_ip"]?.note(Self.everyAddress)
+        mapping["host_ip"]?.warn(Self.everyAddress)
         _ = mapping["mode"]?.choice(["host", "ingress"])
         let published =
             mapping["published"].map {
@@ -145,7 +145,7 @@ extension ServiceConversion {
             )
             return []
         }
-        if !parts.isEmpty { cursor.note(Self.everyAddress) }
+        if !parts.isEmpty { cursor.warn(Self.everyAddress) }
         guard !published.isEmpty else {
             return targets.map { ServicePort(target: $0, transport: transport, cursor: cursor) }
         }

@@ -46,7 +46,7 @@ extension StackConversion {
         guard volume["driver"]?.text ?? "local" == "local" else { return }
         let options = volume["driver_opts"]
         if options?.entries.isEmpty ?? true {
-            mapping["driver"]?.note(
+            mapping["driver"]?.warn(
                 "this local Docker volume is not backed up, and its data stays on one host when the service moves;"
                     + " remove `driver: local` unless it already holds data"
             )
@@ -107,7 +107,7 @@ extension StackConversion {
         case .directory where estate.hosts.count > 1:
             let text =
                 "this volume is stored separately on each host, so its data does not follow a service to another host"
-            faults.note(made + text, path: mapping.path, at: mapping.position)
+            faults.warn(made + text, path: mapping.path, at: mapping.position)
         case .directory where isNew:
             faults.note(
                 made + "the volume is stored in `/srv/trivet/volumes/\(name)`",
@@ -130,11 +130,16 @@ extension StackConversion {
         if volume.snapshots != nil {
             note(
                 inEstate: "volumes.\(volume.name).snapshots",
-                "has no effect: the `directory` storage engine does not support snapshots"
+                "has no effect: the `directory` storage engine does not support snapshots",
+                level: .warning
             )
         }
         if volume.quota != nil {
-            note(inEstate: "volumes.\(volume.name).quota", "not enforced: the `directory` engine has no quotas")
+            note(
+                inEstate: "volumes.\(volume.name).quota",
+                "not enforced: the `directory` engine has no quotas",
+                level: .warning
+            )
         }
     }
 

@@ -102,8 +102,8 @@ package final class StackConversion {
     }
 
     /// Records a note at a key under this stack's entry in the estate file.
-    func note(inEstate path: String, _ text: String) {
-        otherNotes.append(places.note(at: "stacks.\(spec.name).\(path)", text))
+    func note(inEstate path: String, _ text: String, level: Note.Level = .note) {
+        otherNotes.append(places.note(at: "stacks.\(spec.name).\(path)", text, level: level))
     }
 
     /// Converts a path that is relative to a Compose file to one that is relative to the estate's directory.

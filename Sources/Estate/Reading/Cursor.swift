@@ -13,8 +13,12 @@ struct Cursor {
         faults.add(diagnosis.problem, diagnosis.remedy, path: path, at: position, missingFile: diagnosis.missingFile)
     }
 
-    func note(_ text: String, keepsVisitorsOut: Bool = false) {
-        faults.note(text, path: path, at: position, keepsVisitorsOut: keepsVisitorsOut)
+    /// Records a message about this value. At the default level, `trivet check` shows it only with `--notes`.
+    func note(_ text: String, level: Note.Level = .note) { faults.note(text, level: level, path: path, at: position) }
+
+    /// Records a warning about this value, which `trivet check` always shows.
+    func warn(_ text: String, keepsVisitorsOut: Bool = false) {
+        faults.warn(text, path: path, at: position, keepsVisitorsOut: keepsVisitorsOut)
     }
 
     /// Reads an untagged scalar as a string. Numbers and booleans are returned as written.

@@ -99,7 +99,7 @@ enum HostsReader {
             } else {
                 disks.append(disk)
                 guard Names.isUnstableDevice(disk) else { continue }
-                item.note(
+                item.warn(
                     "`\(disk)` may refer to a different disk after a reboot; run `ls -l /dev/disk/by-id` on the host to find a stable name"
                 )
             }

@@ -49,8 +49,8 @@ package struct Places: Sendable, Equatable {
         )
     }
 
-    func note(at path: String, _ text: String) -> Note {
+    func note(at path: String, _ text: String, level: Note.Level) -> Note {
         let position = positions[path]
-        return Note(file: file, line: position?.line, column: position?.column, path: path, text: text)
+        return Note(file: file, line: position?.line, column: position?.column, path: path, text: text, level: level)
     }
 }

@@ -22,7 +22,7 @@ enum RegistriesReader {
             }
             guard let user, let password else { return nil }
             guard seen.insert(server).inserted else {
-                entry.name.note("ignored: `\(entry.key)` is Docker Hub, which has a login already")
+                entry.name.warn("ignored: `\(entry.key)` is Docker Hub, which has a login already")
                 return nil
             }
             return RegistryLogin(server: server, user: user, password: password)

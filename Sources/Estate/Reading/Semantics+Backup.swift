@@ -5,7 +5,7 @@ extension Semantics {
         guard estate.storesOwnBackups, let target = estate.backup?.target, let cursor = root["backup"] else { return }
         let place = cursor.mappingValue("to") ?? cursor
         guard case .remote(_, let server, _) = target.server, let host = host(reachedAs: server) else {
-            return place.note(BackupTarget.insideWarning("\(target)"))
+            return place.warn(BackupTarget.insideWarning("\(target)"))
         }
         place.fault(
             "`\(server)` is the estate's own host `\(host.name)`, so the backups would be lost along with it",

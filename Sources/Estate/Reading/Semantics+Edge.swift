@@ -42,7 +42,7 @@ extension Semantics {
         guard let first = closed.first else { return }
         let names = closed.count == 1 ? "`\(first.key)`" : "`\(first.key)` and \(closed.count - 1) more"
         let line = root["edge"] == nil ? "`edge: acme`" : "`acme: {}` under `edge:`"
-        first.name.note(
+        first.name.warn(
             "only the estate's hosts and containers can reach \(names): add \(line) to allow public access over HTTPS, or see docs/guides/https.md",
             keepsVisitorsOut: true
         )
@@ -72,7 +72,7 @@ extension Semantics {
             let name = written.lowercased()
             guard let zone = spec.zone(of: name) else {
                 if !estate.edge.internalNames.contains(name) {
-                    place.note(
+                    place.warn(
                         "`\(written)` is not in any of `edge.cloudflare.zones`, so it is reachable only inside the estate: add its domain there, or the name to `edge.internal`",
                         keepsVisitorsOut: true
                     )

@@ -16,7 +16,7 @@ enum StorageReader {
         storage.client = mapping?["client"]?.oneOf(CephFSClient.self) ?? storage.client
         storage.hasFsyncGuard = mapping?["fsync_guard"]?.flag() ?? storage.hasFsyncGuard
         if storage.engine == .ceph, storage.client != .fuse, !storage.hasFsyncGuard {
-            mapping?["fsync_guard"]?.note(
+            mapping?["fsync_guard"]?.warn(
                 "without the fsync guard, the kernel's CephFS client can acknowledge writes that are lost, unless the kernel is fixed. `client: fuse` is safe without it"
             )
         }

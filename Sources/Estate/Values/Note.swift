@@ -1,5 +1,13 @@
 /// A message about a setting that is valid, but that Trivet converts or ignores, or that may be unintended.
 package struct Note: Sendable, Hashable, Codable {
+    package enum Level: String, Sendable, Codable, CaseIterable {
+        /// The setting will not work as written, puts data at risk, or is probably a mistake.
+        case warning
+        /// Trivet converts or ignores the setting, and the operator normally does not need to act.
+        case note
+    }
+
+    package var level: Level
     package var file: String
     package var line: Int?
     package var column: Int?
@@ -16,6 +24,7 @@ package struct Note: Sendable, Hashable, Codable {
         column: Int? = nil,
         path: String = "",
         text: String,
+        level: Level = .warning,
         keepsVisitorsOut: Bool = false
     ) {
         self.file = file
@@ -23,6 +32,7 @@ package struct Note: Sendable, Hashable, Codable {
         self.column = column
         self.path = path
         self.text = text
+        self.level = level
         self.keepsVisitorsOut = keepsVisitorsOut
     }
 }

@@ -46,7 +46,17 @@ package final class FaultList {
         faults.append(fault)
     }
 
-    func note(_ text: String, path: String, at position: Position, keepsVisitorsOut: Bool = false) {
+    func warn(_ text: String, path: String, at position: Position, keepsVisitorsOut: Bool = false) {
+        note(text, level: .warning, path: path, at: position, keepsVisitorsOut: keepsVisitorsOut)
+    }
+
+    func note(
+        _ text: String,
+        level: Note.Level = .note,
+        path: String,
+        at position: Position,
+        keepsVisitorsOut: Bool = false
+    ) {
         guard spend(1, of: .values, at: position), spend(text.utf8.count + path.utf8.count, of: .bytes, at: position)
         else { return }
         notes.append(
@@ -56,6 +66,7 @@ package final class FaultList {
                 column: position.column,
                 path: path,
                 text: text,
+                level: level,
                 keepsVisitorsOut: keepsVisitorsOut
             )
         )
