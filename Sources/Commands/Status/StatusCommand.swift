@@ -11,6 +11,9 @@ struct StatusCommand: AsyncParsableCommand {
         commandName: "status",
         abstract: "Show the estate's health and fault tolerance, with its hosts, services and routes.",
         discussion: """
+            The first line is the verdict. Problems follow, with the most serious first, and then warnings, suggested
+            commands and tables. The verdict of a healthy estate starts with `all is well`.
+
             The first host that responds reports on the whole estate. It queries the other hosts with a timeout of 2
             seconds, and names those that do not respond. The command also works while trivet.yaml has errors, as long
             as a host can be read from it.
@@ -45,7 +48,9 @@ enum StatusText {
         let verdict = status.verdict.well ? Paint.green(status.verdict.line) : Paint.red(status.verdict.line)
         var parts = ["\(status.estate): \(verdict)"]
         parts += status.verdict.problems.map { "  \(Paint.red("✗")) \(Terminal.visible($0))" }
-        parts += (status.notes + closed.map(\.text)).map { "  \(Paint.yellow("!")) \(Terminal.visible($0))" }
+        var shown = Set(status.verdict.problems)
+        let notes = (status.notes + closed.map(\.text)).filter { shown.insert($0).inserted }
+        parts += notes.map { "  \(Paint.yellow("!")) \(Terminal.visible($0))" }
         parts += next(status).map { "  next: \($0)" }
         parts.append("")
         parts.append(Listing.table(status.hosts))

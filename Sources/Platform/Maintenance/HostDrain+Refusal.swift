@@ -20,7 +20,7 @@ extension HostDrain {
                 .refused,
                 "the estate is not fault-tolerant, so draining this host could cause an outage",
                 host: host,
-                words: status.verdict.line,
+                words: status.verdict.lineWithProblems,
                 next: "check `trivet status` and `trivet storage`, or add `--force` to drain it anyway"
             )
         }

@@ -71,18 +71,20 @@ package struct SpaceStatus: Sendable, Equatable, Codable {
         return health == SystemHealth() ? nil : health
     }
 
+    private func isNearlyFull(_ disk: DiskStatus) -> Bool { disk.fullness >= min(0.9, rules.refuseAt) }
+
     /// Returns a message for each disk that is nearly full.
     private func problems(of host: String) -> [String] {
-        disks.filter { $0.fullness >= min(0.9, rules.refuseAt) }.map { disk in
+        disks.filter(isNearlyFull).map { disk in
             let what = disk.path == "/" ? "the disk of \(host)" : "the disk of \(host) with \(disk.path)"
             let refused = disk.fullness >= rules.refuseAt ? ": deployments are blocked" : ""
             return "\(what) is \(disk.fullnessText)\(refused)"
         }
     }
 
-    /// Returns early warnings for disks that are filling up.
+    /// Returns early warnings for disks that are filling up. A disk that is already a problem gets only its forecast.
     private func notes(of host: String) -> [String] {
-        disks.filter { $0.fullness >= rules.tidyAt || $0.fullAt != nil }.map { disk in
+        disks.filter { ($0.fullness >= rules.tidyAt && !isNearlyFull($0)) || $0.fullAt != nil }.map { disk in
             let left = disk.fullAt.map { "; at the current rate it will be full on \(SpaceWords.day($0))" } ?? ""
             return "the disk \(disk.path) of \(host) is \(disk.fullnessText)\(left)"
         }

@@ -48,10 +48,14 @@ package struct Quorum: Sendable, Equatable {
         var problems = down.map { "the Swarm sees \($0) as down" } + rebooting.map(continuation(of:))
         problems += drained.filter { !rebooting.contains($0) }.map(Self.resumption(of:))
         if isElecting {
-            problems.append("the Swarm is electing a leader: containers keep running, and scheduling resumes shortly")
+            problems.insert(
+                "the Swarm is electing a leader: containers keep running, and scheduling resumes shortly",
+                at: 0
+            )
         } else if isLost {
-            problems.append(
-                "the Swarm has lost its quorum: it cannot start or move tasks, but does not stop running ones"
+            problems.insert(
+                "the Swarm has lost its quorum: it cannot start or move tasks, but does not stop running ones",
+                at: 0
             )
         }
         return problems

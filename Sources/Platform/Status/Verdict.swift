@@ -6,10 +6,13 @@ package import Systems
 package struct Verdict: Sendable, Equatable, Codable {
     package var well: Bool
     package var mayLoseAHost: Bool
-    /// The current problems, one sentence each.
+    /// The current problems, one sentence each, with the most serious first.
     package var problems: [String]
     /// The first line of `trivet status`. It starts with `all is well` if there are no problems.
     package var line: String
+
+    /// The verdict followed by one line per problem, for use in error messages.
+    package var lineWithProblems: String { ([line] + problems).joined(separator: "\n") }
 
     /// - Parameter servicesProblem: the reason why no Swarm manager could list the services.
     package static func judge(
@@ -21,27 +24,33 @@ package struct Verdict: Sendable, Equatable, Codable {
         servicesProblem: String? = nil
     ) -> Verdict {
         let quorum = Quorum(hosts: hosts)
-        // Unresponsive hosts come first, because they cause many of the other problems.
-        let silent = hosts.filter { !$0.answered }.map { "\($0.name) does not respond" }
-        var problems = silent + hosts.filter(\.answered).flatMap(Self.problems(of:)) + quorum.problems
-        if let servicesProblem, !quorum.isElecting {
-            problems.append("no Swarm manager can list the services: \(servicesProblem)")
+        var found = ProblemList()
+        found.add(quorum.problems, as: severity(of: quorum))
+        for host in hosts { addProblems(of: host, to: &found) }
+        // Without a quorum, the failure to list the services is the same problem again.
+        if let servicesProblem, !quorum.isLost {
+            found.add(["no Swarm manager can list the services: \(servicesProblem)"], as: .hostFailure)
         }
-        problems += services.compactMap(Self.problem(of:))
+        if let storage { found.add(storage.problems, as: storage.severity == 2 ? .outage : .degraded) }
+        if let database {
+            let isWritable = database.members.contains { $0.state?.isPrimary == true }
+            found.add(database.problems, as: isWritable ? .degraded : .outage)
+        }
+        for service in services { found.add(problem(of: service), as: service.running == 0 ? .outage : .degraded) }
         let idle = Set(services.filter { $0.desired == 0 }.map(\.name))
-        problems += routes.filter { !idle.contains($0.service) }.compactMap(Self.problem(of:))
-        problems += storage?.problems ?? []
-        problems += database?.problems ?? []
+        for route in routes where !idle.contains(route.service) { found.add(problem(of: route), as: .outage) }
+        let problems = found.sorted
         let servicesMove = quorum.mayLoseAHost && hosts.allSatisfy(\.answered)
         let files =
             storage?.refusal ?? hosts.first { !$0.hasFiles }.map { "shared storage is unavailable on \($0.name)" }
         let others = hosts.lazy.compactMap { host in host.ailments.lazy.compactMap(\.refusal).first }.first
         let data = files ?? (hosts.count > 1 ? database?.refusal : nil) ?? others
         let mayLose = servicesMove && data == nil
-        let refusal =
-            servicesMove
-            ? "\(storage?.refusalHead ?? "not fault-tolerant"): \(data ?? "")" : quorum.refusal(hosts: hosts)
-        let first = problems.isEmpty ? "all is well" : "not healthy: \(summary(problems))"
+        let head = storage?.refusalHead ?? "not fault-tolerant"
+        let reason = data.map { problems.contains($0) ? "" : ": \($0)" } ?? ""
+        let refusal = servicesMove ? head + reason : quorum.refusal(hosts: hosts)
+        let count = problems.count == 1 ? "1 problem" : "\(problems.count) problems"
+        let first = problems.isEmpty ? "all is well" : "not healthy (\(count))"
         return Verdict(
             well: problems.isEmpty,
             mayLoseAHost: mayLose,
@@ -50,26 +59,23 @@ package struct Verdict: Sendable, Equatable, Codable {
         )
     }
 
-    /// Each stands in full below it.
-    private static func summary(_ problems: [String]) -> String {
-        let shown = problems.prefix(3).map(beginning).joined(separator: ", ")
-        return problems.count > 3 ? "\(shown) and \(problems.count - 3) more" : shown
+    private static func severity(of quorum: Quorum) -> ProblemList.Severity {
+        guard quorum.isLost else { return quorum.down.isEmpty ? .degraded : .outage }
+        // An election, or a single host without a Swarm, results from a host failure, which should come first.
+        return quorum.isElecting || quorum.hosts == 1 ? .outage : .quorumLost
     }
 
-    private static func beginning(_ problem: String) -> String {
-        guard problem.count > 120 else { return problem }
-        let words = problem.prefix(100).split(separator: " ", omittingEmptySubsequences: false).dropLast()
-        return words.joined(separator: " ") + " …"
-    }
-
-    private static func problems(of host: HostStatus) -> [String] {
-        var problems: [String] = []
-        if host.docker == nil { problems.append("Docker on \(host.name) does not respond") }
-        if host.docker != nil, host.swarm?.role == .outside { problems.append("\(host.name) is not part of the Swarm") }
-        if let problem = host.problem { problems.append("\(host.name): \(problem)") }
-        if let problem = host.files?.problem(of: host.name, now: host.clock) { problems.append(problem) }
-        problems += host.clock.flatMap { host.updates?.problem(of: host.name, now: $0) }.map { [$0] } ?? []
-        return problems + host.ailments.flatMap(\.problems)
+    private static func addProblems(of host: HostStatus, to found: inout ProblemList) {
+        guard host.answered else { return found.add("\(host.name) does not respond", as: .hostDown) }
+        if host.docker == nil {
+            found.add("Docker on \(host.name) does not respond", as: .hostFailure)
+        } else if host.swarm?.role == .outside {
+            found.add("\(host.name) is not part of the Swarm", as: .hostFailure)
+        }
+        if let problem = host.problem { found.add("\(host.name): \(problem)", as: .hostFailure) }
+        found.add(host.files?.problem(of: host.name, now: host.clock), as: .hostFailure)
+        for health in host.ailments { found.add(health.problems, as: health.refusal == nil ? .degraded : .hostFailure) }
+        if let now = host.clock { found.add(host.updates?.problem(of: host.name, now: now), as: .overdue) }
     }
 
     private static func problem(of route: RouteStatus) -> String? {
