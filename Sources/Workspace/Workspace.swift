@@ -113,7 +113,7 @@ package struct Workspace: Sendable {
     package func closedDoors() -> [Note] { ((try? check(secrets: nil))?.notes ?? []).filter(\.keepsVisitorsOut) }
 
     package func tellOfClosedDoors() {
-        for note in closedDoors() { say("note: \(note)") }
+        for note in closedDoors() { say("warning: \(note)") }
     }
 
     /// Reads and validates the estate file without its stacks, for commands that make changes.

@@ -44,7 +44,7 @@ package struct ApplicationMove: Workflow {
         try await link.perform("warm")
         for decision in link.plan.decisions + link.unforwardedNames where !back { say("  ! \(decision)") }
         guard !onlyCopy else {
-            return say("\(app) is copied but not moved. Run the command without --warm to move it.")
+            return say("\(app) is copied but not moved. Run the command without --copy-only to move it.")
         }
         if !back { say(MoveWarnings.beforeCutOver) }
         try dialogue.agree(

@@ -174,9 +174,9 @@ package struct BackupRecord: Sendable, Equatable, Codable {
             case BackupCommands.Status.noChanges: "the host's binary logs do not have all changes since the backup"
             case BackupCommands.Status.away: "the backup repository did not respond"
             case BackupCommands.Status.untidy:
-                "the repository is append-only for hosts; run `trivet backup tidy` to remove expired backups"
+                "the repository is append-only for hosts; run `trivet backup prune` to remove expired backups"
             case BackupCommands.Status.ahead:
-                "a backup is dated in the future, which would make all others expire. Find it with `trivet backup list`, and remove it with `trivet backup tidy ID`"
+                "a backup is dated in the future, which would make all others expire. Find it with `trivet backup list`, and remove it with `trivet backup prune ID`"
             case BackupCommands.Status.behind: "the host's database member is not synced"
             case Self.partialStatus: "some files could not be read"
             default: words.isEmpty ? "the job exited with status \(status)" : ""

@@ -83,7 +83,7 @@ enum Growth {
         let received = try StatusCoding.decoder().decode(EstateContainers.self, from: sent)
         let answer = try StatusCoding.encoder().encode(Simulated.status(hosts, received.containers, replicas: replicas))
         let shown = try StatusCoding.decoder().decode(EstateStatus.self, from: answer)
-        guard shown.verdict.well else { throw Failure(.failed, shown.verdict.line) }
+        guard shown.verdict.well else { throw Failure(.failed, shown.verdict.lineWithProblems) }
         return received.containers.count
     }
 }
