@@ -90,7 +90,6 @@ package struct VolumeConfig: Sendable, Equatable, Codable {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         // A value of strings, numbers and booleans always encodes.
-        let data = (try? encoder.encode(self)) ?? Data()
-        return String(decoding: data, as: UTF8.self) + "\n"
+        return encoder.text(self) + "\n"
     }
 }

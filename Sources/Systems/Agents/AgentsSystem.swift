@@ -71,8 +71,7 @@ package enum AgentsSystem: System {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         // Encoding strings and numbers cannot fail.
-        let data = (try? encoder.encode(settings)) ?? Data()
-        return String(decoding: data, as: UTF8.self) + "\n"
+        return encoder.text(settings) + "\n"
     }
 
     /// A file that lists the agent's recent stops. Each line has the Unix time and systemd's `SERVICE_RESULT`.

@@ -59,6 +59,6 @@ package enum BackupsSystem: System {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         // Encoding strings cannot fail.
-        return String(decoding: (try? encoder.encode(files)) ?? Data(), as: UTF8.self) + "\n"
+        return encoder.text(files) + "\n"
     }
 }

@@ -86,7 +86,7 @@ package enum DatabaseCommands {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         // Encoding strings and numbers cannot fail.
-        return forks.isEmpty ? "" : String(decoding: (try? encoder.encode(forks)) ?? Data(), as: UTF8.self)
+        return forks.isEmpty ? "" : encoder.text(forks)
     }
 
     /// Returns the command line of a MariaDB client that logs in as root on the Unix socket.

@@ -158,7 +158,7 @@ package enum DatabaseSystem: System {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         // Encoding strings and numbers cannot fail.
-        let text = String(decoding: (try? encoder.encode(cluster(of: estate, spec))) ?? Data(), as: UTF8.self)
+        let text = encoder.text(cluster(of: estate, spec))
         return .file(File(DatabaseNames.config, SealedText(text + "\n")))
     }
 

@@ -138,7 +138,7 @@ extension RouterSystem {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         // Encoding strings and numbers cannot fail.
-        let text = String(decoding: (try? encoder.encode(settings)) ?? Data(), as: UTF8.self) + "\n"
+        let text = encoder.text(settings) + "\n"
         return SealedText(
             parts: text.split(separator: "?").map { part in
                 guard let password = Int(part).map({ passwords[$0] }) else { return .text(String(part)) }
@@ -153,7 +153,7 @@ extension RouterSystem {
     /// Returns the text as a JSON string literal.
     private static func quoted(_ text: String) -> String {
         // Encoding a string cannot fail.
-        String(decoding: (try? JSONEncoder().encode(text)) ?? Data(), as: UTF8.self)
+        JSONEncoder().text(text)
     }
 
     /// Returns the router's socket unit. It is not ordered after the unit that creates the service address, because

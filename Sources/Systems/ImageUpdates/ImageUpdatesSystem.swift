@@ -17,7 +17,7 @@ package enum ImageUpdatesSystem: System {
         let rules = design.stacks.compactMap { StackUpdates($0, in: design.estate) }.map {
             File(
                 "\(directory)/\($0.stack).json",
-                SealedText(String(decoding: (try? StatusCoding.encoder().encode($0)) ?? Data(), as: UTF8.self) + "\n")
+                SealedText(StatusCoding.encoder().text($0) + "\n")
             )
         }
         let secrets = [

@@ -12,7 +12,7 @@ package enum JobsSystem: System {
         let encoder = StatusCoding.encoder()
         encoder.outputFormatting.insert(.prettyPrinted)
         // Encoding strings and numbers cannot fail.
-        let text = String(decoding: (try? encoder.encode(design.estate.jobs)) ?? Data(), as: UTF8.self)
+        let text = encoder.text(design.estate.jobs)
         return [.file(File(path, SealedText(text + "\n")))]
     }
 }

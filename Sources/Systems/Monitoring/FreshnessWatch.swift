@@ -29,6 +29,6 @@ package struct FreshnessWatch: Sendable, Equatable, Codable {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         // Encoding strings and numbers cannot fail.
-        return String(decoding: (try? encoder.encode(watches)) ?? Data(), as: UTF8.self) + "\n"
+        return encoder.text(watches) + "\n"
     }
 }

@@ -29,6 +29,6 @@ package enum MetricsTargets {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         // Encoding strings cannot fail.
-        return String(decoding: (try? encoder.encode(groups)) ?? Data(), as: UTF8.self) + "\n"
+        return encoder.text(groups) + "\n"
     }
 }

@@ -76,11 +76,10 @@ package enum CephSpeaker {
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let speech = Speech(user: user, patience: patience * TimeoutFactor.current, orders: orders)
         // A value of strings and numbers always encodes.
-        let data = (try? encoder.encode(speech)) ?? Data()
         return Command(
             "python3",
             ["-c", program],
-            input: String(decoding: data, as: UTF8.self),
+            input: encoder.text(speech),
             timeout: Double(patience) + 60
         )
     }

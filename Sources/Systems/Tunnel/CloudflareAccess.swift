@@ -309,6 +309,6 @@ struct TunnelToken: Codable, Sendable {
     var text: Secret {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return Secret(((try? encoder.encode(self)) ?? Data()).base64EncodedString())
+        return Secret(Data(encoder.text(self).utf8).base64EncodedString())
     }
 }

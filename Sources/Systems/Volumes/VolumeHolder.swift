@@ -24,6 +24,6 @@ package struct VolumeHolder: Sendable, Equatable, Codable {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         // Two strings and a number always encode.
-        return String(decoding: (try? encoder.encode(self)) ?? Data(), as: UTF8.self)
+        return encoder.text(self)
     }
 }

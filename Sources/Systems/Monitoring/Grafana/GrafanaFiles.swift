@@ -132,7 +132,7 @@ package enum GrafanaFiles {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         // Encoding strings, numbers and lists cannot fail.
-        return String(decoding: (try? encoder.encode(value)) ?? Data(), as: UTF8.self)
+        return encoder.text(value)
     }
 
     /// Returns the Authorization header that Grafana must send to query metrics.
