@@ -1,4 +1,5 @@
-import Engines
+import AsyncHTTPClient
+@testable import Engines
 import TestSupport
 import Testing
 
@@ -33,12 +34,11 @@ struct TelegramTests {
         await #expect(throws: Telegram.Failure.moved(to: -1007, words)) { try await bot.greet(-7) }
     }
 
-    @Test func `a server that refuses the connection is told at once, not after ten seconds`() async {
+    @Test func `a server that refuses the connection is reported without retries`() async {
         let bot = Telegram.Client(token: "1:a", address: "http+unix://%2Fnonexistent%2Ftelegram")
-        let begin = ContinuousClock.now
         let failure = await #expect(throws: Telegram.Failure.self) { try await bot.chats(patience: 30) }
         if case .unreachable = failure {} else { Issue.record("\(String(describing: failure))") }
-        #expect(.now - begin < .seconds(9))
+        #expect(!Telegram.Client.configuration.connectionPool.retryConnectionEstablishment)
     }
 
     @Test func `a chat that takes messages is greeted`() async throws {

@@ -48,13 +48,14 @@ package enum Telegram {
         private let http: HTTPClient
         private let base: String
 
-        /// An HTTP client that reports a refused connection immediately instead of retrying, because the operator is
+        /// The HTTP configuration. It reports a refused connection immediately instead of retrying, because the operator is
         /// waiting.
-        private static let impatient: HTTPClient = {
+        static let configuration: HTTPClient.Configuration = {
             var configuration = HTTPClient.Configuration()
             configuration.connectionPool.retryConnectionEstablishment = false
-            return HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
+            return configuration
         }()
+        private static let impatient = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
 
         package init(http: HTTPClient? = nil, token: String, address: String = Telegram.address) {
             self.http = http ?? Self.impatient
