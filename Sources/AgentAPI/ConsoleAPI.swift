@@ -1,7 +1,7 @@
 package import Systems
 
 package enum ConsoleAPI {
-    package static let people = AgentRoute<NoContent, ConsolePeople>(.get, "/v1/console/people")
+    package static let people = AgentRoute<NoContent, ConsoleUsers>(.get, "/v1/console/people")
     package static let sharePeople = AgentRoute<String, NoContent>(.post, "/v1/console/people")
     /// Creates a console invitation, and responds with the link for registering a device.
     package static let invite = AgentRoute<ConsoleInvitation, String>(
@@ -10,11 +10,15 @@ package enum ConsoleAPI {
         bodyLimit: 1 << 18
     )
     package static let removePerson = AgentRoute<NoContent, NoContent>(.post, "/v1/console/people/:name/remove")
-    package static let order = AgentRoute<ConsoleOrder, ConsoleOutcome>(.post, "/v1/console/orders", bodyLimit: 1 << 18)
+    package static let order = AgentRoute<ConsoleCommandRequest, ConsoleOutcome>(
+        .post,
+        "/v1/console/orders",
+        bodyLimit: 1 << 18
+    )
     package static let challenge = AgentRoute<NoContent, String>(.get, "/v1/console/challenge")
     package static let checkLink = AgentRoute<String, NoContent>(.post, "/v1/console/links", bodyLimit: 1 << 12)
     /// Logs in with a passkey, and responds with the new session.
-    package static let logIn = AgentRoute<PasskeyAnswer, String>(.post, "/v1/console/enter", bodyLimit: 1 << 18)
+    package static let logIn = AgentRoute<PasskeyResponse, String>(.post, "/v1/console/enter", bodyLimit: 1 << 18)
     package static let visitor = AgentRoute<NoContent, ConsoleVisitor>(.get, "/v1/console/visitors/:session")
     package static let logOut = AgentRoute<NoContent, NoContent>(.post, "/v1/console/visitors/:session/leave")
     package static let logOutEverywhere = AgentRoute<NoContent, NoContent>(
@@ -26,9 +30,9 @@ package enum ConsoleAPI {
 /// A request to invite a person to the web console.
 package struct ConsoleInvitation: Codable, Sendable {
     package var person: String
-    package var role: ConsolePeople.Role
+    package var role: ConsoleUsers.Role
 
-    package init(person: String, role: ConsolePeople.Role) {
+    package init(person: String, role: ConsoleUsers.Role) {
         self.person = person
         self.role = role
     }
@@ -39,7 +43,7 @@ package struct ConsoleInvitation: Codable, Sendable {
 ///
 /// Trivet requests no attestation, so there is no CBOR to parse. Chromium refuses passkeys on pages with an invalid
 /// certificate.
-package struct PasskeyAnswer: Decodable, Sendable {
+package struct PasskeyResponse: Decodable, Sendable {
     /// The passkey's credential ID.
     package var id: String
     /// WebAuthn's `clientDataJSON`, which contains the challenge and the site's origin.

@@ -2,9 +2,9 @@ package import EngineTypes
 package import Systems
 
 package enum FenceAPI {
-    package static let neighbourhood = AgentRoute<NoContent, Neighbourhood>(.get, "/v1/neighbourhood")
+    package static let neighbourhood = AgentRoute<NoContent, PeerReachability>(.get, "/v1/neighbourhood")
     /// Reports which peers are unresponsive. It does not query the Swarm, so it works even while Docker has no leader.
-    package static let silentHosts = AgentRoute<NoContent, Neighbourhood>(.get, "/v1/silent")
+    package static let silentHosts = AgentRoute<NoContent, PeerReachability>(.get, "/v1/silent")
     /// Streams one heartbeat line per second. A non-empty line reports a change on the host.
     package static let heartbeats = AgentRoute<NoContent, JSONLines<JSONValue>>(.get, "/v1/signs")
     package static let isolation = AgentRoute<IsolationNotice, [String]>(.post, "/v1/isolation", bodyLimit: 1 << 12)
@@ -32,11 +32,11 @@ package struct YieldRequest: Codable, Sendable {
 }
 
 package struct YieldResponse: Codable, Sendable {
-    package var answer: Handover.Answer
+    package var answer: Handover.ReleaseResult
     /// A copy of `answer` under the key that older agents (format 1) read.
-    package var word: Handover.Answer?
+    package var word: Handover.ReleaseResult?
 
-    package init(answer: Handover.Answer) {
+    package init(answer: Handover.ReleaseResult) {
         self.answer = answer
         word = answer
     }

@@ -4,7 +4,11 @@ package enum ImageUpdatesAPI {
     package static let list = AgentRoute<NoContent, [UpdateStatus]>(.get, "/v1/updates")
     /// Checks the registries for new images, then lists the update status.
     package static let check = AgentRoute<NoContent, [UpdateStatus]>(.post, "/v1/updates/check")
-    package static let order = AgentRoute<UpdateOrder, [UpdateStatus]>(.post, "/v1/updates/orders", bodyLimit: 1 << 16)
+    package static let order = AgentRoute<ImageUpdateRequest, [UpdateStatus]>(
+        .post,
+        "/v1/updates/orders",
+        bodyLimit: 1 << 16
+    )
     package static let hook = AgentRoute<NoContent, String>(.post, "/v1/hooks/update/:token")
     /// Notifies a peer that the estate's own registry has called the update webhook.
     package static let imagePushed = AgentRoute<NoContent, NoContent>(.post, "/v1/updates/pushed")

@@ -3,9 +3,9 @@ package import Systems
 
 package enum MonitoringAPI {
     package static let alerts = AgentRoute<NoContent, AlertsReport>(.get, "/v1/estate/alerts")
-    package static let day = AgentRoute<NoContent, EstateDay>(.get, "/v1/estate/day")
+    package static let day = AgentRoute<NoContent, DailyMetrics>(.get, "/v1/estate/day")
     package static let watches = AgentRoute<NoContent, [AlertsReport.Watch]>(.get, "/v1/watches")
-    package static let silence = AgentRoute<SilenceOrder, NoContent>(.post, "/v1/alerts/silences", bodyLimit: 1 << 16)
+    package static let silence = AgentRoute<SilenceRequest, NoContent>(.post, "/v1/alerts/silences", bodyLimit: 1 << 16)
     package static let endSilence = AgentRoute<NoContent, NoContent>(.post, "/v1/alerts/silences/:id/end")
     package static let test = AgentRoute<NoContent, NoContent>(.post, "/v1/alerts/test")
     package static let shareHeartbeats = AgentRoute<String, NoContent>(.post, "/v1/heartbeats")

@@ -9,13 +9,13 @@ package enum SwarmAPI {
     /// The published ports of this host's tasks, by task.
     package static let ports = AgentRoute<NoContent, [String: [SwarmView.Task.Port]]>(.get, "/v1/ports")
     package static let dockerStart = AgentRoute<NoContent, Date?>(.get, "/v1/docker/start")
-    package static let hint = AgentRoute<Hint, NoContent>(.post, "/v1/hint")
+    package static let hint = AgentRoute<ContainerChangeNotice, NoContent>(.post, "/v1/hint")
     /// Streams logs. The query takes `service` or `container`, and `follow`, `tail`, `since`, `live` and `local`.
     package static let logs = AgentRoute<NoContent, JSONLines<LogEntry>>(.get, "/v1/logs")
 }
 
 /// The notification that an agent sends to its peers when a container on its host changes state.
-package struct Hint: Codable, Sendable, Equatable {
+package struct ContainerChangeNotice: Codable, Sendable, Equatable {
     /// The containers or tasks that are stopping.
     package var gone: [String]
 

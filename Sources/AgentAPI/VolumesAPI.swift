@@ -9,12 +9,12 @@ package enum VolumesAPI {
     /// Lists the snapshots of the volume that the `volume` query parameter names.
     package static let snapshots = AgentRoute<NoContent, VolumeReply>(.get, "/v1/volumes/snapshots")
 
-    package static let remove = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/remove")
-    package static let restore = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/restore")
-    package static let replace = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/replace")
-    package static let quota = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/quota")
-    package static let snapshot = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/snapshot")
+    package static let remove = AgentRoute<VolumeRequest, VolumeReply>(.post, "/v1/volumes/remove")
+    package static let restore = AgentRoute<VolumeRequest, VolumeReply>(.post, "/v1/volumes/restore")
+    package static let replace = AgentRoute<VolumeRequest, VolumeReply>(.post, "/v1/volumes/replace")
+    package static let quota = AgentRoute<VolumeRequest, VolumeReply>(.post, "/v1/volumes/quota")
+    package static let snapshot = AgentRoute<VolumeRequest, VolumeReply>(.post, "/v1/volumes/snapshot")
     /// Prevents containers from using a volume while data is copied into it. Creates the volume if needed.
-    package static let beginFilling = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/fill")
-    package static let endFilling = AgentRoute<VolumeOrder, VolumeReply>(.post, "/v1/volumes/filled")
+    package static let beginFilling = AgentRoute<VolumeRequest, VolumeReply>(.post, "/v1/volumes/fill")
+    package static let endFilling = AgentRoute<VolumeRequest, VolumeReply>(.post, "/v1/volumes/filled")
 }

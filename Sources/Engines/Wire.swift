@@ -24,7 +24,7 @@ package struct Wire: Sendable {
     /// A response body that is streamed as it arrives.
     package typealias Body = HTTPClientResponse.Body
 
-    package struct Answer: Sendable {
+    package struct Response: Sendable {
         package var status: Int
         package var body: [UInt8]
         var headers = HTTPHeaders()
@@ -63,10 +63,10 @@ package struct Wire: Sendable {
         query: [(String, String)] = [],
         headers: [(String, String)] = [],
         body: [UInt8]? = nil
-    ) async throws -> Answer {
+    ) async throws -> Response {
         let request = request(method, path + Escape.query(query), headers, body)
         let arrivals = Arrivals()
-        return try await withThrowingTaskGroup(of: Answer.self) { group in
+        return try await withThrowingTaskGroup(of: Response.self) { group in
             group.addTask {
                 let response = try await self.execute(request)
                 let content =
@@ -75,7 +75,7 @@ package struct Wire: Sendable {
                     } else {
                         try await response.body.collect(upTo: limit)
                     }
-                return Answer(
+                return Response(
                     status: Int(response.status.code),
                     body: Array(buffer: content),
                     headers: response.headers
@@ -103,15 +103,15 @@ package struct Wire: Sendable {
         func take() -> Bool { hasNew.exchange(false, ordering: .relaxed) }
     }
 
-    package struct StreamedAnswer: Sendable {
+    package struct StreamedResponse: Sendable {
         package var status: Int
         package var body: Body
     }
 
     /// Sends a GET request and streams the response. The deadline applies only to the headers.
-    package func open(_ path: String, query: [(String, String)] = []) async throws -> StreamedAnswer {
+    package func open(_ path: String, query: [(String, String)] = []) async throws -> StreamedResponse {
         let response = try await execute(request(.get, path + Escape.query(query), [], nil))
-        return StreamedAnswer(status: Int(response.status.code), body: response.body)
+        return StreamedResponse(status: Int(response.status.code), body: response.body)
     }
 
     private func request(
@@ -144,7 +144,7 @@ package struct Wire: Sendable {
         } catch is CancellationError {
             throw CancellationError()
         } catch {
-            throw Failure.unreachable(WireWords.of(error))
+            throw Failure.unreachable(HTTPErrorMessage.of(error))
         }
     }
 }

@@ -52,7 +52,7 @@ package struct RouterReport: Sendable, Equatable {
 }
 
 /// The state of a host's database routing, which its agent shares with the other agents.
-package struct RoutingNews: Sendable, Equatable {
+package struct HostRoutingState: Sendable, Equatable {
     /// The report of the host's router, or nil while the router does not respond.
     package var router: RouterReport?
     /// The newest writer assignment that the agent knows.
@@ -103,7 +103,7 @@ extension RouterReport: Codable {
     }
 }
 
-extension RoutingNews: Codable {
+extension HostRoutingState: Codable {
     private enum Key: CodingKey { case router, isLeaving }
 
     package init(from decoder: any Decoder) throws {

@@ -2,7 +2,7 @@ import FoundationEssentials
 
 extension RouterSettings: Decodable {
     package init(from decoder: any Decoder) throws {
-        let keys = try Keyed(
+        let keys = try SettingsObject(
             decoder,
             [
                 "host", "listen", "control", "members", "tls", "watch", "users", "limits", "deadlines", "slow",
@@ -20,34 +20,34 @@ extension RouterSettings: Decodable {
         deadlines = try keys.optional("deadlines") ?? Deadlines()
         slow = try keys.optional("slow")
         threads = try keys.optional("threads")
-        guard !members.isEmpty else { throw keys.fault("members", "at least one member is required") }
+        guard !members.isEmpty else { throw keys.validationError("members", "at least one member is required") }
         try Self.once(members.map(\.name), keys, "members")
         try Self.once(users.map(\.name), keys, "users")
     }
 
-    private static func once(_ names: [String], _ keys: Keyed, _ key: String) throws {
+    private static func once(_ names: [String], _ keys: SettingsObject, _ key: String) throws {
         var seen: Set<String> = []
         if let twice = names.first(where: { !seen.insert($0).inserted }) {
-            throw keys.fault(key, "\(twice) is listed twice")
+            throw keys.validationError(key, "\(twice) is listed twice")
         }
     }
 
     /// - Throws: an error that names the invalid key, or says why the file cannot be used.
     package static func read(_ path: String) throws -> RouterSettings {
         guard let data = FileManager.default.contents(atPath: path) else {
-            throw Keyed.Fault(path: "", problem: "the file cannot be read")
+            throw SettingsObject.InvalidSetting(path: "", problem: "the file cannot be read")
         }
         do {
             return try JSONDecoder().decode(RouterSettings.self, from: data)
         } catch let error as DecodingError {
-            throw Keyed.Fault(path: "", problem: "the file is not valid JSON: \(error)")
+            throw SettingsObject.InvalidSetting(path: "", problem: "the file is not valid JSON: \(error)")
         }
     }
 }
 
 extension RouterSettings.Place: Decodable {
     package init(from decoder: any Decoder) throws {
-        let keys = try Keyed(decoder, ["address", "port", "path"])
+        let keys = try SettingsObject(decoder, ["address", "port", "path"])
         if let path = try keys.optional("path", as: String.self) {
             self = .socket(path: path)
         } else {
@@ -61,7 +61,7 @@ extension RouterSettings.Place: Decodable {
 
 extension RouterSettings.Member: Decodable {
     package init(from decoder: any Decoder) throws {
-        let keys = try Keyed(decoder, ["name", "address", "port"])
+        let keys = try SettingsObject(decoder, ["name", "address", "port"])
         name = try keys.required("name")
         address = try keys.required("address")
         port = try keys.bounded("port", 1...65535, 3306)
@@ -70,7 +70,7 @@ extension RouterSettings.Member: Decodable {
 
 extension RouterSettings.TLS: Decodable {
     package init(from decoder: any Decoder) throws {
-        let keys = try Keyed(decoder, ["authority", "certificate", "key", "clients", "members"])
+        let keys = try SettingsObject(decoder, ["authority", "certificate", "key", "clients", "members"])
         authority = try keys.required("authority")
         certificate = try keys.required("certificate")
         key = try keys.required("key")
@@ -81,7 +81,7 @@ extension RouterSettings.TLS: Decodable {
 
 extension RouterSettings.Watch: Decodable {
     package init(from decoder: any Decoder) throws {
-        let keys = try Keyed(decoder, ["user", "password", "every", "deadline"])
+        let keys = try SettingsObject(decoder, ["user", "password", "every", "deadline"])
         user = try keys.required("user")
         password = try keys.required("password")
         every = try keys.bounded("every", 0.05...60, 0.25)
@@ -91,7 +91,7 @@ extension RouterSettings.Watch: Decodable {
 
 extension RouterSettings.User: Decodable {
     package init(from decoder: any Decoder) throws {
-        let keys = try Keyed(
+        let keys = try SettingsObject(
             decoder,
             ["name", "password", "previous_passwords", "policy", "causal", "connections", "pool", "exactly_once"]
         )
@@ -108,7 +108,7 @@ extension RouterSettings.User: Decodable {
 
 extension RouterSettings.Limits: Decodable {
     package init(from decoder: any Decoder) throws {
-        let keys = try Keyed(decoder, ["connections", "backends", "queue"])
+        let keys = try SettingsObject(decoder, ["connections", "backends", "queue"])
         connections = try keys.bounded("connections", 1...1_000_000, 4000)
         backends = try keys.bounded("backends", 1...100_000, 300)
         queue = try keys.bounded("queue", 0.1...3600, 10)
@@ -117,7 +117,7 @@ extension RouterSettings.Limits: Decodable {
 
 extension RouterSettings.Deadlines: Decodable {
     package init(from decoder: any Decoder) throws {
-        let keys = try Keyed(decoder, ["connect", "hung"])
+        let keys = try SettingsObject(decoder, ["connect", "hung"])
         connect = try keys.bounded("connect", 0.1...60, 2)
         hung = try keys.bounded("hung", 0.5...3600, 10)
     }
@@ -125,6 +125,6 @@ extension RouterSettings.Deadlines: Decodable {
 
 extension RouterSettings.Slow: Decodable {
     package init(from decoder: any Decoder) throws {
-        after = try Keyed(decoder, ["after"]).required("after")
+        after = try SettingsObject(decoder, ["after"]).required("after")
     }
 }

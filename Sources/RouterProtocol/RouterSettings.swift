@@ -30,7 +30,7 @@ package struct RouterSettings: Sendable, Equatable, Encodable {
         case socket(path: String)
 
         package func encode(to encoder: any Encoder) throws {
-            var keys = encoder.container(keyedBy: Keyed.Key.self)
+            var keys = encoder.container(keyedBy: SettingsObject.Key.self)
             switch self {
             case .socket(let path): try keys.encode(path, forKey: .init(stringValue: "path"))
             case .network(let address, let port):

@@ -35,7 +35,7 @@ package enum ServiceManager {
     /// outside systemd.
     ///
     /// - Parameter descriptor: a file descriptor for systemd to store.
-    package static func tell(_ message: String, with descriptor: Int32? = nil, environment: [String: String]) {
+    package static func notify(_ message: String, with descriptor: Int32? = nil, environment: [String: String]) {
         guard let path = environment["NOTIFY_SOCKET"], path.utf8.count < 108 else { return }
         let channel = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
         guard channel >= 0 else { return }

@@ -20,7 +20,7 @@ extension HostAccess {
         for host in chosen ?? reachable {
             do {
                 return try AgentBody.decode(await agent(request, on: host, within: seconds).utf8)
-            } catch let failure as Failure where failure.isLostAnswer {
+            } catch let failure as Failure where failure.isLostResponse {
                 firstLoss = firstLoss ?? failure
             } catch let error as DecodingError {
                 throw Failure(

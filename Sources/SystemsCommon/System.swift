@@ -18,7 +18,7 @@ package protocol System: Sendable {
     /// Returns an error if the step would harm the host. No part of the plan is applied then.
     static func obstacle(to step: Plan.Step, on host: Host, in design: Design) -> Failure?
     /// Whether `trivet deploy` also applies this resource when it deploys a single stack.
-    static func isOfStacks(_ resource: Resource) -> Bool
+    static func isAppliedByDeploy(_ resource: Resource) -> Bool
     /// Returns the certificate that identifies the system on a host, or nil if it needs none.
     static func certificate(for host: Host, in estate: Estate) -> CertificateRequest?
     /// Returns the system's Prometheus targets, for an estate with monitoring.
@@ -30,7 +30,7 @@ extension System {
     package static func clusterStep(in design: Design) -> (any ClusterStep)? { nil }
     package static func need(of resource: Resource) -> SystemName? { nil }
     package static func obstacle(to step: Plan.Step, on host: Host, in design: Design) -> Failure? { nil }
-    package static func isOfStacks(_ resource: Resource) -> Bool { false }
+    package static func isAppliedByDeploy(_ resource: Resource) -> Bool { false }
     package static func certificate(for host: Host, in estate: Estate) -> CertificateRequest? { nil }
     package static func scrapeTargets(in estate: Estate) -> [ScrapeTarget] { [] }
 
@@ -114,5 +114,5 @@ package struct Design: Sendable {
     }
 
     /// Whether this design is for `trivet deploy`, which deploys a single stack.
-    package var isOfOneStack: Bool { configs != nil }
+    package var isSingleStack: Bool { configs != nil }
 }

@@ -89,7 +89,6 @@ package struct VolumeConfig: Sendable, Equatable, Codable {
     package var text: String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // A value of strings, numbers and booleans always encodes.
         return encoder.text(self) + "\n"
     }
 }

@@ -90,9 +90,9 @@ package struct Authority: Sendable {
         }
         self.signer = signer
         let known = secrets[Self.identitySecret]
-        identity = try known?.reveal() ?? FirstFormat.identity(Self.pem(signer))
+        identity = try known?.reveal() ?? LegacySecrets.identity(Self.pem(signer))
         // Ignore a stored seed if no identity is stored, because such a seed has never been applied to the hosts.
-        seed = known.flatMap { _ in secrets[Self.seedSecret] } ?? FirstFormat.seed(self.key)
+        seed = known.flatMap { _ in secrets[Self.seedSecret] } ?? LegacySecrets.seed(self.key)
         rotations = Self.count(Self.rotationsSecret, secrets)
         recoveries = Self.count(Self.recoveriesSecret, secrets)
     }
@@ -256,7 +256,7 @@ extension Authority {
     private func derived(_ purpose: String) -> Secret {
         let code = HMAC<SHA256>.authenticationCode(
             for: Array(purpose.utf8),
-            using: SymmetricKey(data: FirstFormat.bytes(of: seed))
+            using: SymmetricKey(data: LegacySecrets.bytes(of: seed))
         )
         return Secret(Digest.hex(code))
     }

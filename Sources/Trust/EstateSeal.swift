@@ -11,7 +11,7 @@ package struct EstateSeal: Sendable {
 
     private let keys: [String]
 
-    package init(_ line: RecoveryLine) { keys = [line.sealKey.reveal()] }
+    package init(_ line: RecoveryKey) { keys = [line.sealKey.reveal()] }
 
     /// Loads the seal keys of all recovery sheets registered with ``share(_:in:)``. Returns nil if there are none.
     package init?(_ secrets: [String: Secret]) {
@@ -23,7 +23,7 @@ package struct EstateSeal: Sendable {
     /// operator's plan would change it again.
     ///
     /// - Returns: whether the key was new.
-    package static func share(_ line: RecoveryLine, in store: SecretStore) async throws -> Bool {
+    package static func share(_ line: RecoveryKey, in store: SecretStore) async throws -> Bool {
         let key = line.sealKey.reveal()
         let known = EstateSeal(try await store.load())?.keys ?? []
         guard !known.contains(key) else { return false }

@@ -68,7 +68,7 @@ package struct KnownHosts: Sendable {
     /// Returns the fingerprints that are already pinned for the same name or address as `offer`.
     package func pinned(beside offer: Offer) async throws -> [String] {
         let names = Self.names(of: offer)
-        return try await Self.fingerprints(of: kept.filter { Self.isFor(names, $0) })
+        return try await Self.fingerprints(of: storedLines.filter { Self.isFor(names, $0) })
     }
 
     /// Returns the fingerprints of `known_hosts` lines, as `ssh-keygen -l` prints them.
@@ -92,24 +92,24 @@ package struct KnownHosts: Sendable {
 
     /// Whether each offered key is pinned already.
     package func has(_ offer: Offer) -> Bool {
-        let present = Set(kept)
+        let present = Set(storedLines)
         return offer.lines.allSatisfy(present.contains)
     }
 
     /// Whether another key is pinned for the same name.
     package func contradicts(_ offer: Offer) -> Bool {
         let names = Self.names(of: offer)
-        return !has(offer) && kept.contains { Self.isFor(names, $0) }
+        return !has(offer) && storedLines.contains { Self.isFor(names, $0) }
     }
 
     package func pin(_ offer: Offer) throws {
         let names = Self.names(of: offer)
-        let others = kept.filter { !Self.isFor(names, $0) }
+        let others = storedLines.filter { !Self.isFor(names, $0) }
         let text = (others + offer.lines).map { "\($0)\n" }.joined()
         try Data(text.utf8).write(to: URL(filePath: path), options: .atomic)
     }
 
-    private var kept: [String] {
+    private var storedLines: [String] {
         (HostFile.text(path) ?? "").split(whereSeparator: \.isNewline).map(String.init)
     }
 }
@@ -119,7 +119,7 @@ package struct KnownHosts: Sendable {
 extension KnownHosts {
     /// The addresses of the provisioned servers, by host name.
     package var servers: [String: String] {
-        kept.map { $0.split(whereSeparator: \.isWhitespace) }.reduce(into: [:]) { servers, words in
+        storedLines.map { $0.split(whereSeparator: \.isWhitespace) }.reduce(into: [:]) { servers, words in
             guard words.count == 4, words[3].hasPrefix("trivet:"), AddressRange.address(String(words[0])) != nil else {
                 return
             }
@@ -131,8 +131,8 @@ extension KnownHosts {
     package func pin(server host: String, at address: String, keys: [SSHKey]) throws {
         let lines = keys.map { "\(address) \($0.publicLine)trivet:\(host)" }
         try Self.writing.withLock { _ in
-            let all = kept.filter { !$0.hasPrefix("\(address) ") && !$0.hasSuffix(" trivet:\(host)") } + lines
-            guard Set(all) != Set(kept) else { return }
+            let all = storedLines.filter { !$0.hasPrefix("\(address) ") && !$0.hasSuffix(" trivet:\(host)") } + lines
+            guard Set(all) != Set(storedLines) else { return }
             try Data(all.map { "\($0)\n" }.joined().utf8).write(to: URL(filePath: path), options: .atomic)
         }
     }

@@ -33,12 +33,12 @@ extension Workspace {
         }
         var design = Design(
             estate: estate,
-            stacks: continued(checked.stacks),
+            stacks: pinningLastImages(checked.stacks),
             certificates: try authority.certificates(for: estate),
             logins: Logins.configuration(estate.registries, secrets: secrets),
             passwords: passwords(of: estate, secrets),
             files: named,
-            directory: estate.backup == nil ? [:] : await kept(with: read.texts, secrets),
+            directory: estate.backup == nil ? [:] : await filesToBackUp(with: read.texts, secrets),
             cloudflare: estate.edge.cloudflare.map { cloudflare($0, secrets) },
             selection: selection
         )
@@ -58,7 +58,7 @@ extension Workspace {
 
     /// Pins recovered services to their last digests, because tags may have moved. It skips services that now specify
     /// another version.
-    private func continued(_ stacks: [Stack]) -> [Stack] {
+    private func pinningLastImages(_ stacks: [Stack]) -> [Stack] {
         let text = HostFile.text("\(directory)/\(Self.lastImages)") ?? "{}"
         let running = (try? JSONDecoder().decode([String: String].self, from: Data(text.utf8))) ?? [:]
         return stacks.map { stack in
@@ -75,7 +75,7 @@ extension Workspace {
     }
 
     /// Deletes the list of last images after a recovery. Once the stacks run, the hosts know their digests.
-    package func forgetWhatRan() { try? FileManager.default.removeItem(atPath: "\(directory)/\(Self.lastImages)") }
+    package func removeLastImages() { try? FileManager.default.removeItem(atPath: "\(directory)/\(Self.lastImages)") }
 
     /// Creates the Cloudflare client. Tests set `TRIVET_CLOUDFLARE` to use another API server.
     private func cloudflare(_ spec: CloudflareSpec, _ secrets: [String: Secret]) -> Cloudflare.Client {
@@ -91,7 +91,7 @@ extension Workspace {
 
     /// Collects the files to back up, so that the estate can be applied from another machine. Files outside its
     /// directory are excluded.
-    private func kept(with read: [String: String], _ secrets: [String: Secret]) async -> [String: String] {
+    private func filesToBackUp(with read: [String: String], _ secrets: [String: Secret]) async -> [String: String] {
         let own = read.filter { path, _ in Paths.staysInside(path) }
         var all = beside.reduce(into: own) { $0[$1] = HostFile.text("\(directory)/\($1)") }
         all[EstateSeal.name] = await seal(secrets)?.text(of: all)
@@ -103,7 +103,7 @@ extension Workspace {
     private func seal(_ secrets: [String: Secret]) async -> EstateSeal? {
         if let shared = EstateSeal(secrets) { return shared }
         guard !store.isShared else { return nil }
-        return (try? await RecoveryLine()).map(EstateSeal.init)
+        return (try? await RecoveryKey()).map(EstateSeal.init)
     }
 
     private func passwords(of estate: Estate, _ secrets: [String: Secret]) -> [String: Secret] {

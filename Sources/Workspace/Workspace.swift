@@ -110,10 +110,10 @@ package struct Workspace: Sendable {
 
     /// Returns the warnings about services that are meant to be published but that visitors cannot reach. The list is
     /// empty if a file cannot be read.
-    package func closedDoors() -> [Note] { ((try? check(secrets: nil))?.notes ?? []).filter(\.keepsVisitorsOut) }
+    package func ingressWarnings() -> [Note] { ((try? check(secrets: nil))?.notes ?? []).filter(\.keepsVisitorsOut) }
 
-    package func tellOfClosedDoors() {
-        for note in closedDoors() { say("warning: \(note)") }
+    package func reportIngressWarnings() {
+        for note in ingressWarnings() { say("warning: \(note)") }
     }
 
     /// Reads and validates the estate file without its stacks, for commands that make changes.

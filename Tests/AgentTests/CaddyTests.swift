@@ -35,7 +35,7 @@ struct CaddyTests {
         EdgeCertificates.Pair(names: ["weather.example"], chain: "CHAIN", key: Secret("KEY"), until: 9),
         EdgeCertificates.Pair(names: ["forum.example"], chain: "OWN CHAIN", key: Secret("OWN KEY"), until: 9),
     ]
-    static let acme = WayIn(
+    static let acme = IngressSettings(
         acme: .init(
             email: "ops@weather.example",
             directory: "https://ca.example/dir",
@@ -51,12 +51,15 @@ struct CaddyTests {
         ("ordering", acme, EdgeCertificates(pairs: pairs, source: .here)),
         ("following", acme, EdgeCertificates(pairs: pairs, source: .host("10.0.0.2"))),
         (
-            "tunnel", WayIn(hasTunnel: true, protectedNames: ["forum.example"], inside: "10.0.0.0/24"),
+            "tunnel", IngressSettings(hasTunnel: true, protectedNames: ["forum.example"], inside: "10.0.0.0/24"),
             EdgeCertificates()
         ),
     ])
-    func `the ways in are what the golden file says`(name: String, wayIn: WayIn, certificates: EdgeCertificates) throws
-    {
+    func `the ways in are what the golden file says`(
+        name: String,
+        wayIn: IngressSettings,
+        certificates: EdgeCertificates
+    ) throws {
         let text = try CaddyConfiguration.render(
             Self.table,
             port: 80,

@@ -14,7 +14,7 @@ struct CephGateTests {
         struct State {
             var lock: Handover.Lock?
             var blocked: Set<String> = []
-            var words: [String: Handover.Answer] = [:]
+            var words: [String: Handover.ReleaseResult] = [:]
             var absences: [String: Absence] = [:]
             var clients = ["a": "a1", "b": "b1", "c": "c1"]
             var isSilent = false
@@ -72,7 +72,7 @@ struct CephGateTests {
             }
         }
 
-        func ask(_ host: String, for volume: String) async -> Handover.Answer {
+        func ask(_ host: String, for volume: String) async -> Handover.ReleaseResult {
             world.change { $0.steps.append("ask \(host)") }
             return world.read { $0.words[host] ?? .silent }
         }

@@ -16,7 +16,7 @@ struct CertificateTests {
             #"{"level":"error","ts":4,"error":"[forum.example] Obtain: other"}"#,
         ]
         #expect(
-            CertificateRefusals.read(lines, ["weather.example", "blog.example"]) == [
+            CertificateErrorLog.read(lines, ["weather.example", "blog.example"]) == [
                 "weather.example": .init(words: "Obtain: new words")
             ]
         )
@@ -31,13 +31,13 @@ struct CertificateTests {
         ]
         let words = "DNS problem: NXDOMAIN looking up A for weather.example"
         #expect(
-            CertificateRefusals.read(lines, ["weather.example"]) == [
-                "weather.example": .init(words: words, isOfChallenge: true)
+            CertificateErrorLog.read(lines, ["weather.example"]) == [
+                "weather.example": .init(words: words, isChallengeFailure: true)
             ]
         )
         let later = #"{"level":"error","msg":"will retry","error":"[weather.example] Obtain: too many orders"}"#
         #expect(
-            CertificateRefusals.read(lines + [later], ["weather.example"]) == [
+            CertificateErrorLog.read(lines + [later], ["weather.example"]) == [
                 "weather.example": .init(words: "Obtain: too many orders")
             ]
         )
@@ -55,7 +55,7 @@ struct CertificateTests {
         SharedCertificate(name: name, chain: chain, key: key, origin: "{}", until: 0)
     }
 
-    static let acme = WayIn.ACME(email: "", directory: "https://ca.example/dir")
+    static let acme = IngressSettings.ACME(email: "", directory: "https://ca.example/dir")
 
     /// A home like Caddy's, which is nobody's where root runs the tests.
     static func withStore(_ body: (CertificateFiles, String) throws -> Void) throws {

@@ -23,14 +23,14 @@ struct ConsoleSessionsTests {
             at name: String = ConsoleSessionsTests.name,
             flags: UInt8 = 5,
             type: String? = nil
-        ) throws -> PasskeyAnswer {
+        ) throws -> PasskeyResponse {
             let text = Data(challenge.utf8).base64EncodedString().replacing("+", with: "-").replacing("/", with: "_")
                 .replacing("=", with: "")
             let type = type ?? (link.isEmpty ? "webauthn.get" : "webauthn.create")
             let client = Data(#"{"type":"\#(type)","challenge":"\#(text)","origin":"https://\#(name)"}"#.utf8)
             let said = Data(SHA256.hash(data: Data(name.utf8))) + [flags, 0, 0, 0, 1]
             let signature = try key.signature(for: said + Data(SHA256.hash(data: client)))
-            return PasskeyAnswer(
+            return PasskeyResponse(
                 id: id,
                 client: client.base64EncodedString(),
                 authenticator: said.base64EncodedString(),
@@ -47,19 +47,19 @@ struct ConsoleSessionsTests {
     }
 
     private let clock = Clock()
-    private let people: SharedState<ConsolePeople>
+    private let people: SharedState<ConsoleUsers>
     private let sessions: ConsoleSessions
 
     init() {
         let clock = clock
         let path = NSTemporaryDirectory() + "people-\(UUID().uuidString).json"
         people = SharedState(path: path, route: ConsoleAPI.sharePeople, peers: Peers(all: []))
-        sessions = ConsoleSessions(name: Self.name, seal: Seal(key: Secret("key")), people: people) {
+        sessions = ConsoleSessions(name: Self.name, seal: TokenSigner(key: Secret("key")), people: people) {
             clock.time.withLock { $0 }
         }
     }
 
-    private func join(_ authenticator: Authenticator, as role: ConsolePeople.Role = .operate) async throws -> String {
+    private func join(_ authenticator: Authenticator, as role: ConsoleUsers.Role = .operate) async throws -> String {
         let link = await sessions.link(for: "ann", role)
         return try await sessions.enter(authenticator.answer(link, link: link))
     }
@@ -154,8 +154,8 @@ struct ConsoleSessionsTests {
     }
 
     @Test func `hosts that were apart agree, and nothing that was taken away comes back`() {
-        var (one, other) = (ConsolePeople(), ConsolePeople())
-        let device = ConsolePeople.Device(person: "ann", role: .operate, key: "k", link: "1", added: 1)
+        var (one, other) = (ConsoleUsers(), ConsoleUsers())
+        let device = ConsoleUsers.Device(person: "ann", role: .operate, key: "k", link: "1", added: 1)
         one.devices = ["a": device]
         other.devices = ["a": device, "b": device]
         one.remove("ann")
@@ -175,6 +175,6 @@ struct ConsoleSessionsTests {
         (["service", "restart", "--", ""], false),
     ])
     func `from outside, services alone can be changed`(words: [String], isAllowed: Bool) {
-        #expect(ConsoleOrder(session: "", words: words).isAllowed == isAllowed)
+        #expect(ConsoleCommandRequest(session: "", words: words).isAllowed == isAllowed)
     }
 }

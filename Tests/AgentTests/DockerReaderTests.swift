@@ -21,8 +21,8 @@ struct DockerReaderTests {
         defer { stub.stop() }
         var reader = DockerReader(docker: Docker.Client(socket: stub.path), settings: WatcherTests.settings)
         reader.patience = patience
-        reader.versionPatience = hanging.contains("/version") ? patience : 60
-        reader.swarmPatience = hanging.isEmpty ? 60 : 0.1
+        reader.versionTimeout = hanging.contains("/version") ? patience : 60
+        reader.nodeListTimeout = hanging.isEmpty ? 60 : 0.1
         var status = HostStatus.silent(name: "kestrel", address: "10.0.0.1", problem: "")
         status.problem = nil
         await reader.write(to: &status)

@@ -56,7 +56,7 @@ import Testing
     @Test func `a refused election and a mark that fails are logged with their causes, and are not events`()
         async throws
     {
-        let lead = SwarmLead(manager: "10.0.0.2:2377") { _ in CommandResult(status: 1, errors: "unknown method") }
+        let lead = SwarmLeadership(manager: "10.0.0.2:2377") { _ in CommandResult(status: 1, errors: "unknown method") }
         let elections = ElectionCaller(lead: lead, logger: logger)
         for _ in 1...5 { await elections.prepare(for: "node") }
         let journal = try Journal(path: ":memory:", host: "a")

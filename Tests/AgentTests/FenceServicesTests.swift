@@ -168,9 +168,9 @@ struct FenceServicesTests {
     }
 
     @Test func `a host that has no client any more may still write through its last one`() {
-        let known = KnownFiles()
-        known.put(FilesStatus(.working, client: "10.78.0.3:0/77"), of: "h3", at: "10.78.0.3")
-        known.put(FilesStatus(.missing), of: "h3", at: "10.78.0.3")
+        let known = PeerMountCache()
+        known.put(CephMountStatus(.working, client: "10.78.0.3:0/77"), of: "h3", at: "10.78.0.3")
+        known.put(CephMountStatus(.missing), of: "h3", at: "10.78.0.3")
         #expect(known["h3"]?.client == "10.78.0.3:0/77" && known["h3"]?.state == .missing)
     }
 
@@ -183,15 +183,17 @@ struct FenceServicesTests {
             docker.stop()
             JournalTests.remove(fixture.path)
         }
-        let (tools, known) = (CephCommands(settledAfter: 0), KnownFiles())
-        var files = FilesStatus(.working, client: "10.78.0.3:0/77")
+        let (tools, known) = (CephCommands(settledAfter: 0), PeerMountCache())
+        var files = CephMountStatus(.working, client: "10.78.0.3:0/77")
         files.otherClients = ["10.78.0.3:0/99"]
         known.put(files, of: "h3", at: "10.78.0.3")
         let reporter = Self.reporter(fixture, tools, Self.neighbours(docker, silent: ["10.78.0.3"]), known)
         var lost = LostHosts()
         for _ in 0..<4 { await reporter.pass(&lost) }
-        let blocks = ["10.78.0.3:0/99", "10.78.0.3:0/77"].map { CephOrder.block($0, seconds: CephFenceActions.forGood) }
-        #expect(tools.told.withLock { $0 } == blocks + [CephOrder("mds fail", ["role_or_gid": .text("h3")])])
+        let blocks = ["10.78.0.3:0/99", "10.78.0.3:0/77"].map {
+            CephRequest.block($0, seconds: CephFenceActions.blocklistSeconds)
+        }
+        #expect(tools.told.withLock { $0 } == blocks + [CephRequest("mds fail", ["role_or_gid": .text("h3")])])
     }
 
     @Test func `Ceph is told of a lost host once: its client, its disk, its metadata server, its other clients`()
@@ -205,12 +207,12 @@ struct FenceServicesTests {
         }
         let tools = CephCommands(settledAfter: 2)
         let neighbours = Self.neighbours(docker, silent: ["10.78.0.3"])
-        let known = KnownFiles()
-        known.put(FilesStatus(.working, client: "10.78.0.3:0/77", osds: [2]), of: "h3", at: "10.78.0.3")
+        let known = PeerMountCache()
+        known.put(CephMountStatus(.working, client: "10.78.0.3:0/77", osds: [2]), of: "h3", at: "10.78.0.3")
         let reporter = Self.reporter(fixture, tools, neighbours, known)
         var lost = LostHosts()
         for _ in 0..<4 { await reporter.pass(&lost) }
-        let year = CephFenceActions.forGood
+        let year = CephFenceActions.blocklistSeconds
         #expect(
             tools.said == [
                 "trivet-fence: osd blocklist add 10.78.0.3:0/2506239467 \(year)",
@@ -220,7 +222,7 @@ struct FenceServicesTests {
         #expect(
             tools.told.withLock { $0 } == [
                 .down([2], at: "10.78.0.3"), .block("10.78.0.3:0/77", seconds: year),
-                CephOrder("mds fail", ["role_or_gid": .text("h3")]),
+                CephRequest("mds fail", ["role_or_gid": .text("h3")]),
             ]
         )
         #expect(try await fixture.journal.entries().first?.subject == "h3")
@@ -246,8 +248,8 @@ struct FenceServicesTests {
         }
         _ = neighbours.suspects.set("10.78.0.3", isSuspect: true, isGone: true)
         if isMissedByOthers { neighbours.suspects.lost.put(["h3"]) }
-        let known = KnownFiles()
-        known.put(FilesStatus(.working, client: "10.78.0.3:0/77", osds: [2]), of: "h3", at: "10.78.0.3")
+        let known = PeerMountCache()
+        known.put(CephMountStatus(.working, client: "10.78.0.3:0/77", osds: [2]), of: "h3", at: "10.78.0.3")
         let reporter = Self.reporter(fixture, tools, neighbours, known)
         var lost = LostHosts()
         for _ in 0..<3 { await reporter.pass(&lost) }
@@ -267,7 +269,7 @@ struct FenceServicesTests {
             JournalTests.remove(fixture.path)
         }
         let tools = CephCommands(settledAfter: looks, leader: leader)
-        let reporter = Self.reporter(fixture, tools, Self.neighbours(docker, silent: ["10.78.0.3"]), KnownFiles())
+        let reporter = Self.reporter(fixture, tools, Self.neighbours(docker, silent: ["10.78.0.3"]), PeerMountCache())
         var lost = LostHosts()
         for _ in 0..<4 { await reporter.pass(&lost) }
         #expect(tools.elections.withLock { $0 } == elections)
@@ -277,7 +279,7 @@ struct FenceServicesTests {
         _ fixture: WatcherTests.Fixture,
         _ tools: CephCommands,
         _ neighbours: Neighbours,
-        _ known: KnownFiles
+        _ known: PeerMountCache
     ) -> LossReporter {
         LossReporter(
             settings: settings,
@@ -299,7 +301,7 @@ struct FenceServicesTests {
         private let changes = Mutex<[String]>([])
         /// So often they are asked before they have agreed to go on without h3's monitor.
         private let unsettled: Mutex<Int>
-        let told = Mutex<[CephOrder]>([])
+        let told = Mutex<[CephRequest]>([])
         let elections = Mutex(0)
         var said: [String] { changes.withLock { $0 } }
 
@@ -324,9 +326,9 @@ struct FenceServicesTests {
             return try? JSONDecoder().decode(Ceph.Monitor.self, from: Data(json.utf8))
         }
 
-        func hear(_ orders: [CephOrder]) -> [CephAnswer] {
+        func hear(_ orders: [CephRequest]) -> [CephResponse] {
             told.withLock { $0 += orders }
-            return orders.map { _ in CephAnswer() }
+            return orders.map { _ in CephResponse() }
         }
 
         func client(_ user: String) -> Ceph.Client {

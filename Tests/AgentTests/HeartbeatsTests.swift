@@ -17,7 +17,9 @@ struct HeartbeatsTests {
     static let working = #"{"client":"10.0.0.0:0/7","state":"working"}"#
 
     @Test func `a sign says how the files are only when that has changed`() async throws {
-        let states = Mutex([FilesStatus(.working), FilesStatus(.working), FilesStatus(.hung), FilesStatus(.hung)])
+        let states = Mutex([
+            CephMountStatus(.working), CephMountStatus(.working), CephMountStatus(.hung), CephMountStatus(.hung),
+        ])
         let lines = Mutex<[String]>([])
         await #expect(throws: Enough.self) {
             try await Heartbeats.tell(
@@ -37,11 +39,11 @@ struct HeartbeatsTests {
     }
 
     @Test func `a sign says what is new of the way to the database, and agents of before understand the rest`() throws {
-        let routing = RoutingNews(assignment: WriterAssignment(writer: "h2", epoch: 4))
-        let first = Heartbeat(files: FilesStatus(.working, client: "10.0.0.0:0/7"), routing: routing)
+        let routing = HostRoutingState(assignment: WriterAssignment(writer: "h2", epoch: 4))
+        let first = Heartbeat(files: CephMountStatus(.working, client: "10.0.0.0:0/7"), routing: routing)
         let second = Heartbeat(
             files: first.files,
-            routing: RoutingNews(assignment: routing.assignment, isLeaving: true)
+            routing: HostRoutingState(assignment: routing.assignment, isLeaving: true)
         )
         #expect(second.news(since: first) == Heartbeat(files: nil, routing: second.routing))
         for sign in [first, second, Heartbeat(routing: routing), Heartbeat(files: first.files), Heartbeat()] {
@@ -49,7 +51,7 @@ struct HeartbeatsTests {
             #expect(try StatusCoding.decoder().decode(Heartbeat.self, from: line) == sign)
         }
         let line = try StatusCoding.encoder().encode(first)
-        #expect(try StatusCoding.decoder().decode(FilesStatus.self, from: line) == first.files)
+        #expect(try StatusCoding.decoder().decode(CephMountStatus.self, from: line) == first.files)
     }
 
     @Test(arguments: [
@@ -98,12 +100,12 @@ struct HeartbeatsTests {
         defer { stub.stop() }
         let fixture = try WatcherTests.Fixture(VolumeFixture.client(stub))
         let peers = PeersTests.peers([stub])
-        let (suspects, known) = (Suspects(), KnownFiles())
+        let (suspects, known) = (Suspects(), PeerMountCache())
         let watch = PeerWatch(
             peers: peers,
             suspects: suspects,
             keeper: fixture.keeper,
-            refusal: QuickRefusal { _ in nil },
+            refusal: GossipBlocker { _ in nil },
             known: known
         )
         let state = await TimeoutFactor.$override.withValue(10) {
@@ -124,8 +126,8 @@ struct HeartbeatsTests {
             peers: peers,
             suspects: suspects,
             keeper: fixture.keeper,
-            refusal: QuickRefusal { _ in nil },
-            known: KnownFiles(),
+            refusal: GossipBlocker { _ in nil },
+            known: PeerMountCache(),
             knock: { _ in silences.withLock { $0.removeFirst() } }
         )
         for isGone in [false, true, true, false] {
@@ -138,11 +140,11 @@ struct HeartbeatsTests {
 struct BeatTests {
     @Test(arguments: [Duration.seconds(1), .seconds(2)], [0, 400, 999, 1000, 1700])
     func `all that looks as often looks at the same instants`(length: Duration, milliseconds: Int) {
-        let now = Beat.next(length, after: .now) + .milliseconds(milliseconds)
-        let next = Beat.next(length, after: now)
+        let now = SharedTimer.next(length, after: .now) + .milliseconds(milliseconds)
+        let next = SharedTimer.next(length, after: now)
         #expect(next > now && next - now <= length)
-        #expect(next == Beat.next(length, after: next - .microseconds(1)))
-        #expect(Beat.next(.seconds(2), after: now) >= Beat.next(.seconds(1), after: now))
+        #expect(next == SharedTimer.next(length, after: next - .microseconds(1)))
+        #expect(SharedTimer.next(.seconds(2), after: now) >= SharedTimer.next(.seconds(1), after: now))
     }
 }
 
@@ -150,7 +152,7 @@ struct MountMemoTests {
     /// Not of this machine's mounts, which other tests change.
     @Test func `a list is read once while nothing changes`() {
         let reads = Mutex(0)
-        let memo = MountMemo(of: #filePath) { text in
+        let memo = MountCache(of: #filePath) { text in
             reads.withLock { $0 += 1 }
             return text.count
         }
@@ -160,7 +162,7 @@ struct MountMemoTests {
 
     @Test func `a list that cannot be opened is looked for again`() {
         let reads = Mutex(0)
-        let memo = MountMemo(of: "/no/such/list") { text in
+        let memo = MountCache(of: "/no/such/list") { text in
             reads.withLock { $0 += 1 }
             return text
         }
@@ -172,7 +174,7 @@ struct MountMemoTests {
         let place = "/tmp/trivet-mount-\(UUID().uuidString.prefix(8))"
         try FileManager.default.createDirectory(atPath: place, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: place) }
-        let memo = MountMemo { MountedFiles(in: $0, at: place) }
+        let memo = MountCache { CephMountEntry(in: $0, at: place) }
         #expect(memo.value == nil)
         try #require(unsafe mount("none", place, "tmpfs", 0, nil) == 0)
         let first = memo.value

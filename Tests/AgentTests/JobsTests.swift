@@ -22,7 +22,7 @@ struct JobsTests {
     func `a missed turn is made up for within two hours, unless the job is newer`(now: Int, since: Int, isDue: Bool)
         throws
     {
-        #expect(JobClock.turn(of: try job(), now: now, zone: 0, since: since) == (isDue ? 90_000 : nil))
+        #expect(JobScheduler.turn(of: try job(), now: now, zone: 0, since: since) == (isDue ? 90_000 : nil))
     }
 
     @Test func `a run has the settings of its service, and none of its names and ports`() throws {
@@ -58,17 +58,18 @@ struct JobsTests {
     }
 
     @Test(arguments: [
-        (0, "ready", 1010, Ending.Verdict.unknown), (50, "ready", 1200, .finished), (995, "ready", 1001, .stopped),
+        (0, "ready", 1010, CompletedTask.Verdict.unknown), (50, "ready", 1200, .finished),
+        (995, "ready", 1001, .stopped),
         (9000, "ready", 9001, .stopped), (0, "down", 1010, .stopped),
     ])
     func `a service that ends well runs again when its Docker ended it`(
         docker: Double,
         state: String,
         now: Double,
-        verdict: Ending.Verdict
+        verdict: CompletedTask.Verdict
     ) throws {
-        func ending(known: String) throws -> Ending? {
-            Ending(
+        func ending(known: String) throws -> CompletedTask? {
+            CompletedTask(
                 of: try decoded(#"{"ID":"s","Spec":{"Name":"a","Labels":{"trivet.ended":"\#(known)"}}}"#),
                 tasks: try decoded(
                     #"[{"ID":"t","ServiceID":"s","NodeID":"n","CreatedAt":"\#(time(100))","Status":{"State":"complete","Timestamp":"\#(time(1000))"}}]"#

@@ -59,7 +59,7 @@ struct KeeperTests {
         let fixture = try WatcherTests.Fixture(Docker.Client(socket: stub.path))
         defer { JournalTests.remove(fixture.path) }
         await fixture.keeper.refresh()
-        var deaths = Deaths()
+        var deaths = CrashDetector()
         await fixture.watcher.handle(try WatcherTests.event("kill", signal: "15"), &deaths)
         await fixture.keeper.refresh()
         #expect(fixture.keeper.board.current?.routes.first?.upstreams.isEmpty == true)
@@ -80,7 +80,7 @@ struct KeeperTests {
         isEnding.store(true, ordering: .relaxed)
         await fixture.keeper.refresh()
         #expect(fixture.keeper.board.current?.routes.first?.upstreams.count == 1)
-        var deaths = Deaths()
+        var deaths = CrashDetector()
         await fixture.watcher.handle(try WatcherTests.event("kill", signal: "15"), &deaths)
         #expect(fixture.keeper.board.current?.routes.first?.upstreams.isEmpty == true)
     }
@@ -91,11 +91,11 @@ struct KeeperTests {
             let upstreams = tasks.map { RoutingTable.Upstream(address: "10.0.0.1", port: 1, task: $0, node: "kestrel") }
             return RoutingTable(routes: [.init(host: "a.example", stack: "a", service: "a_web", upstreams: upstreams)])
         }
-        var lingering = Lingering()
+        var lingering = DrainingUpstreams()
         lingering.note(table([]), after: table(["t1"]), now: start)
         lingering.note(table([]), after: table([]), now: start + .seconds(1))
         #expect(lingering.serving(table([]), now: start + .seconds(2)) == table(["t1"]))
-        #expect(lingering.serving(table([]), now: start + Lingering.length) == table([]))
+        #expect(lingering.serving(table([]), now: start + DrainingUpstreams.length) == table([]))
         lingering.note(table(["t2"]), after: table([]), now: start + .seconds(2))
         #expect(lingering.serving(table(["t2"]), now: start + .seconds(2)) == table(["t2"]))
         lingering.note(table(["t2"]), after: table(["t1", "t2"]), now: start)
@@ -115,7 +115,7 @@ struct KeeperTests {
         #expect(await fixture.keeper.problem != nil)
         #expect(TableStore(path: fixture.path + ".json").read()?.routes.first?.upstreams.count == 1)
         // The next one does not send anybody to an old port before somebody has said that it is right.
-        let next = TableKeeper(
+        let next = RoutingTableController(
             reader: SwarmReader(docker: Docker.Client(socket: stub.path), settings: WatcherTests.settings),
             ports: PortCache(docker: Docker.Client(socket: stub.path), peers: Peers(all: [])),
             peers: Peers(all: []),
@@ -129,7 +129,7 @@ struct KeeperTests {
     }
 
     @Test func `the pace follows what happens`() {
-        var pace = Pace()
+        var pace = PollingPolicy()
         let start = ContinuousClock.now
         #expect(pace.interval(now: start, isUpdating: false) == .seconds(5))
         #expect(pace.interval(now: start, isUpdating: true) == .milliseconds(250))
@@ -138,11 +138,11 @@ struct KeeperTests {
         #expect(pace.interval(now: start + .seconds(30), isUpdating: false) == .seconds(1))
         #expect(pace.interval(now: start + .seconds(90), isUpdating: false) == .seconds(5))
         #expect(pace.interval(now: start + .seconds(30), isUpdating: false, isSettled: true) == .seconds(1))
-        #expect(pace.interval(now: start + .seconds(90), isUpdating: false, isSettled: true) == Pace.rest)
+        #expect(pace.interval(now: start + .seconds(90), isUpdating: false, isSettled: true) == PollingPolicy.rest)
     }
 
     @Test func `a wrong word about a task is forgotten after a while`() {
-        var departures = Departures()
+        var departures = StoppingTasks()
         let start = ContinuousClock.now
         departures.note(["t1"], now: start)
         #expect(departures.current(now: start + .seconds(14)) == ["t1"])

@@ -7,7 +7,7 @@ import Testing
 
 /// The samples have the form of the debug files of Debian's kernel 6.12.
 struct KernelClientsTests {
-    private static let mount = MountedFiles(type: "ceph", device: "0:50")
+    private static let mount = CephMountEntry(type: "ceph", device: "0:50")
 
     private static func client(_ number: Int, user: String, isBlocklisted: Bool = false) -> [String: String] {
         [
@@ -80,7 +80,7 @@ struct KernelClientsTests {
     @Test(arguments: [("ceph", ["ss --kill --tcp --numeric dst 10.0.0.3:3300"]), ("fuse.ceph-fuse", [])])
     func `only the kernel's client is cut off from a lost monitor`(type: String, expected: [String]) async {
         let commands = Mutex<[String]>([])
-        let connections = MonitorConnections(mount: { MountedFiles(type: type, device: "0:50") }) { command in
+        let connections = MonitorConnections(mount: { CephMountEntry(type: type, device: "0:50") }) { command in
             commands.withLock { $0.append("\(command)") }
         }
         await connections.close(to: "10.0.0.3")

@@ -8,9 +8,9 @@ import Testing
 
 @Suite struct `A host that reports what belongs to another` {
     @Test func `does not get the other's Ceph clients blocklisted`() {
-        let known = KnownFiles()
-        known.put(FilesStatus(.working, client: "10.78.0.3:0/77"), of: "h3", at: "10.78.0.3")
-        var claimed = FilesStatus(.working, client: "10.78.0.1:0/5")
+        let known = PeerMountCache()
+        known.put(CephMountStatus(.working, client: "10.78.0.3:0/77"), of: "h3", at: "10.78.0.3")
+        var claimed = CephMountStatus(.working, client: "10.78.0.1:0/5")
         claimed.otherClients = ["10.78.0.30:0/6", "10.78.0.3:0/78"]
         known.put(claimed, of: "h3", at: "10.78.0.3")
         #expect(known["h3"]?.client == "10.78.0.3:0/77" && known["h3"]?.otherClients == ["10.78.0.3:0/78"])
@@ -27,9 +27,9 @@ import Testing
                 def mon_command(self, order, _): return 0, MAP if "osd dump" in order else order.encode(), ""
             """
         ])
-        var command = CephSpeaker.command([.down([0, 2], at: "10.78.0.3")])
+        var command = CephMonitorClient.command([.down([0, 2], at: "10.78.0.3")])
         command.environment["PYTHONPATH"] = monitors.path
-        let heard = CephSpeaker.answers(try await Shell.run(command))?.map(\.output)
+        let heard = CephMonitorClient.answers(try await Shell.run(command))?.map(\.output)
         #expect(heard == [#"{"ids": ["2"], "prefix": "osd down"}"#])
     }
 }

@@ -54,22 +54,22 @@ struct MonitoringTests {
     }
 
     @Test func `starts and ends of alerts are news once, and what fired before the first look is not`() {
-        #expect(AlertKeeper.news(before: nil, now: ["a": "down"]).isEmpty)
-        #expect(AlertKeeper.news(before: ["a": "down"], now: ["a": "down"]).isEmpty)
-        let news = AlertKeeper.news(before: ["a": "down"], now: ["b": "full"])
+        #expect(AlertController.news(before: nil, now: ["a": "down"]).isEmpty)
+        #expect(AlertController.news(before: ["a": "down"], now: ["a": "down"]).isEmpty)
+        let news = AlertController.news(before: ["a": "down"], now: ["b": "full"])
         #expect(news.map(\.what) == ["alert", "alert over"] && news.map(\.subject) == ["full", "down"])
     }
 
     @Test func `a drained host is silenced, for as long as it is drained`() throws {
         let now = Date(timeIntervalSince1970: 1_000_000)
-        guard case .put(var silence) = AlertKeeper.orders(drained: ["merlin"], known: [], now: now).first else {
+        guard case .put(var silence) = AlertController.orders(drained: ["merlin"], known: [], now: now).first else {
             return #expect(Bool(false), "it is not silenced")
         }
         #expect(silence.matchers == [.init(name: "instance", value: "merlin")])
         silence.id = "1"
-        #expect(AlertKeeper.orders(drained: ["merlin"], known: [silence], now: now + 60).isEmpty)
-        #expect(AlertKeeper.orders(drained: ["merlin"], known: [silence], now: now + 400).count == 1)
-        #expect(AlertKeeper.orders(drained: [], known: [silence], now: now + 60) == [.end("1")])
+        #expect(AlertController.orders(drained: ["merlin"], known: [silence], now: now + 60).isEmpty)
+        #expect(AlertController.orders(drained: ["merlin"], known: [silence], now: now + 400).count == 1)
+        #expect(AlertController.orders(drained: [], known: [silence], now: now + 60) == [.end("1")])
     }
 
     @Test(arguments: [
@@ -81,8 +81,8 @@ struct MonitoringTests {
             Watch(name: "front page", check: .page(PageWatch(address: "https://weather.example/"))),
             Watch(name: "wxsim", check: .freshness(.page("https://weather.example/", value: nil), within: 60)),
         ])
-        #expect(SilenceOrder.label(of: name, in: estate)?.rawValue == label)
-        #expect(SilenceOrder.label(of: "osprey", in: estate) == nil)
+        #expect(SilenceRequest.label(of: name, in: estate)?.rawValue == label)
+        #expect(SilenceRequest.label(of: "osprey", in: estate) == nil)
     }
 
     private static let job = HeartbeatWatch(name: "import", within: 90_000, runs: 10_800, secret: "s3")

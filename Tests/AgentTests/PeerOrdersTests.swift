@@ -98,14 +98,14 @@ struct PeerOrdersTests {
     }
 
     @Test func `a wish for a backup is never of a time to come, at which it would be due for ever`() async throws {
-        let keeper = BackupKeeper(
+        let keeper = BackupController(
             runner: BackupRunner(
                 host: "kestrel",
                 settings: { nil },
                 logs: "/nonexistent",
                 volumes: EmptyVolumes()
             ),
-            dependencies: BackupKeeper.Dependencies(
+            dependencies: BackupController.Dependencies(
                 leader: LeaderTask { false },
                 isWriter: { false },
 
@@ -115,7 +115,7 @@ struct PeerOrdersTests {
                 start: { _, _ in }
             )
         )
-        await keeper.wish([HostBackups.Wish(item: BackupItem(.users), since: .distantFuture)])
+        await keeper.wish([HostBackups.BackupRequest(item: BackupItem(.users), since: .distantFuture)])
         let wishes = await keeper.own().wishes
         #expect(wishes.count == 1 && wishes.allSatisfy { $0.since <= Date() })
     }

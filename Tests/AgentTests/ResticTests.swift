@@ -70,7 +70,7 @@ struct ResticTests {
         defer { repository.remove() }
         try await repository.make()
         for dump in ["seq 100000; exit 2", "seq 100000"] {
-            #expect(try await repository.save(Self.item, dump) == Int32(BackupCommands.Status.brokenOff))
+            #expect(try await repository.save(Self.item, dump) == Int32(BackupCommands.Status.incompleteDump))
         }
         #expect(try await repository.snapshots().isEmpty)
         #expect(try await repository.save(Self.item, "seq 100000; echo '-- Dump completed'") == 0)
@@ -179,9 +179,10 @@ struct ResticTests {
         defer { repository.remove() }
         try await repository.make()
         let settings = BackupSettings(BackupSpec(target: repository.access.target, appendOnly: true), estate: "tern")
-        let untidy = BackupCommands.Status.untidy
-        for (time, status) in [("2026-06-01 12:00:00", 0), ("2026-01-01 10:00:00", 0), ("2026-01-01 11:00:00", untidy)]
-        {
+        let needsPruning = BackupCommands.Status.needsPruning
+        for (time, status) in [
+            ("2026-06-01 12:00:00", 0), ("2026-01-01 10:00:00", 0), ("2026-01-01 11:00:00", needsPruning),
+        ] {
             try await repository.saveHost(at: time)
             #expect(try await repository.run(BackupCommands.tidy(settings)).status == Int32(status))
         }

@@ -14,7 +14,7 @@ struct `Debian's Caddy with the edge's configuration` {
         private let directory: ScratchDirectory
         private let process = Process()
 
-        init(_ wayIn: WayIn) throws {
+        init(_ wayIn: IngressSettings) throws {
             directory = try ScratchDirectory()
             let stacks = [
                 "wiki.example": "wiki", "admin.example": "wiki", "wiki.lan": "wiki", "other.example": "other",
@@ -73,7 +73,7 @@ struct `Debian's Caddy with the edge's configuration` {
 
     @Test(arguments: ["edge", "moving"])
     func `passes on only the address that the tunnel or the old server saw`(server: String) async throws {
-        let edge = try Edge(WayIn(hasTunnel: true))
+        let edge = try Edge(IngressSettings(hasTunnel: true))
         let seen = "X-Forwarded-For: 203.0.113.9"
         for headers in [
             [seen], ["X-Forwarded-For: 10.0.0.2, 10.0.0.3,203.0.113.9"], ["X-Forwarded-For: 10.0.0.2", seen],
@@ -88,7 +88,11 @@ struct `Debian's Caddy with the edge's configuration` {
 
     @Test func `serves an old server only the public names of the stacks that have moved`() async throws {
         let edge = try Edge(
-            WayIn(protectedNames: ["admin.example"], internalNames: ["wiki.lan"], consoleName: "console.example")
+            IngressSettings(
+                protectedNames: ["admin.example"],
+                internalNames: ["wiki.lan"],
+                consoleName: "console.example"
+            )
         )
         let statuses = [
             "wiki.example": "200", "admin.example": "403", "wiki.lan": "404", "other.example": "421",

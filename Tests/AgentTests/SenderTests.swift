@@ -38,9 +38,9 @@ struct SenderTests {
         let fixture = try WatcherTests.Fixture(Docker.Client(socket: stub.path))
         defer { JournalTests.remove(fixture.path) }
         await fixture.keeper.refresh()
-        await fixture.keeper.depart(["c1", "t1"], on: "10.0.0.2")
+        await fixture.keeper.markStopping(["c1", "t1"], on: "10.0.0.2")
         #expect(await fixture.keeper.current()?.routes.first?.upstreams.count == 1)
-        await fixture.keeper.depart(["c1"], on: "10.0.0.1")
+        await fixture.keeper.markStopping(["c1"], on: "10.0.0.1")
         #expect(await fixture.keeper.current()?.routes.first?.upstreams.isEmpty == true)
     }
 

@@ -14,7 +14,7 @@ struct SlowStartTests {
         let watchdog = Watchdog(
             isAlive: { left.withLock { $0.popFirst() ?? false } },
             interval: .seconds(15),
-            tell: { message in heard.withLock { $0.append(message) } },
+            notify: { message in heard.withLock { $0.append(message) } },
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() },
             wait: { pause in
                 if left.withLock({ $0.isEmpty }) { throw CancellationError() }

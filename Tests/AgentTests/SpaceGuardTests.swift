@@ -100,7 +100,7 @@ struct SpaceGuardTests {
         defer { JournalTests.remove(world.journalPath) }
         let docker = Docker.Client(socket: stub.path, deadline: .seconds(5))
         let keeper = SpaceGuard(
-            shelf: ImageShelf(docker: docker, peers: Peers(all: []), journal: journal),
+            shelf: ImagePruner(docker: docker, peers: Peers(all: []), journal: journal),
             rules: .standard,
             probe: world,
             dependencies: SpaceGuard.Dependencies(pruneLogs: pruneLogs, pruneBuilds: pruneBuilds, files: { nil }),

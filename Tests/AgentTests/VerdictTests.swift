@@ -219,7 +219,7 @@ struct VerdictTests {
         managers: Int? = nil,
         silent: Set<String> = [],
         stopped: String? = nil,
-        files: [String: FilesStatus] = [:]
+        files: [String: CephMountStatus] = [:]
     ) -> [HostStatus] {
         let names = (1...count).map { "h\($0)" }
         let managers = Set(names.prefix(managers ?? count))

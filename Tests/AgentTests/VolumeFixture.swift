@@ -16,7 +16,7 @@ struct VolumeFixture {
     let gate: FakeGate
     let store: FakeStore
     let files: VolumeFiles
-    let keeper: VolumeKeeper
+    let keeper: VolumeController
     let reader: VolumeReader
     let trash: VolumeTrash
     let journal: Journal
@@ -48,7 +48,7 @@ struct VolumeFixture {
         let table = MountTable(mounts.replacing("ROOT", with: "\(root)/srv"))
         files = VolumeFiles(runner: runner, configPath: "\(root)/config.json", mounts: { table })
         journal = try Journal(path: "\(root)/journal.sqlite", host: "kestrel")
-        keeper = VolumeKeeper(
+        keeper = VolumeController(
             files: files,
             gate: gate,
             store: store,
@@ -72,8 +72,8 @@ struct VolumeFixture {
     }
 
     /// An agent that was started again: it knows what was written down, nothing else.
-    func restarted(after time: Duration = .zero, boot: String = "1") -> VolumeKeeper {
-        VolumeKeeper(
+    func restarted(after time: Duration = .zero, boot: String = "1") -> VolumeController {
+        VolumeController(
             files: files,
             gate: gate,
             store: store,
@@ -85,7 +85,7 @@ struct VolumeFixture {
         )
     }
 
-    var answers: VolumeDriverAnswers { VolumeDriverAnswers(keeper: keeper, trash: trash) }
+    var answers: AgentVolumeDriver { AgentVolumeDriver(keeper: keeper, trash: trash) }
 
     func makeVolume(_ name: String) throws {
         try FileManager.default.createDirectory(
@@ -194,7 +194,7 @@ final class FakeGate: VolumeGate {
         }
     }
 
-    func isElsewhere(_ volume: String) async throws -> Bool { state.withLock { $0.others.contains(volume) } }
+    func isHeldByAnotherHost(_ volume: String) async throws -> Bool { state.withLock { $0.others.contains(volume) } }
 
     func release(_ volume: String) async throws {
         try life.step()

@@ -14,8 +14,8 @@ struct VolumeKillTests {
         case gaveUp
     }
 
-    static let running = HeldVolumes.Look(uses: ["site_pages": ["c1"]])
-    static let nothing = HeldVolumes.Look(uses: [:])
+    static let running = HeldVolumes.UsageObservation(uses: ["site_pages": ["c1"]])
+    static let nothing = HeldVolumes.UsageObservation(uses: [:])
 
     static func fixture(steps: Int) throws -> (VolumeFixture, Life) {
         let life = Life(steps: steps)

@@ -24,7 +24,7 @@ struct VolumePluginTests {
 
     static func serving(
         _ fixture: VolumeFixture,
-        answers: (any VolumeAnswers)? = nil,
+        answers: (any VolumeDriverBackend)? = nil,
         _ body: (AgentClient) async throws -> Void
     ) async throws {
         let path = "\(fixture.root)/plugin.sock"
@@ -155,7 +155,7 @@ struct VolumePluginTests {
         var held = HeldVolumes(boot: "1")
         held.take("by_hand", id: "1", at: VolumeFixture.uptime)
         try fixture.store.write(held)
-        let answers = StandInAnswers(files: fixture.files, store: fixture.store)
+        let answers = FallbackVolumeBackend(files: fixture.files, store: fixture.store)
         try await Self.serving(fixture, answers: answers) { wire async throws in
             #expect(try await Self.ask(wire, "VolumeDriver.List").Volumes?.map(\.Name) == ["by_hand", "site_pages"])
             #expect(try await Self.ask(wire, "VolumeDriver.Get", #"{"Name":"by_hand"}"#).Err == "")

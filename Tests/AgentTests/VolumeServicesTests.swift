@@ -94,13 +94,13 @@ struct VolumeServicesTests {
         }
     }
 
-    static func chores(_ fixture: VolumeFixture, isLeader: Bool) -> VolumeChores {
-        VolumeChores(
+    static func chores(_ fixture: VolumeFixture, isLeader: Bool) -> VolumeMaintenance {
+        VolumeMaintenance(
             files: fixture.files,
             trash: fixture.trash,
             journal: fixture.journal,
             logger: fixture.logger,
-            full: NewsBoard([]),
+            full: ObservableValue([]),
             leader: LeaderTask { isLeader }
         )
     }
@@ -120,7 +120,7 @@ struct VolumeServicesTests {
         (4096, 5000, false),
     ])
     func `a quota that CephFS has rounded is the same`(seen: Int?, wanted: Int, isSame: Bool) {
-        #expect(VolumeChores.isSame(seen, wanted) == isSame)
+        #expect(VolumeMaintenance.isSame(seen, wanted) == isSame)
     }
 
     @Test func `a host tells of its volumes, and of what can still be restored`() async throws {
@@ -155,7 +155,7 @@ struct VolumeServicesTests {
     func `the registry has the quota of the estate, or a quarter of what there is`(seen: Int?, said: Int?, isKept: Bool)
     {
         let registry = VolumeConfig.Registry(quota: said)
-        #expect(VolumeChores.isKept(seen, registry, of: 1000) == isKept)
+        #expect(VolumeMaintenance.isKept(seen, registry, of: 1000) == isKept)
     }
 
     static func api(_ fixture: VolumeFixture) -> VolumeHandlers {
@@ -167,7 +167,7 @@ struct VolumeServicesTests {
         try fixture.makeVolume("a")
         try await fixture.run { () async throws in
             let api = Self.api(fixture)
-            let order = VolumeOrder(volume: "a", who: "ann", quota: 1)
+            let order = VolumeRequest(volume: "a", who: "ann", quota: 1)
             for what in ["quotas", "snapshots"] {
                 let failure = await #expect(throws: Failure.self) {
                     _ = what == "quotas" ? try await api.setQuota(order) : try await api.snapshot(order)
@@ -183,7 +183,7 @@ struct VolumeServicesTests {
         let fixture = try VolumeFixture(config: config, mounts: VolumeFilesTests.ceph)
         try await fixture.run { () async throws in
             let failure = await #expect(throws: Failure.self) {
-                try await Self.api(fixture).setQuota(VolumeOrder(volume: "a", who: "ann", quota: 1))
+                try await Self.api(fixture).setQuota(VolumeRequest(volume: "a", who: "ann", quota: 1))
             }
             #expect(failure?.what == "the estate file says the quota of a")
         }

@@ -13,7 +13,7 @@ struct WatcherTests {
     static let settings = AgentSettings(estate: "home", host: "kestrel", address: "10.0.0.1", peers: [], edgePort: 80)
 
     struct Fixture {
-        let keeper: TableKeeper
+        let keeper: RoutingTableController
         let watcher: EventWatcher
         let journal: Journal
         let path: String
@@ -22,7 +22,7 @@ struct WatcherTests {
             path = JournalTests.path()
             journal = try Journal(path: path, host: "kestrel")
             let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
-            keeper = TableKeeper(
+            keeper = RoutingTableController(
                 reader: SwarmReader(docker: docker, settings: WatcherTests.settings),
                 ports: PortCache(docker: docker, peers: Peers(all: [])),
                 peers: Peers(all: []),
@@ -79,7 +79,7 @@ struct WatcherTests {
         ] as [([String], String?)]
     )
     func `only deaths nobody asked for are news`(actions: [String], news: String?) throws {
-        var deaths = Deaths()
+        var deaths = CrashDetector()
         var last: SwarmChanges.Change?
         for action in actions {
             let words = action.split(separator: " ").map(String.init)

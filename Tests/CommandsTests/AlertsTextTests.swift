@@ -28,7 +28,11 @@ struct AlertsTextTests {
     }
 
     @Test func `before the repository is made the backups name the one command that is missing`() {
-        let shelf = HostBackups.Shelf(at: Date(), snapshots: [], problem: "Fatal: unable to open repository")
+        let shelf = HostBackups.RepositoryListing(
+            at: Date(),
+            snapshots: [],
+            problem: "Fatal: unable to open repository"
+        )
         let backups = EstateBackups(hosts: [HostBackups(host: "a", shelf: shelf)])
         #expect(BackupText.render(backups, now: Date()) == "backups are not set up yet\n    → trivet backup init")
     }

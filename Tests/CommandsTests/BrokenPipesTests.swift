@@ -7,9 +7,9 @@ struct BrokenPipesTests {
     @Test func `a pipe is unheard once nobody can read it`() {
         var ends: [Int32] = [0, 0]
         #expect(unsafe pipe(&ends) == 0)
-        #expect(!BrokenPipes.isUnheard(ends[1]))
+        #expect(!BrokenPipes.isReaderClosed(ends[1]))
         close(ends[0])
-        #expect(BrokenPipes.isUnheard(ends[1]))
+        #expect(BrokenPipes.isReaderClosed(ends[1]))
         close(ends[1])
     }
 

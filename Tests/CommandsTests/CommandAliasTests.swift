@@ -6,7 +6,7 @@ import Testing
 
 @Suite struct CommandAliasTests {
     private static func parse(_ line: String) throws -> any ParsableCommand {
-        try TrivetCommand.parseAsRoot(CommandWords.ordered(line.split(separator: " ").map(String.init)))
+        try TrivetCommand.parseAsRoot(CommandLineArguments.ordered(line.split(separator: " ").map(String.init)))
     }
 
     @Test(arguments: [
@@ -30,15 +30,15 @@ import Testing
     }
 
     @Test func `the estate may be named before an alias`() {
-        let ordered = CommandWords.ordered(["--estate", "a.yaml", "update", "ls"])
+        let ordered = CommandLineArguments.ordered(["--estate", "a.yaml", "update", "ls"])
         #expect(ordered == ["update", "list", "--estate", "a.yaml"])
     }
 
     @Test func `an alias is not reported as a misspelling`() {
-        #expect(CommandWords.misspelt(in: ["help", "update", "back"]) == nil)
+        #expect(CommandLineArguments.misspelt(in: ["help", "update", "back"]) == nil)
     }
 
     @Test func `an alias without its parent suggests the whole command`() {
-        #expect(CommandWords.misspelt(in: ["tidy"])?.next == "did you mean `trivet backup prune`?")
+        #expect(CommandLineArguments.misspelt(in: ["tidy"])?.next == "did you mean `trivet backup prune`?")
     }
 }

@@ -6,7 +6,7 @@ import Testing
     private struct Row: Listable {
         var cells: [String]
         static let columns = ["HOST", "ADDRESS", "PROBLEM"]
-        static let spare = ["ADDRESS"]
+        static let droppableColumns = ["ADDRESS"]
     }
 
     private static let rows = [

@@ -18,7 +18,7 @@ struct RoutesTests {
     @Test func `the table of routes fits a terminal of 80 columns`() {
         let name = "station.weather.example"
         let places = ["203.0.113.110", "203.0.113.112", "203.0.113.113"]
-        let look = RouteReport.Look(addresses: places, answers: [places[0]: 200])
+        let look = RouteReport.ExternalProbe(addresses: places, answers: [places[0]: 200])
         let edge = EdgeStatus(host: "kestrel", certificates: [.init(name: name, until: Date(timeIntervalSince1970: 0))])
         let report = RouteReport(
             RouteStatus(host: name, service: "weather_station", upstreams: 12),
@@ -39,7 +39,7 @@ struct RoutesTests {
         try Data("estate: x\nhosts: { box: local }\n".utf8).write(to: URL(filePath: "\(directory)/trivet.yaml"))
         let workspace = try Workspace(named: directory)
         let failure = await #expect(throws: Failure.self) {
-            try await RouteVisitor.make(for: Self.estate, in: workspace, root: file)
+            try await RouteProber.make(for: Self.estate, in: workspace, root: file)
         }
         #expect(failure?.kind == .invalid && failure?.what.hasPrefix(file) == true)
     }

@@ -13,6 +13,6 @@ struct StandardOutputTests {
     }
 
     @Test func `a reader that has gone ends the command without a word`() {
-        #expect((StandardOutput.failure(EPIPE) as? EndedWith)?.status == 141)
+        #expect((StandardOutput.failure(EPIPE) as? SilentExit)?.status == 141)
     }
 }

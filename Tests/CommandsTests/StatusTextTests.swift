@@ -42,7 +42,7 @@ import Testing
 
     @Test func `a problem that a container wrote reaches the terminal as text`() {
         let status = Self.estate { $0.problem = "a\u{1b}]52;c;x\u{7}" }
-        #expect(!Terminal.harmless(StatusText.render(status)).contains("\u{1b}]"))
+        #expect(!Terminal.sanitized(StatusText.render(status)).contains("\u{1b}]"))
     }
 
     @Test func `of a host that does not answer it is asked whether SSH reaches it`() {

@@ -10,6 +10,6 @@ struct VisibleTests {
 
     @Test func `of what a terminal obeys only our own colours and line feeds reach it`() {
         let text = "\u{1b}[31m✗\u{1b}[0m a\u{1b}]52;c;x\u{7}\r\nb\u{1b}[2Jc\u{1b}"
-        #expect(Terminal.harmless(text) == "\u{1b}[31m✗\u{1b}[0m a^[]52;c;x^G\nb^[[2Jc^[")
+        #expect(Terminal.sanitized(text) == "\u{1b}[31m✗\u{1b}[0m a^[]52;c;x^G\nb^[[2Jc^[")
     }
 }

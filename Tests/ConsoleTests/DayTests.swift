@@ -10,7 +10,7 @@ struct DayTests {
     private static let now = Date(timeIntervalSince1970: 1_800_000_000)
 
     @Test func `numbers of a day stand in their half hour, whatever is missing`() {
-        var day = EstateDay(now: Self.now)
+        var day = DailyMetrics(now: Self.now)
         let values = [
             Prometheus.Series.Point(time: Double(day.begin), value: 1.0),
             Prometheus.Series.Point(time: Double(day.end), value: 0.0),
@@ -20,7 +20,7 @@ struct DayTests {
         day.add([Prometheus.Series(labels: ["service": "site_web"], values: values)], at: \.ran)
         let ran = day.services["site_web"]?.ran
         #expect(
-            ran?.first == 1 && ran?.last == 0 && ran?.compactMap(\.self).count == 2 && ran?.count == EstateDay.steps
+            ran?.first == 1 && ran?.last == 0 && ran?.compactMap(\.self).count == 2 && ran?.count == DailyMetrics.steps
         )
         #expect(Plot.bars(ran ?? []).text.contains("a task was missing in 1 half hour"))
     }
@@ -52,9 +52,9 @@ struct DayTests {
         let host = HostStatus(name: "kestrel", address: "10.0.0.2", answered: true)
         let status = EstateStatus(estate: "weather-watch", at: now, hosts: [host], services: [], routes: [])
         var snapshot = Snapshot(status: status, containers: [], events: [], alerts: nil, at: now)
-        var day = EstateDay(now: now)
+        var day = DailyMetrics(now: now)
         let values = (0..<steps).map {
-            Prometheus.Series.Point(time: Double(day.end - $0 * EstateDay.hostStep), value: $0 == 1 ? 0.456 : 0.25)
+            Prometheus.Series.Point(time: Double(day.end - $0 * DailyMetrics.hostStep), value: $0 == 1 ? 0.456 : 0.25)
         }
         day.add([Prometheus.Series(labels: ["instance": "kestrel"], values: values)], of: "processor")
         let disk = ["instance": "kestrel", "path": "/<var>"]
@@ -92,7 +92,7 @@ struct DayTests {
     }
 
     @Test func `the day that an agent of an earlier version tells can be read`() throws {
-        let day = try JSONDecoder().decode(EstateDay.self, from: Data(#"{"end":1800000000,"services":{}}"#.utf8))
+        let day = try JSONDecoder().decode(DailyMetrics.self, from: Data(#"{"end":1800000000,"services":{}}"#.utf8))
         #expect(day.hosts == nil && day.end == 1_800_000_000)
     }
 

@@ -198,10 +198,10 @@ struct PagesTests {
             let running = number == 250 ? 0 : 1
             return ServiceStatus(id: "", stack: "s", service: "n\(number)", image: "", running: running, desired: 1)
         }
-        var day = EstateDay(now: Self.now)
+        var day = DailyMetrics(now: Self.now)
         for service in snapshot.status.services {
-            day.services[service.name] = EstateDay.Service()
-            day.services[service.name]?.ran = (0..<EstateDay.steps).map { $0 == 20 ? 0 : 1 }
+            day.services[service.name] = DailyMetrics.Service()
+            day.services[service.name]?.ran = (0..<DailyMetrics.steps).map { $0 == 20 ? 0 : 1 }
         }
         snapshot.day = day
         let text = snapshot.firstPage
@@ -210,7 +210,7 @@ struct PagesTests {
     }
 
     @Test func `of a program that says more than anybody reads, the newest lines are kept`() {
-        var lines = FreshLines()
+        var lines = LogLineBuffer()
         func add(_ range: ClosedRange<Int>) {
             for number in range { lines.add(LogEntry(source: "", host: "", stream: "", time: "", text: "\(number)")) }
         }
@@ -280,7 +280,7 @@ struct PagesTests {
 
 struct LocalVisitorsTests {
     @Test func `a link lets one browser in, once, within two minutes`() {
-        var login = LocalVisitors()
+        var login = LocalSessions()
         let links = [login.open("secret", now: 100), login.open("other", now: 102)]
         #expect(links == ["secret", nil])
         let words = [("guess", "a", 110.0), ("secret", "b", 110), ("secret", "c", 111)]
@@ -296,7 +296,7 @@ struct LocalVisitorsTests {
         (nil, false),
     ])
     func `the console has no other name than this machine's own`(host: String?, isOwn: Bool) {
-        #expect(LocalVisitors.isOwn(host, port: 9743) == isOwn)
+        #expect(LocalSessions.isOwn(host, port: 9743) == isOwn)
     }
 
     @Test(arguments: [(51234, 1000), (51235, 0), (51236, nil), (51237, nil)])
@@ -309,13 +309,13 @@ struct LocalVisitorsTests {
                3: 0100007F:C824 0100007F:0050 01 00000000:00000000 00:00000000 00000000  1000        0 5
                4: 0100007F:C825 0100007F:260E 05 00000000:00000000 00:00000000 00000000     0        0 0
             """
-        #expect(LocalVisitors.owner(of: port, to: 9742, in: table) == owner)
+        #expect(LocalSessions.owner(of: port, to: 9742, in: table) == owner)
     }
 
     @Test func `a visitor's cookie is found among others`() {
-        #expect(LocalVisitors.cookie("trivet", in: "a=1; trivet=xyz; nottrivet=2") == "xyz")
+        #expect(LocalSessions.cookie("trivet", in: "a=1; trivet=xyz; nottrivet=2") == "xyz")
         #expect(
-            LocalVisitors.cookie("trivet", in: "nottrivet=2") == nil && LocalVisitors.cookie("trivet", in: nil) == nil
+            LocalSessions.cookie("trivet", in: "nottrivet=2") == nil && LocalSessions.cookie("trivet", in: nil) == nil
         )
     }
 }

@@ -56,7 +56,7 @@ import Testing
     private let estate = Estate(name: "x", hosts: [Host(name: "box", ssh: .local, address: "127.0.0.1")])
 
     private func read(_ compose: String, environment: [EnvironmentValue] = [], secrets: [String: Secret] = [:])
-        -> ComposeReading
+        -> ComposeResult
     {
         let spec = StackSpec(name: "site", compose: "site.yaml", environment: environment)
         return ComposeReader.read(stack: spec, of: estate, files: FileSource(["site.yaml": compose]), secrets: secrets)

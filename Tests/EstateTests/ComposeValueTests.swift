@@ -10,7 +10,7 @@ import Testing
         files: [String: String] = [:],
         environment: [String: String] = [:],
         secrets: [String: Secret] = [:]
-    ) -> ComposeReading {
+    ) -> ComposeResult {
         let values =
             environment.map { EnvironmentValue(name: $0.key, value: .text($0.value)) }
             + secrets.map { EnvironmentValue(name: $0.key.uppercased(), value: .secret(SecretReference($0.key))) }
@@ -23,7 +23,7 @@ import Testing
         )
     }
 
-    private func lines(_ reading: ComposeReading) -> [String] {
+    private func lines(_ reading: ComposeResult) -> [String] {
         (reading.stack?.text.reveal() ?? "").split(separator: "\n").map { String($0.drop { $0 == " " }) }
     }
 

@@ -4,7 +4,7 @@ import Testing
 @Suite struct `Variables in Compose files` {
     private static let variables = ["SET": "value", "EMPTY": "", "NESTED": "inner"]
 
-    private func command(_ text: String) -> ComposeReading {
+    private func command(_ text: String) -> ComposeResult {
         let environment = Self.variables.map { EnvironmentValue(name: $0.key, value: .text($0.value)) }
         let spec = StackSpec(name: "s", compose: "c.yaml", environment: environment)
         let estate = Estate(name: "x", hosts: [Host(name: "box", ssh: .local, address: "127.0.0.1")])

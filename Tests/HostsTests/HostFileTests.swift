@@ -18,7 +18,7 @@ struct HostFileTests {
             try HostFile.write("\(place)/other", [], mode: "0640", owner: nil, group: nil)
             try FileManager.default.createSymbolicLink(atPath: "\(place)/link", withDestinationPath: "\(place)/other")
             #expect(throws: Failure.self) {
-                try HostFile.give("\(place)/link", mode: "0666", owner: "root", group: "root")
+                try HostFile.setOwnership("\(place)/link", mode: "0666", owner: "root", group: "root")
             }
             #expect(Self.mode("\(place)/other") == "0640")
             // One of root's own is followed on purpose.
@@ -44,8 +44,8 @@ struct HostFileTests {
     {
         try Self.withDirectory { place in
             #expect(unsafe mkfifo("\(place)/pipe", 0o600) == 0)
-            #expect(HostFile.foreignText("\(place)/pipe") == "")
-            #expect(HostFile.foreignText("/dev/zero") == nil)
+            #expect(HostFile.untrustedText("\(place)/pipe") == "")
+            #expect(HostFile.untrustedText("/dev/zero") == nil)
         }
     }
 

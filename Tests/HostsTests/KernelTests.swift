@@ -28,7 +28,7 @@ struct KernelTests {
     }
 
     @Test func `a thread that hangs is left behind, and no second one joins it`() async throws {
-        let (reader, hang) = (FileSystemReader(mostStuck: 1), DispatchSemaphore(value: 0))
+        let (reader, hang) = (FileSystemReader(maxStuck: 1), DispatchSemaphore(value: 0))
         defer { hang.signal() }
         #expect(try await reader.read(within: 60) { 1 } == 1)
         #expect(try await reader.read(within: 0.01) { hang.wait() } == nil)
@@ -38,7 +38,7 @@ struct KernelTests {
     @Test func `a thread that may hang holds none of the process's sockets`() async throws {
         let descriptor = dup(2)
         defer { close(descriptor) }
-        #expect(try await FileSystemReader(mostStuck: 1).read(within: 60) { fcntl(descriptor, F_GETFD) } == -1)
+        #expect(try await FileSystemReader(maxStuck: 1).read(within: 60) { fcntl(descriptor, F_GETFD) } == -1)
         #expect(fcntl(descriptor, F_GETFD) != -1)
     }
 

@@ -100,7 +100,10 @@ import Testing
     }
 
     @Test func `after Ctrl-C the hosts go on with a backup`() async {
-        let wish = HostBackups.Wish(item: BackupItem(.database, "forum"), since: Date(timeIntervalSince1970: 0))
+        let wish = HostBackups.BackupRequest(
+            item: BackupItem(.database, "forum"),
+            since: Date(timeIntervalSince1970: 0)
+        )
         let left = Failure(
             .interrupted,
             "you stopped watching the backup; it goes on",
@@ -115,7 +118,7 @@ import Testing
             $0.offers = [item]
             $0.jobs["a"] = .init(job: .tidy, began: 1, looks: 100_000)
         }
-        let wish = HostBackups.Wish(item: item, since: Date(timeIntervalSince1970: 100))
+        let wish = HostBackups.BackupRequest(item: item, since: Date(timeIntervalSince1970: 100))
         let follower = Self.follower(estate) { (estate.now.jobs["a"]?.looks ?? 0) < 99_000 }
         let failure = await #expect(throws: Failure.self) { _ = try await follower.follow([wish]) }
         #expect(failure?.kind == .interrupted)
@@ -124,7 +127,7 @@ import Testing
     @Test func `a backup that nobody begins is given up after three minutes`() async {
         let item = BackupItem(.database, "forum")
         let estate = FakeEstate { $0.offers = [item] }
-        let wish = HostBackups.Wish(item: item, since: Date(timeIntervalSince1970: 0))
+        let wish = HostBackups.BackupRequest(item: item, since: Date(timeIntervalSince1970: 0))
         let late = Failure(.timeout, "no host began within three minutes", next: "`trivet status` tells what is wrong")
         await #expect(throws: late) { _ = try await Self.follower(estate).follow([wish]) }
         #expect(Set(estate.said) == ["0 of 1 are saved"])

@@ -89,7 +89,7 @@ struct JoiningStep: ClusterStep {
         decision.refusals = [refusal].compactMap(\.self)
         return decision
     }
-    func perform(_ action: Join, _ state: [String], _ work: StepWork) async throws {
+    func perform(_ action: Join, _ state: [String], _ work: StepContext) async throws {
         let host = action.host ?? ""
         guard work.hosts.reachable.contains(host) else { throw Failure(.unreachable, "it is away", host: host) }
         if !forgets { cluster.joined.withLock { $0.append(host) } }
@@ -153,7 +153,7 @@ struct JoiningStep: ClusterStep {
 
         func observe(_ hosts: any HostAccess) async -> [String] { await joining.observe(hosts) }
         func decide(_ state: [String]) -> Decision<JoiningStep.Join> { joining.decide(state) }
-        func perform(_ action: JoiningStep.Join, _ state: [String], _ work: StepWork) async throws {
+        func perform(_ action: JoiningStep.Join, _ state: [String], _ work: StepContext) async throws {
             try await joining.perform(action, state, work)
         }
     }

@@ -34,7 +34,7 @@ import Testing
             let script = ImageScript.build(build, archive: archive.size)
             let path = "PATH=\(folder.path):/usr/bin:/bin"
             let (wanted, end) = AsyncStream<Void>.makeStream()
-            let isSent = Once()
+            let isSent = OneTimeFlag()
             let ended = try await Shell.feed(Command("env", [path, "sh", "-c", script])) {
                 if let piece = try? await archive.next() { return piece }
                 if !isSent.isDone {

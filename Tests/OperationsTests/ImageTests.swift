@@ -19,7 +19,7 @@ import Testing
         ("*\n!src\nsrc/*.o", "src/main.o", true), ("*\n! src", "other", true), (".*", ".env", true),
     ])
     func `is built without what .dockerignore names`(rules: String, path: String, isOut: Bool) {
-        #expect(IgnoreRules(rules).leaveOut(path.split(separator: "/").map(String.init)) == isOut)
+        #expect(IgnoreRules(rules).excludesPath(path.split(separator: "/").map(String.init)) == isOut)
     }
 
     @Test func `is built from a directory as tar unpacks it, without the estate's own files`() async throws {
@@ -87,7 +87,7 @@ import Testing
         #expect((try? OwnImage(text, in: Self.estate))?.name == name)
         var without = Self.estate
         without.registry = nil
-        #expect(throws: OwnImage.Trouble.noRegistry) { try OwnImage(text, in: without) }
+        #expect(throws: OwnImage.InvalidName.noRegistry) { try OwnImage(text, in: without) }
     }
 
     @Test(arguments: [

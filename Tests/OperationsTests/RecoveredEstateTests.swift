@@ -14,7 +14,7 @@ struct RecoveredEstateTests {
 
     private func seal() async throws -> EstateSeal {
         let key = try await Shell.check(Command("age-keygen")).lines.first { $0.hasPrefix("AGE-SECRET-KEY-1") }
-        return EstateSeal(try await RecoveryLine(try #require(key)))
+        return EstateSeal(try await RecoveryKey(try #require(key)))
     }
 
     @Test func `of a backup that a host may have changed nothing is in place that programs here obey`() async throws {

@@ -26,7 +26,7 @@ struct RecoverySourceTests {
             return try await Shell.run(Command("restic", ["--no-cache"] + words, environment: environment)).succeeded
         }
         let key = try await Shell.check(Command("age-keygen")).lines.first { $0.hasPrefix("AGE-SECRET-KEY-1") }
-        let line = try await RecoveryLine(try #require(key))
+        let line = try await RecoveryKey(try #require(key))
         #expect(try await restic("old", "init"))
         var sheet = Command(
             "restic",
@@ -47,7 +47,7 @@ struct RecoverySourceTests {
         let directory = FileManager.default.temporaryDirectory.appending(path: "trivet-older-\(UUID().uuidString)").path
         defer { try? FileManager.default.removeItem(atPath: directory) }
         let key = try await Shell.check(Command("age-keygen")).lines.first { $0.hasPrefix("AGE-SECRET-KEY-1") }
-        let line = try await RecoveryLine(try #require(key))
+        let line = try await RecoveryKey(try #require(key))
         let script = """
             mkdir -p "$1/estate" && cd "$1" && echo '{"trivet.yaml":"estate: x","ssh_config":"ProxyCommand x"}' > estate/estate.json &&
                 restic --no-cache init && restic --no-cache backup --tag estate estate

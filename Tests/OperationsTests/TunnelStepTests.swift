@@ -95,11 +95,11 @@ private final class ConnectorHosts: HostAccess {
         stopping: @escaping @Sendable () -> Bool = { false }
     ) async -> [Failure] {
         await StepRunner(hosts: hosts, system: TunnelSystem.name, stage: 0, sink: { _ in }, isStopping: stopping)
-            .run(TunnelStep(goal: goal, api: CloudflareAccess(client: client, pause: .zero)))
+            .run(TunnelStep(goal: goal, api: CloudflareTunnelClient(client: client, pause: .zero)))
     }
 
     private static func refusals(_ goal: TunnelGoal, _ client: Cloudflare.Client) async -> [Failure] {
-        let step = TunnelStep(goal: goal, api: CloudflareAccess(client: client, pause: .zero))
+        let step = TunnelStep(goal: goal, api: CloudflareTunnelClient(client: client, pause: .zero))
         let decision = step.decide(await step.observe(ConnectorHosts(hosts)))
         return decision.refusals + [decision.failure].compactMap(\.self)
     }

@@ -86,7 +86,7 @@ import Testing
         settings.tls = try TestCertificate.write(to: folder)
         let stage = try RouterStage(settings)
         settings.tls?.members = .required
-        let rules = try Rules(settings)
+        let rules = try LoadedRouterSettings(settings)
         try await stage.run {
             // From now on there is a member.
             _ = try await stage.client()
@@ -128,7 +128,7 @@ import Testing
     }
 
     /// Logs in as another router would.
-    private func connect(to address: SocketAddress, _ rules: Rules, on loop: any EventLoop) async throws
+    private func connect(to address: SocketAddress, _ rules: LoadedRouterSettings, on loop: any EventLoop) async throws
         -> NIOLoopBound<BackendConnection>
     {
         let request = MemberLogin.Request(

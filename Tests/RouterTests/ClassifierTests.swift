@@ -78,7 +78,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("SET @x = 1", Leavings.userVariables), ("SELECT @x := 1", .userVariables),
+        ("SET @x = 1", UntrackedState.userVariables), ("SELECT @x := 1", .userVariables),
         ("SELECT 1 INTO @x", .userVariables),
         ("CREATE TEMPORARY TABLE t (a INT)", .temporaryTables),
         ("CREATE OR REPLACE /* c */ TEMPORARY TABLE t (a INT)", .temporaryTables),
@@ -90,9 +90,9 @@ import Testing
         ("SET SESSION session_track_system_variables = 'x'", .tracking), ("BINLOG 'x'", .binlog),
         ("/*!40101 SET @OLD = 1 */", .userVariables),
     ])
-    func `what is left in the session is seen`(text: String, leavings: Leavings) {
+    func `what is left in the session is seen`(text: String, untrackedState: UntrackedState) {
         let statement = Self.classify(text)
-        #expect(statement.leaves == leavings)
+        #expect(statement.leaves == untrackedState)
         #expect(statement.place == .writer)
     }
 

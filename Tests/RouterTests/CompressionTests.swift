@@ -23,7 +23,7 @@ import Testing
             steps: while true {
                 switch unpacker.next() {
                 case .piece(let bytes):
-                    #expect(bytes.readableBytes > 0 && bytes.readableBytes <= CompressedFrame.greatestPiece)
+                    #expect(bytes.readableBytes > 0 && bytes.readableBytes <= CompressedFrame.maxChunkSize)
                     result.writeImmutableBuffer(bytes)
                 case .wait: break steps
                 case .broken: return nil
@@ -50,7 +50,7 @@ import Testing
         let frames = CompressedFrame.pack(bytes, sequence: &sequence)
         // What is long comes in longer pieces: other tests want to get on too.
         #expect(unpack(frames, piece: max(piece, frames.readableBytes / 10_000)) == bytes)
-        let count = (bytes.readableBytes + CompressedFrame.greatestPiece - 1) / CompressedFrame.greatestPiece
+        let count = (bytes.readableBytes + CompressedFrame.maxChunkSize - 1) / CompressedFrame.maxChunkSize
         #expect(sequence == UInt8(truncatingIfNeeded: 250 + count))
     }
 
@@ -90,10 +90,10 @@ import Testing
         try channel.pipeline.syncOperations.addHandlers([Compression(), reader])
         var sequence: UInt8 = 0
         try channel.writeInbound(CompressedFrame.pack(Self.plain[3], sequence: &sequence))
-        #expect(reader.seen == CompressedFrame.greatestPiece)
+        #expect(reader.seen == CompressedFrame.maxChunkSize)
         for count in 2...40 {
             channel.read()
-            #expect(reader.seen == CompressedFrame.greatestPiece * count)
+            #expect(reader.seen == CompressedFrame.maxChunkSize * count)
         }
         reader.readsOn = true
         channel.read()
@@ -142,7 +142,7 @@ import Testing
     @Test func `a bad frame is told of once and ends nothing else`() throws {
         let channel = EmbeddedChannel()
         try channel.pipeline.syncOperations.addHandler(Compression())
-        let error = #expect(throws: ErrorAnswer.self) {
+        let error = #expect(throws: ErrorPacket.self) {
             try channel.writeInbound(ByteBuffer(bytes: [0, 0, 0, 0, 90, 0, 0]))
         }
         #expect(error?.code == 1157)

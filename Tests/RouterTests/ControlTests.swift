@@ -14,7 +14,7 @@ import Testing
         let members = try await RouterStage.members(["a", "b"])
         let stage = try RouterStage(RouterStage.settings(members, host: "a"))
         let path = "/tmp/trivet-control-\(UUID().uuidString.prefix(8)).sock"
-        let answers = ControlAnswers(workers: stage.workers, fleet: stage.fleet)
+        let answers = ControlEndpoints(workers: stage.workers, fleet: stage.fleet)
         let control = ControlSocket(
             path: path,
             answers: answers,
@@ -51,7 +51,7 @@ import Testing
         let stage = try RouterStage(settings)
         try await stage.run {
             _ = try await stage.eventually { members.allSatisfy { $0.questions == 1 } ? true : nil }
-            let answers = ControlAnswers(workers: stage.workers, fleet: stage.fleet)
+            let answers = ControlEndpoints(workers: stage.workers, fleet: stage.fleet)
             // A watcher may be about to go to sleep.
             _ = try await stage.eventually {
                 #expect(await answers.answer("POST", "/v1/look", []).status == 204)

@@ -42,7 +42,7 @@ import Testing
                 let answer = try await client.ask("INSERT INTO t VALUES (1)")
                 #expect(answer == [])
             } else {
-                let error = await #expect(throws: ErrorAnswer.self) { try await client.ask("INSERT INTO t VALUES (1)") }
+                let error = await #expect(throws: ErrorPacket.self) { try await client.ask("INSERT INTO t VALUES (1)") }
                 #expect(error?.state == "08007")
             }
             let (runs, looks) = ("INSERT INTO t VALUES (1)", "UPDATE `d`.trivet_writes")
@@ -65,7 +65,7 @@ import Testing
         async throws
     {
         try await withCluster(dying: WriteMark.commit, goesOn: false, queue: 0.5) { client, _, b in
-            let error = await #expect(throws: ErrorAnswer.self) { try await client.ask("INSERT INTO t VALUES (1)") }
+            let error = await #expect(throws: ErrorPacket.self) { try await client.ask("INSERT INTO t VALUES (1)") }
             #expect(error?.state == "08007")
             #expect(!b.statements.contains { $0.hasPrefix("UPDATE `d`.trivet_writes") })
         }
@@ -80,7 +80,7 @@ import Testing
                 let answer = try await client.ask("COMMIT")
                 #expect(answer == [])
             } else {
-                let error = await #expect(throws: ErrorAnswer.self) { try await client.ask("COMMIT") }
+                let error = await #expect(throws: ErrorPacket.self) { try await client.ask("COMMIT") }
                 #expect(error?.code == 1213)
             }
             #expect(a.statements.suffix(2).first?.hasPrefix("INSERT INTO `d`.trivet_writes") == true)
@@ -90,7 +90,7 @@ import Testing
 
     @Test func `a write that is refused leaves nothing`() async throws {
         try await withCluster { client, a, _ in
-            let error = await #expect(throws: ErrorAnswer.self) { try await client.ask("INSERT twice") }
+            let error = await #expect(throws: ErrorPacket.self) { try await client.ask("INSERT twice") }
             #expect(error?.code == 1062)
             _ = try await client.ask("SELECT @@x")
             let asked = a.statements.filter { !$0.hasPrefix("DELETE") }
@@ -100,7 +100,7 @@ import Testing
 
     @Test func `a commit that is refused is rolled back before anything else could commit it`() async throws {
         try await withCluster(refusingCommit: true) { client, a, _ in
-            let error = await #expect(throws: ErrorAnswer.self) { try await client.ask("INSERT INTO t VALUES (1)") }
+            let error = await #expect(throws: ErrorPacket.self) { try await client.ask("INSERT INTO t VALUES (1)") }
             #expect(error?.code == 1317)
             _ = try await client.ask("SELECT @@x")
             #expect(a.statements.suffix(4) == [WriteMark.commit, WriteMark.rollback, WriteMark.close, "SELECT @@x"])

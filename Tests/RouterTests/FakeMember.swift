@@ -142,10 +142,10 @@ private final class FakeMemberHandler: ChannelInboundHandler {
     private func reply(_ context: ChannelHandlerContext, _ answer: FakeMember.Answer, sequence: UInt8) {
         var bytes = ByteBuffer()
         switch answer {
-        case .ok(let status): OKAnswer(status: status).write(to: &bytes, sequence: sequence)
-        case .error(let code, let words): ErrorAnswer(code, "HY000", words).write(to: &bytes, sequence: sequence)
+        case .ok(let status): OKPacket(status: status).write(to: &bytes, sequence: sequence)
+        case .error(let code, let words): ErrorPacket(code, "HY000", words).write(to: &bytes, sequence: sequence)
         case .changed(let count, let status):
-            var answer = OKAnswer(status: status)
+            var answer = OKPacket(status: status)
             answer.affected = count
             answer.write(to: &bytes, sequence: sequence)
         case .row(let text): rows([text: "0"], &bytes)

@@ -94,7 +94,7 @@ import Testing
     @Test func `a writer that lacks an acknowledged write gets no read, and the error says why`() async throws {
         try await withScene(policy: .writer, isWriterBehind: true) { scene in
             try await scene.lag(["a"])
-            let error = await #expect(throws: ErrorAnswer.self) { try await scene.stage.client().ask("SELECT 1") }
+            let error = await #expect(throws: ErrorPacket.self) { try await scene.stage.client().ask("SELECT 1") }
             #expect(error?.code == 1205)
             #expect(error?.message.hasPrefix("trivet: a is still busy with an earlier change") == true)
             #expect(!scene.writer.statements.contains("SELECT 1"))

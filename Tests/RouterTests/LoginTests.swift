@@ -174,8 +174,8 @@ import Testing
         }
     }
 
-    private func refusal(_ action: ClientLogin.Action) -> ErrorAnswer? {
+    private func refusal(_ action: ClientLogin.Action) -> ErrorPacket? {
         guard case .refuse(var bytes) = action, let payload = Packet.take(from: &bytes)?.payload else { return nil }
-        return ErrorAnswer(payload: payload)
+        return ErrorPacket(payload: payload)
     }
 }

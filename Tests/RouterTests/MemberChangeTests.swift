@@ -46,7 +46,7 @@ import Testing
     }
 
     @Test func `a member with another address is another member`() throws {
-        var view = FleetView(
+        var view = ClusterSnapshot(
             [.init(name: "a", address: "10.0.0.1", port: 1), .init(name: "b", address: "10.0.0.2", port: 1)],
             host: "a"
         )

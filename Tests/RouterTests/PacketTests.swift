@@ -24,10 +24,10 @@ import Testing
     }
 
     @Test func `a long request is followed to its end without being held`() {
-        var upload = Upload(length: Packet.greatest, sent: 10)
+        var upload = Upload(length: Packet.upperLimit, sent: 10)
         #expect(upload.take(ByteBuffer(repeating: 7, count: 100)) == 100)
         #expect(!upload.isDone)
-        #expect(upload.take(ByteBuffer(repeating: 7, count: Packet.greatest - 110)) == Packet.greatest - 110)
+        #expect(upload.take(ByteBuffer(repeating: 7, count: Packet.upperLimit - 110)) == Packet.upperLimit - 110)
         #expect(!upload.isDone)
         // The next packet ends it, and what follows is another request.
         #expect(upload.take(ByteBuffer(bytes: [2, 0, 0, 1, 8, 8, 1, 0, 0, 0, 3])) == 6)
@@ -73,8 +73,8 @@ import Testing
     }
 
     @Test func `a digest takes of one endless name only so much`() {
-        let text = "SELECT " + String(repeating: "a", count: 50 * Digest.greatest)
-        #expect(Digest.of(ByteBuffer(string: text)).utf8.count < 2 * Digest.greatest)
+        let text = "SELECT " + String(repeating: "a", count: 50 * Digest.upperLimit)
+        #expect(Digest.of(ByteBuffer(string: text)).utf8.count < 2 * Digest.upperLimit)
     }
 
     @Test func `the metrics page adds up`() {
@@ -84,7 +84,7 @@ import Testing
         other.statements[0].note(3_000_000_000)
         other.kept[Route.Reason.transaction.rawValue] = 3
         counts.add(other)
-        var view = FleetView([.init(name: "kestrel", address: "10.0.0.1", port: 3306)])
+        var view = ClusterSnapshot([.init(name: "kestrel", address: "10.0.0.1", port: 3306)])
         view.set(.usable, of: 0)
         view.writer = 0
         let page = MetricsPage(counts, view: view, sessions: 5).text

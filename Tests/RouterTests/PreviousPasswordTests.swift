@@ -18,7 +18,7 @@ import Testing
         var settings = stage.config.rules.settings
         settings.users[0].password = password
         settings.users[0].previousPasswords = previous
-        let rules = try Rules(settings)
+        let rules = try LoadedRouterSettings(settings)
         for worker in stage.workers.all { try await worker.eventLoop.submit { worker.value.obey(rules) }.get() }
     }
 
@@ -37,7 +37,7 @@ import Testing
     @Test func `the old password is refused once it has left the settings`() async throws {
         try await withStage { stage, _, _ in
             try await change(stage, to: "new", previous: nil)
-            let error = await #expect(throws: ErrorAnswer.self) { try await stage.client(as: "u") }
+            let error = await #expect(throws: ErrorPacket.self) { try await stage.client(as: "u") }
             #expect(error?.code == 1045)
         }
     }
@@ -46,7 +46,7 @@ import Testing
         try await withStage { stage, _, members in
             try await change(stage, to: "new", previous: ["p"])
             members[0].demand(password: "another")
-            let error = await #expect(throws: ErrorAnswer.self) { try await stage.client(as: "u") }
+            let error = await #expect(throws: ErrorPacket.self) { try await stage.client(as: "u") }
             #expect(error?.code == 1045)
         }
     }

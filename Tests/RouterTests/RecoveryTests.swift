@@ -16,10 +16,18 @@ import Testing
     }
 
     static let cases = [
-        Case("a read on its own", .init(statement: .read, isHarmless: true), .retry),
-        Case("a read of which rows have come", .init(statement: .read, hasAnswered: true, isHarmless: true), .cutShort),
-        Case("a read in a transaction", .init(statement: .read, wasOpen: true, isHarmless: true), .rolledBack),
-        Case("a read that is too long to be kept", .init(statement: .read, isHarmless: true, isLong: true), .unknown),
+        Case("a read on its own", .init(statement: .read, isSafeToRetry: true), .retry),
+        Case(
+            "a read of which rows have come",
+            .init(statement: .read, hasAnswered: true, isSafeToRetry: true),
+            .cutShort
+        ),
+        Case("a read in a transaction", .init(statement: .read, wasOpen: true, isSafeToRetry: true), .rolledBack),
+        Case(
+            "a read that is too long to be kept",
+            .init(statement: .read, isSafeToRetry: true, isLong: true),
+            .unknown
+        ),
         Case("a write on its own", .init(statement: .change), .unknown),
         Case("a write that was not sent yet", .init(statement: .change, isSent: false), .retry),
         Case("a write in a transaction", .init(statement: .change, wasOpen: true), .rolledBack),
@@ -27,7 +35,7 @@ import Testing
         Case("a commit", .init(statement: .commit, wasOpen: true), .unknown),
         Case("a commit of nothing", .init(statement: .commit), .retry),
         Case("a rollback", .init(statement: .rollback, wasOpen: true), .retry),
-        Case("a session with temporary tables", .init(statement: .read, isMovable: false, isHarmless: true), .end),
+        Case("a session with temporary tables", .init(statement: .read, isMovable: false, isSafeToRetry: true), .end),
         Case("a marked write that runs", .init(statement: .change, marked: .init(kind: .alone)), .retry),
         Case(
             "a marked write that was told to commit",
@@ -36,7 +44,7 @@ import Testing
         ),
         Case(
             "a marked write without a transaction around it",
-            .init(statement: .change, marked: .init(kind: .alone, isBare: true)),
+            .init(statement: .change, marked: .init(kind: .alone, lacksTransaction: true)),
             .unknown
         ),
         Case(

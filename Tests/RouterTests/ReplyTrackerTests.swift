@@ -12,7 +12,7 @@ import Testing
         for (index, packet) in packets.enumerated() {
             whole.writePacket(UInt8(truncatingIfNeeded: index + 1)) { $0.writeBytes(packet) }
         }
-        var tracker = ReplyTracker(form, endsAreDeprecated: deprecated)
+        var tracker = ReplyTracker(form, isEOFDeprecated: deprecated)
         var there = ByteBuffer()
         var seen = ""
         var bytes = 0
@@ -80,7 +80,7 @@ import Testing
     }
 
     @Test func `a row longer than a packet is passed without being held`() throws {
-        var tracker = ReplyTracker(.rows, endsAreDeprecated: true)
+        var tracker = ReplyTracker(.rows, isEOFDeprecated: true)
         var head = ByteBuffer()
         head.writeInteger(UInt32(0x01FF_FFFF), endianness: .little)
         head.writeBytes([0xFE, 0, 0, 0])
@@ -95,7 +95,7 @@ import Testing
     }
 
     @Test func `a file is asked for, and the verdict follows`() {
-        var tracker = ReplyTracker(.results, endsAreDeprecated: false)
+        var tracker = ReplyTracker(.results, isEOFDeprecated: false)
         var bytes = ByteBuffer()
         bytes.writePacket(1) { $0.writeBytes([0xFB, 0x61]) }
         #expect(tracker.next(bytes, at: 0) == .packet(6, .upload))
@@ -111,7 +111,7 @@ import Testing
         var generator = SystemRandomNumberGenerator()
         let forms: [ReplyTracker.Form] = [.results, .prepared, .rows, .line]
         for round in 0..<4000 {
-            var tracker = ReplyTracker(forms[round % 4], endsAreDeprecated: round % 3 == 0)
+            var tracker = ReplyTracker(forms[round % 4], isEOFDeprecated: round % 3 == 0)
             let bytes = (0..<64).map { at -> UInt8 in
                 at % 4 == 1 || at % 4 == 2
                     ? 0 : [0, 1, 2, 3, 5, 7, 0xFB, 0xFE, 0xFF].randomElement(using: &generator) ?? 0

@@ -12,7 +12,7 @@ struct RouterStage {
     struct Client: Sendable {
         let connection: QueryConnection
         let place: RouterSettings.Member
-        let fleet: Fleet
+        let fleet: ClusterMembership
         func ask(_ text: String) async throws -> [[String?]] {
             try await connection.ask(text, within: .seconds(10))
         }
@@ -21,18 +21,18 @@ struct RouterStage {
     static let group = MultiThreadedEventLoopGroup.singleton
     static let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
 
-    let fleet: Fleet
+    let fleet: ClusterMembership
     let workers: RouterWorkers
     let config: CurrentSettings
     private let place: RouterSettings.Member
     private let listener: Listener
 
     init(_ settings: RouterSettings) throws {
-        let rules = try Rules(settings)
-        fleet = Fleet(settings)
+        let rules = try LoadedRouterSettings(settings)
+        fleet = ClusterMembership(settings)
         config = CurrentSettings(rules)
         workers = RouterWorkers(group: Self.group, rules: rules, fleet: fleet, logger: Self.logger)
-        fleet.attend(workers.all)
+        fleet.attachWorkers(workers.all)
         listener = Listener(settings: settings, workers: workers, fleet: fleet, group: Self.group, logger: Self.logger)
         guard case .network(let address, let port) = settings.listen[0] else { throw NeverCame() }
         place = .init(name: "router", address: address, port: port)
@@ -79,7 +79,7 @@ struct RouterStage {
     }
 
     func run(_ body: () async throws -> Void) async throws {
-        let watch = MembersWatch(fleet: fleet, config: config, group: Self.group, logger: Self.logger)
+        let watch = HealthCheckService(fleet: fleet, config: config, group: Self.group, logger: Self.logger)
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask { try await listener.run() }
             tasks.addTask { try await watch.run() }
@@ -115,7 +115,7 @@ struct RouterStage {
     func eventually<Value>(_ body: () async throws -> Value?) async throws -> Value {
         for _ in 0..<1000 {
             if let value = try await body() { return value }
-            await Bell().wait(upTo: .milliseconds(10), on: Self.group.next())
+            await HealthCheckTrigger().wait(upTo: .milliseconds(10), on: Self.group.next())
         }
         throw NeverCame()
     }

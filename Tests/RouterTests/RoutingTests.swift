@@ -16,7 +16,7 @@ import Testing
         )
     }
 
-    static let held: [(StatusFlags, Leavings, Route.Reason)] = [
+    static let held: [(StatusFlags, UntrackedState, Route.Reason)] = [
         ([.autocommit, .inTransaction], [], .transaction), ([], [], .noAutocommit),
         ([.autocommit], .temporaryTables, .left), ([.autocommit], .locks, .left),
     ]
@@ -24,12 +24,12 @@ import Testing
     @Test(arguments: held)
     func `what only the writer's end knows keeps reads there`(
         status: StatusFlags,
-        leavings: Leavings,
+        untrackedState: UntrackedState,
         reason: Route.Reason
     ) {
         var state = SessionState()
         state.status = status
-        state.leavings = leavings
+        state.untrackedState = untrackedState
         let decided = Route.decide(read, state: state.routing, policy: .split)
         #expect(decided.route == .main)
         #expect(decided.reason == reason)
@@ -42,7 +42,7 @@ import Testing
 
     @Test func `a session's state is made again from what members told`() {
         var state = SessionState()
-        var answer = OKAnswer()
+        var answer = OKPacket()
         answer.changes = [
             .variable(name: "sql_mode", value: "ANSI_QUOTES"), .variable(name: "max_statement_time", value: "5.500000"),
             .variable(name: "session_track_schema", value: "ON"), .schema("board"),
@@ -59,7 +59,7 @@ import Testing
 
     @Test func `a collation that was named goes along, behind the characters it belongs to`() {
         var state = SessionState()
-        var answer = OKAnswer()
+        var answer = OKPacket()
         answer.changes = [.variable(name: "character_set_connection", value: "utf8mb4")]
         #expect(answer.setsCharacters)
         state.apply(answer)
@@ -75,7 +75,7 @@ import Testing
     ])
     func `what shows the writer's own state keeps reads there while it is set`(name: String, on: String, off: String) {
         var state = SessionState()
-        var answer = OKAnswer()
+        var answer = OKPacket()
         for (value, route) in [(on, Route.main), (off, .reader)] {
             answer.changes = [.variable(name: name, value: value)]
             state.apply(answer)
@@ -86,7 +86,7 @@ import Testing
     @Test func `characters that hide quotes are known from the login on`() {
         var state = SessionState(collation: 13)
         #expect(state.hidesQuotes)
-        var answer = OKAnswer()
+        var answer = OKPacket()
         answer.changes = [.variable(name: "character_set_client", value: "utf8mb4")]
         state.apply(answer)
         #expect(!state.hidesQuotes)
@@ -98,7 +98,7 @@ import Testing
         func report(_ committed: Int, waits: Bool = true) -> MemberReport {
             MemberReport(values: ["wsrep_flow_control_requested": "\(waits)", "wsrep_last_committed": "\(committed)"])
         }
-        var standstill = Standstill()
+        var standstill = FlowControlStallDetector()
         let start = ContinuousClock.now
         let told = [(0, 7, true), (9, 7, true), (10, 8, true), (20, 8, true), (21, 8, false)].map {
             second,
@@ -111,28 +111,28 @@ import Testing
 
     @Test func `nobody alone can fill the listener`() {
         let registry = SessionRegistry()
-        #expect([1, 2, 3].map { _ in registry.knocks("10.0.0.1", most: 2) } == [true, true, false])
-        #expect(registry.knocks("10.0.0.2", most: 2))
-        registry.knows("10.0.0.1")
-        #expect(registry.knocks("10.0.0.1", most: 2))
+        #expect([1, 2, 3].map { _ in registry.reserveLoginSlot("10.0.0.1", most: 2) } == [true, true, false])
+        #expect(registry.reserveLoginSlot("10.0.0.2", most: 2))
+        registry.releaseLoginSlot("10.0.0.1")
+        #expect(registry.reserveLoginSlot("10.0.0.1", most: 2))
     }
 
     @Test func `nobody alone can fill the queue in front of it`() {
         let registry = SessionRegistry()
         #expect([1, 2, 3].map { _ in registry.waits("10.0.0.1", most: 2) } == [true, true, false])
-        #expect(registry.waits("10.0.0.2", most: 2) && registry.knocks("10.0.0.1", most: 1))
+        #expect(registry.waits("10.0.0.2", most: 2) && registry.reserveLoginSlot("10.0.0.1", most: 1))
         registry.waited("10.0.0.1")
         #expect(registry.waits("10.0.0.1", most: 2))
     }
 
     @Test func `the last insert's number goes along`() {
         var state = SessionState()
-        var answer = OKAnswer()
+        var answer = OKPacket()
         answer.insertID = 41
         state.apply(answer)
         #expect(state.replay(since: 0, withInsertID: true) == "SET last_insert_id=41")
         #expect(state.isMovable)
-        state.leavings = .userVariables
+        state.untrackedState = .userVariables
         #expect(!state.isMovable)
     }
 
@@ -140,7 +140,7 @@ import Testing
         let bytes: [UInt8] =
             [0, 0, 0, 3, 0x40, 0, 0, 0, 32, 5, 9, 8] + Array("T_______".utf8) + [4, 0x13, 0x12]
             + Array("START TRANSACTION;".utf8)
-        let answer = OKAnswer(payload: ByteBuffer(bytes: bytes))
+        let answer = OKPacket(payload: ByteBuffer(bytes: bytes))
         #expect(answer?.changes == [.transaction("T_______"), .characteristics("START TRANSACTION;")])
         #expect(answer?.status.contains(.inTransaction) == true)
     }
@@ -187,11 +187,11 @@ import Testing
     }
 
     @Test func `a silent member is out when those that answer are the whole cluster`() {
-        #expect(!MemberReport.areAll([]))
-        #expect(!MemberReport.areAll([report(view: 7, size: 3), report(view: 7, size: 3)]))
-        #expect(!MemberReport.areAll([report(view: 7, size: 3), report(view: 8, size: 2)]))
-        #expect(MemberReport.areAll([report(view: 8, size: 2), report(view: 8, size: 2)]))
-        #expect(!MemberReport.areAll([MemberReport(values: ["wsrep_on": "OFF"])]))
+        #expect(!MemberReport.formWholeCluster([]))
+        #expect(!MemberReport.formWholeCluster([report(view: 7, size: 3), report(view: 7, size: 3)]))
+        #expect(!MemberReport.formWholeCluster([report(view: 7, size: 3), report(view: 8, size: 2)]))
+        #expect(MemberReport.formWholeCluster([report(view: 8, size: 2), report(view: 8, size: 2)]))
+        #expect(!MemberReport.formWholeCluster([MemberReport(values: ["wsrep_on": "OFF"])]))
     }
 
     @Test func `the writer stays as long as it can, and the next in order follows`() {

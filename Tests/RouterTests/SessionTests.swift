@@ -23,7 +23,7 @@ import Testing
 
     @Test func `a write whose member is lost is never run again`() async throws {
         try await withRouter(dying: "INSERT INTO t VALUES (1)") { client, members in
-            let error = await #expect(throws: ErrorAnswer.self) { try await client.ask("INSERT INTO t VALUES (1)") }
+            let error = await #expect(throws: ErrorPacket.self) { try await client.ask("INSERT INTO t VALUES (1)") }
             #expect(error?.code == 2013)
             #expect(error?.state == "08007")
             #expect(!members[1].statements.contains("INSERT INTO t VALUES (1)"))
@@ -44,7 +44,7 @@ import Testing
     @Test func `a transaction whose member is lost is told to be rolled back`() async throws {
         try await withRouter(dying: "INSERT INTO t VALUES (2)") { client, _ in
             _ = try await client.ask("BEGIN")
-            let error = await #expect(throws: ErrorAnswer.self) { try await client.ask("INSERT INTO t VALUES (2)") }
+            let error = await #expect(throws: ErrorPacket.self) { try await client.ask("INSERT INTO t VALUES (2)") }
             #expect(error?.code == 1213)
             #expect(error?.state == "40001")
             let answer = try await client.ask("SELECT @@x")
@@ -59,7 +59,7 @@ import Testing
     ) async throws {
         try await withRouter { client, members in
             for text in before { _ = try await client.ask(text) }
-            let error = await #expect(throws: ErrorAnswer.self) { try await client.ask("UPDATE met another") }
+            let error = await #expect(throws: ErrorPacket.self) { try await client.ask("UPDATE met another") }
             #expect(error?.code == 1213)
             #expect(members[0].statements.count { $0 == "UPDATE met another" } == times)
         }
@@ -69,7 +69,7 @@ import Testing
         try await withRouter { client, members in
             _ = try await client.ask("BEGIN")
             await members[0].die()
-            let error = await #expect(throws: ErrorAnswer.self) { try await client.ask("INSERT INTO t VALUES (3)") }
+            let error = await #expect(throws: ErrorPacket.self) { try await client.ask("INSERT INTO t VALUES (3)") }
             #expect(error?.code == 1213)
             let answer = try await client.ask("INSERT INTO t VALUES (4)")
             #expect(answer == [])
@@ -98,7 +98,7 @@ import Testing
     @Test func `a commit during which the member left the cluster is in doubt`() async throws {
         try await withRouter { client, _ in
             _ = try await client.ask("BEGIN")
-            let error = await #expect(throws: ErrorAnswer.self) { try await client.ask("COMMIT cut off") }
+            let error = await #expect(throws: ErrorPacket.self) { try await client.ask("COMMIT cut off") }
             #expect(error?.state == "08007")
         }
     }
@@ -125,7 +125,7 @@ import Testing
     @Test func `a session ends with what cannot be made again`() async throws {
         try await withRouter(dying: "SELECT @x") { client, _ in
             _ = try await client.ask("SET @x = 1")
-            let error = await #expect(throws: ErrorAnswer.self) { try await client.ask("SELECT @x") }
+            let error = await #expect(throws: ErrorPacket.self) { try await client.ask("SELECT @x") }
             #expect(error?.message == "trivet: a was lost, and with it the session's user variables")
         }
     }
@@ -138,7 +138,10 @@ import Testing
             #expect(answer == [])
             await members[0].die()
             for _ in 0..<500 where client.fleet.registry.count == before {
-                await Bell().wait(upTo: .milliseconds(10), on: MultiThreadedEventLoopGroup.singleton.next())
+                await HealthCheckTrigger().wait(
+                    upTo: .milliseconds(10),
+                    on: MultiThreadedEventLoopGroup.singleton.next()
+                )
             }
             #expect(client.fleet.registry.count == before - 1)
         }
@@ -180,7 +183,7 @@ import Testing
         try await withFewConnections(queue: 0.5) { stage in
             try await stage.client().quit()
             var clients: [RouterStage.Client] = []
-            let error = await #expect(throws: ErrorAnswer.self) {
+            let error = await #expect(throws: ErrorPacket.self) {
                 for _ in 0...stage.workers.all.count {
                     let client = try await stage.client(as: "u")
                     _ = try await client.ask("BEGIN")
@@ -217,7 +220,7 @@ import Testing
 
     @Test func `a client that waits for all by itself is sent to its reader too`() throws {
         var state = SessionState()
-        var answer = OKAnswer()
+        var answer = OKPacket()
         answer.changes = [.variable(name: "wsrep_sync_wait", value: "7")]
         state.apply(answer)
         #expect(state.waits)
@@ -265,7 +268,7 @@ extension RouterStage.Client {
         let before = fleet.registry.count
         connection.close()
         for _ in 0..<500 where fleet.registry.count == before {
-            await Bell().wait(upTo: .milliseconds(10), on: MultiThreadedEventLoopGroup.singleton.next())
+            await HealthCheckTrigger().wait(upTo: .milliseconds(10), on: MultiThreadedEventLoopGroup.singleton.next())
         }
     }
 

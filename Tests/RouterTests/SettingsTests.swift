@@ -41,7 +41,7 @@ import Testing
         ),
     ])
     func `a fault names its key`(extra: String, words: String) {
-        let fault = #expect(throws: Keyed.Fault.self) { try decode(least(extra)) }
+        let fault = #expect(throws: SettingsObject.InvalidSetting.self) { try decode(least(extra)) }
         #expect(fault?.description.hasPrefix(words) == true, "\(fault?.description ?? "")")
     }
 
@@ -50,7 +50,7 @@ import Testing
             #"[{"name":"u","password":"p"}]"#,
             with: #"[{"name":"u","password":"p"},{"name":"u","password":"q"}]"#
         )
-        let fault = #expect(throws: Keyed.Fault.self) { try decode(twice) }
+        let fault = #expect(throws: SettingsObject.InvalidSetting.self) { try decode(twice) }
         #expect(fault?.description == "users: u is there twice")
     }
 }

@@ -30,7 +30,7 @@ import Testing
 
     /// Host `a` has less to do than `b`. The last complete backup is five hours old at noon.
     private func estate(_ records: [BackupRecord], snapshots: [Restic.Snapshot] = []) -> EstateBackups {
-        let shelf = HostBackups.Shelf(at: noon, snapshots: snapshots + [snapshot(at: -18000)])
+        let shelf = HostBackups.RepositoryListing(at: noon, snapshots: snapshots + [snapshot(at: -18000)])
         let hosts = ["a", "b"].enumerated().map { burden, name in
             HostBackups(
                 host: name,

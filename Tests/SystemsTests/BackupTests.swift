@@ -26,7 +26,7 @@ import Testing
 
     /// Three hosts: `a` has little else to do, `b` leads the Swarm, `c` is the writer. All has been saved and looked after.
     private func estate(saved: [BackupItem: Date], records: [BackupRecord] = []) -> EstateBackups {
-        let shelf = HostBackups.Shelf(at: Self.night, snapshots: saved.map { snapshot($0, $1) })
+        let shelf = HostBackups.RepositoryListing(at: Self.night, snapshots: saved.map { snapshot($0, $1) })
         let chores = [BackupJob.tidy, .check(part: 1), .prove(Self.forum), .prove(Self.pages)].compactMap { job in
             let text = String(decoding: (try? JSONEncoder().encode(job)) ?? Data(), as: UTF8.self)
             let end = Int(Self.night.timeIntervalSince1970)
@@ -176,7 +176,11 @@ import Testing
     }
 
     @Test func `before the repository is made there is one thing to do, and no error`() throws {
-        let shelf = HostBackups.Shelf(at: Self.night, snapshots: [], problem: "Fatal: unable to open repository: EOF")
+        let shelf = HostBackups.RepositoryListing(
+            at: Self.night,
+            snapshots: [],
+            problem: "Fatal: unable to open repository: EOF"
+        )
         var new = EstateBackups(hosts: [HostBackups(host: "a", shelf: shelf)], settings: schedule.settings)
         #expect(new.problems(now: Self.night) == ["backups are not set up yet: `trivet backup init` does it"])
         new.hosts[0].records = [try record(Self.forum, Self.night - 600, "END 1797559500 0")]

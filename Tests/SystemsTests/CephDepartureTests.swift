@@ -5,7 +5,7 @@ import Testing
 
 /// What becomes of OSDs whose disks have died, were taken away or left with their host.
 @Suite struct CephDepartureTests {
-    typealias Action = CephFormation.Action
+    typealias Action = CephPlanner.Action
     static let disk = CephWorld.disk
     static let other = "/dev/vdc"
 
@@ -253,11 +253,12 @@ import Testing
     @Test func `what a manager says of OSDs that are to go is read`() throws {
         let table = #"{"nodes":[{"id":0,"kb_used":8,"pgs":33},{"id":1,"kb_used":4,"pgs":0}],"stray":[]}"#
         let answers = [
-            CephAnswer(output: table), CephAnswer(status: -16, words: "OSD(s) 0 have 33 pgs"), CephAnswer(output: "{}"),
+            CephResponse(output: table), CephResponse(status: -16, words: "OSD(s) 0 have 33 pgs"),
+            CephResponse(output: "{}"),
         ]
         let usage = try #require(CephUsage(answers, of: [0, 1]))
         #expect(usage.spare == [1])
         #expect(usage.loads[0] == CephUsage.Load(bytes: 8192, groups: 33))
-        #expect(CephUsage([CephAnswer(status: -110)], of: []) == nil)
+        #expect(CephUsage([CephResponse(status: -110)], of: []) == nil)
     }
 }

@@ -116,7 +116,7 @@ import Testing
     }
 
     static func judge(_ contents: [String], of host: HostCeph = HostCeph(), serial: String = "") throws
-        -> DiskWipe.Portrait
+        -> DiskWipe.DiskSummary
     {
         var host = host
         host.disks[disk] = .init(device: "7:0", bytes: 1000, contents: contents)

@@ -18,7 +18,7 @@ import Testing
             "[]",
             "[]",
             #"{"nodes":[{"id":-2,"name":"a","type":"host","children":[0]},{"id":0,"name":"osd.0","type":"osd","crush_weight":1}]}"#,
-        ].map { CephAnswer(output: $0) }
+        ].map { CephResponse(output: $0) }
         return try #require(CephCluster(answers))
     }
 

@@ -15,7 +15,7 @@ import Timeouts
             #"[{"section":"mon","name":"mon_lease","value":"2.000000","mask":""},{"section":"osd","name":"x","value":"1","mask":"host:a"}]"#,
             #"[{"entity":"client.admin","key":"abc","caps":{"mon":"allow *"}}]"#,
             #"{"nodes":[{"id":-1,"name":"default","type":"root","children":[-2]},{"id":-2,"name":"a","type":"host","children":[0]},{"id":0,"name":"osd.0","type":"osd","crush_weight":0.0078125}],"stray":[]}"#,
-        ].map { CephAnswer(output: $0) }
+        ].map { CephResponse(output: $0) }
         let cluster = try #require(CephCluster(answers))
         #expect(cluster.monitors == ["a": "10.0.0.1"])
         #expect(cluster.osds == [0: CephCluster.OSD(uuid: "u", isIn: false, host: "a", bytes: 8 << 30)])
@@ -28,27 +28,27 @@ import Timeouts
         #expect((cluster.activeGroups, cluster.groups) == (60, 64))
         #expect(cluster.complaints == ["1 osds down"])
         #expect(cluster.muted == ["X"])
-        #expect(CephFormation(goal: CephWorld.goal).missing(cluster) == ["4 of 64 placement groups"])
+        #expect(CephPlanner(goal: CephWorld.goal).missing(cluster) == ["4 of 64 placement groups"])
         #expect(CephCluster([]) == nil)
     }
 
     @Test func `the timeout factor gives the monitors longer to answer`() {
-        let command = TimeoutFactor.$override.withValue(4) { CephSpeaker.command([], patience: 5) }
+        let command = TimeoutFactor.$override.withValue(4) { CephMonitorClient.command([], patience: 5) }
         #expect(command.input?.contains(#""patience":20"#) == true)
     }
 
     @Test func `orders have the form of Ceph's own protocol`() throws {
-        let command = CephSpeaker.command([
-            CephOrder("auth caps", ["entity": .text("client.x"), "caps": .list(["mon", "allow r"])]),
-            CephOrder("osd set-full-ratio", ["ratio": .decimal(0.92)]),
+        let command = CephMonitorClient.command([
+            CephRequest("auth caps", ["entity": .text("client.x"), "caps": .list(["mon", "allow r"])]),
+            CephRequest("osd set-full-ratio", ["ratio": .decimal(0.92)]),
         ])
         #expect(
             command.input
                 == #"{"orders":[{"caps":["mon","allow r"],"entity":"client.x","prefix":"auth caps"},{"prefix":"osd set-full-ratio","ratio":0.92}],"patience":5,"user":"client.admin"}"#
         )
         let answers = CommandResult(status: 0, output: #"[{"status":-2,"output":"","words":"no such user"}]"#)
-        #expect(CephSpeaker.answers(answers)?.first?.succeeded == false)
-        #expect(CephSpeaker.answers(CommandResult(status: 75)) == nil)
+        #expect(CephMonitorClient.answers(answers)?.first?.succeeded == false)
+        #expect(CephMonitorClient.answers(CommandResult(status: 75)) == nil)
     }
 
     @Test func `keys never stand among the arguments of a command`() throws {

@@ -7,11 +7,11 @@ import Planning
 struct CephWorld {
     static let fsid = "00000000-0000-8000-8000-000000000001"
     static let goal = goal(hosts: 3)
-    static let formation = CephFormation(goal: goal)
+    static let formation = CephPlanner(goal: goal)
     static let disk = "/dev/vdb"
 
     var goal: CephGoal
-    var seen: CephSeen
+    var seen: ObservedCephState
 
     static func goal(hosts count: Int) -> CephGoal {
         var estate = Fixtures.estate(hosts: count)
@@ -25,7 +25,7 @@ struct CephWorld {
     /// Hosts with empty disks and nothing else.
     init(hosts count: Int = 3) {
         goal = Self.goal(hosts: count)
-        seen = CephSeen(hosts: [:], cluster: nil)
+        seen = ObservedCephState(hosts: [:], cluster: nil)
         for member in goal.members { seen.hosts[member.host] = Self.bare(member) }
     }
 
@@ -40,8 +40,8 @@ struct CephWorld {
         return world
     }
 
-    var formation: CephFormation { CephFormation(goal: goal) }
-    func actions() throws -> [CephFormation.Action] { try formation.actions(seen).get() }
+    var formation: CephPlanner { CephPlanner(goal: goal) }
+    func actions() throws -> [CephPlanner.Action] { try formation.actions(seen).get() }
 
     /// As the driver does: one action after the other, a new look after each that changes the quorum.
     mutating func converge() throws {
@@ -55,7 +55,7 @@ struct CephWorld {
         }
     }
 
-    mutating func perform(_ action: CephFormation.Action) {
+    mutating func perform(_ action: CephPlanner.Action) {
         switch action {
         case .create(let monitors, _):
             for host in monitors { makeMonitor(host) }
@@ -97,7 +97,7 @@ struct CephWorld {
         }
     }
 
-    private mutating func tell(_ action: CephFormation.Action) {
+    private mutating func tell(_ action: CephPlanner.Action) {
         switch action {
         case .configure(let settings):
             for setting in settings { seen.cluster?.settings["\(setting.who) \(setting.name)"] = setting.value }

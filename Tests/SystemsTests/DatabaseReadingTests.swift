@@ -100,7 +100,7 @@ import Testing
 
     @Test(arguments: [HostDatabase.down(9), .down(8), .down(nil), .lonely(9)])
     func `is given to who has no less`(own: HostDatabase) {
-        var votes = VoteKeeper()
+        var votes = VoteTracker()
         #expect(votes.answer(Self.claim, own: own, now: 0).refusal == nil)
     }
 
@@ -110,12 +110,12 @@ import Testing
 
     @Test(arguments: refusing)
     func `is not given while the own member writes, starts, or has more`(own: HostDatabase?) {
-        var votes = VoteKeeper()
+        var votes = VoteTracker()
         #expect(votes.answer(Self.claim, own: own, now: 0).refusal != nil)
     }
 
     @Test func `is given to one at a time`() {
-        var votes = VoteKeeper()
+        var votes = VoteTracker()
         let other = DatabaseVoteRequest(host: "b", position: Self.claim.position)
         #expect(votes.answer(Self.claim, own: .down(9), now: 0).refusal == nil)
         #expect(votes.answer(other, own: .down(9), now: 59).refusal == "it already voted for a")
@@ -144,7 +144,7 @@ import Testing
 
     @Test func `settings that the same plan changes restart the members that read them`() {
         let world = GaleraWorld(hosts: ["a": .synced(), "b": .synced(), "c": .synced()])
-        var seen = DatabaseSeen(members: world.seen, contents: DatabaseContents(databases: ["forum"]))
+        var seen = ObservedDatabases(members: world.seen, contents: DatabaseContents(databases: ["forum"]))
         seen.expect([Self.step("/etc/mysql/mariadb.conf.d/90-trivet.cnf", on: "b"), Self.step("/etc/other", on: "c")])
         let expected = GaleraFormation.Action.restart(host: "b", files: ["/etc/mysql/mariadb.conf.d/90-trivet.cnf"])
         #expect(Self.formation.decision(seen).actions == [.member(expected)])
@@ -152,14 +152,14 @@ import Testing
 
     @Test func `while quorum is lost the plan says what is waited for`() {
         let world = GaleraWorld(hosts: ["a": HostDatabase(unit: .starting), "b": .down(9), "c": .down(9)])
-        let decision = Self.formation.decision(DatabaseSeen(members: world.seen, contents: nil))
+        let decision = Self.formation.decision(ObservedDatabases(members: world.seen, contents: nil))
         #expect(decision.actions.isEmpty)
         #expect(decision.refusals.first?.next == "trivet db status")
     }
 
     @Test func `a cluster that is to be bootstrapped gets its databases in the same plan`() {
         let world = GaleraWorld(hosts: ["a": .down(nil), "b": .down(nil), "c": .down(nil)])
-        let actions = Self.formation.decision(DatabaseSeen(members: world.seen, contents: nil)).actions
+        let actions = Self.formation.decision(ObservedDatabases(members: world.seen, contents: nil)).actions
         #expect(actions.first == .member(.bootstrap(host: "a")))
         #expect(actions.last == .content(.make(database: "forum")))
     }

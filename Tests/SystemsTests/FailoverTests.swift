@@ -28,7 +28,7 @@ import Testing
         ["a", "b", "c"].map { Failover.Node(id: $0, name: $0, address: $0, isLeader: $0 == leader) }
     }
 
-    private let agreed = Failover.Event.votes([Neighbourhood(silent: ["c"], gone: ["c"])])
+    private let agreed = Failover.Event.votes([PeerReachability(silent: ["c"], gone: ["c"])])
     private let ledByA = Failover.Event.nodes(nodes(ledBy: "a"))
     private let registration = Failover.Action.awaitNodes(.registered, within: .seconds(2))
     private let newLeader = Failover.Action.awaitNodes(.listed, within: .seconds(4))
@@ -116,8 +116,8 @@ import Testing
         )
     }
 
-    @Test(arguments: [[nil], [Neighbourhood(silent: [], gone: [])], []] as [[Neighbourhood?]])
-    func `without the other hosts' agreement it only asks again, quickly at first`(votes: [Neighbourhood?]) {
+    @Test(arguments: [[nil], [PeerReachability(silent: [], gone: [])], []] as [[PeerReachability?]])
+    func `without the other hosts' agreement it only asks again, quickly at first`(votes: [PeerReachability?]) {
         var agent = Agent(on: "a", leader: "a")
         agent.miss("c")
         #expect(agent.actions(.done, .votes(votes)) == [.askPeers, .watch(.milliseconds(50))])

@@ -3,8 +3,8 @@ import Systems
 import Testing
 
 @Suite struct AbsenceTests {
-    static func view(_ silent: Set<String>, _ states: [String: String]? = nil) -> Neighbourhood {
-        Neighbourhood(silent: silent, states: states?.mapValues(Docker.NodeState.init(name:)))
+    static func view(_ silent: Set<String>, _ states: [String: String]? = nil) -> PeerReachability {
+        PeerReachability(silent: silent, states: states?.mapValues(Docker.NodeState.init(name:)))
     }
 
     static let all = ["a": "ready", "b": "ready", "c": "ready"]
@@ -41,8 +41,8 @@ import Testing
 }
 
 @Suite struct CutOffTests {
-    static func seen(quorum: Bool = false, answering: Int = 1, hosts: Int = 3) -> CutOff.Seen {
-        CutOff.Seen(hasQuorum: quorum, answering: answering, hosts: hosts)
+    static func seen(quorum: Bool = false, answering: Int = 1, hosts: Int = 3) -> CutOff.Connectivity {
+        CutOff.Connectivity(hasQuorum: quorum, answering: answering, hosts: hosts)
     }
 
     @Test func `a host alone is cut off after ten seconds, and again only after ten more`() {
@@ -84,7 +84,11 @@ import Testing
     /// Looks of a host of five or three, each with those that it does not see and what the others say.
     private func cause(on host: String, unseen: Set<String>, others: [String: Set<String>], hosts: Int = 3) -> String? {
         var isolation = Isolation()
-        let seen = Isolation.Seen(unseen: unseen, others: others.mapValues { Neighbourhood(silent: $0) }, hosts: hosts)
+        let seen = Isolation.Connectivity(
+            unseen: unseen,
+            others: others.mapValues { PeerReachability(silent: $0) },
+            hosts: hosts
+        )
         for _ in 1...3 { isolation.next(seen, on: host) }
         return isolation.cause
     }
@@ -105,8 +109,8 @@ import Testing
 
     @Test func `one look alone changes nothing, and a host that is seen again ends it at once`() {
         var isolation = Isolation()
-        let apart = Isolation.Seen(unseen: ["a"], others: ["c": Neighbourhood(silent: [])], hosts: 3)
-        let unanswered = Isolation.Seen(unseen: ["a"], others: [:], hosts: 3)
+        let apart = Isolation.Connectivity(unseen: ["a"], others: ["c": PeerReachability(silent: [])], hosts: 3)
+        let unanswered = Isolation.Connectivity(unseen: ["a"], others: [:], hosts: 3)
         for seen in [apart, apart, unanswered, apart, apart] {
             isolation.next(seen, on: "b")
             #expect(isolation.cause == nil)
@@ -114,10 +118,13 @@ import Testing
         isolation.next(apart, on: "b")
         #expect(isolation.cause == "a")
         // While it keeps apart the others do not see it either.
-        isolation.next(Isolation.Seen(unseen: ["a"], others: ["c": Neighbourhood(silent: ["b"])], hosts: 3), on: "b")
+        isolation.next(
+            Isolation.Connectivity(unseen: ["a"], others: ["c": PeerReachability(silent: ["b"])], hosts: 3),
+            on: "b"
+        )
         isolation.next(unanswered, on: "b")
         #expect(isolation.cause == "a")
-        isolation.next(Isolation.Seen(unseen: [], others: [:], hosts: 3), on: "b")
+        isolation.next(Isolation.Connectivity(unseen: [], others: [:], hosts: 3), on: "b")
         #expect(isolation.cause == nil)
     }
 }
@@ -152,17 +159,17 @@ import Testing
     }
 
     @Test func `a host is lost only when all others miss its kernel, and they are a majority`() {
-        let (misses, hears) = (Neighbourhood(silent: ["c"], gone: ["c"]), Neighbourhood(silent: [], gone: []))
+        let (misses, hears) = (PeerReachability(silent: ["c"], gone: ["c"]), PeerReachability(silent: [], gone: []))
         #expect(misses.lost(others: [misses], hosts: 3, known: []) == "c")
         #expect(misses.lost(others: [hears], hosts: 3, known: []) == nil)
-        #expect(misses.lost(others: [Neighbourhood(silent: ["c"])], hosts: 3, known: []) == nil)
+        #expect(misses.lost(others: [PeerReachability(silent: ["c"])], hosts: 3, known: []) == nil)
         #expect(misses.lost(others: [nil], hosts: 3, known: []) == nil)
         #expect(misses.lost(others: [], hosts: 2, known: []) == nil)
         #expect(misses.lost(others: [misses], hosts: 4, known: []) == nil)
     }
 
     @Test func `two hosts that go at once are left to Swarm, and one after the other is lost`() {
-        let two = Neighbourhood(silent: ["d", "e"], gone: ["d", "e"])
+        let two = PeerReachability(silent: ["d", "e"], gone: ["d", "e"])
         #expect(two.lost(others: [two, two], hosts: 5, known: []) == nil)
         #expect(two.lost(others: [two, two], hosts: 5, known: ["d"]) == "e")
     }

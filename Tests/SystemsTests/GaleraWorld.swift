@@ -19,7 +19,7 @@ struct GaleraWorld {
     var leaderless = 0
     var writer: String?
 
-    var seen: GaleraSeen { GaleraSeen(hosts: hosts, leaderless: leaderless, writer: writer) }
+    var seen: GaleraState { GaleraState(hosts: hosts, leaderless: leaderless, writer: writer) }
 
     func agents() -> GaleraFormation.Decision { GaleraFormation(goal: Self.goal, isApply: false).decision(seen) }
     func apply() -> GaleraFormation.Decision { GaleraFormation(goal: Self.goal, isApply: true).decision(seen) }

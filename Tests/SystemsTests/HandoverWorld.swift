@@ -153,7 +153,7 @@ extension HandoverWorld {
         return host.containers.union([host.client])
     }
 
-    private mutating func ask(_ name: String) -> Handover.Answer {
+    private mutating func ask(_ name: String) -> Handover.ReleaseResult {
         guard let host = hosts[name], reaches(name), host.hasAgent, !isLost() else { return .silent }
         if host.isHeld { return .held }
         guard host.isSure else { return .unsure }

@@ -5,7 +5,7 @@ import Testing
 @Suite struct HeldVolumesTests {
     /// Since the host's boot.
     static let start = Duration.seconds(5000)
-    static let nothing = HeldVolumes.Look(uses: [:])
+    static let nothing = HeldVolumes.UsageObservation(uses: [:])
 
     static func held(_ ids: String...) -> HeldVolumes {
         var held = HeldVolumes(boot: "1")
@@ -13,7 +13,9 @@ import Testing
         return held
     }
 
-    static func used(by containers: String...) -> HeldVolumes.Look { .init(uses: ["site_pages": Set(containers)]) }
+    static func used(by containers: String...) -> HeldVolumes.UsageObservation {
+        .init(uses: ["site_pages": Set(containers)])
+    }
 
     @Test func `a volume is held until the last of its mounts is gone`() {
         var held = Self.held("a", "b")
@@ -55,7 +57,7 @@ import Testing
     @Test(arguments: [(-1.0, true), (1.0, false)])
     func `what an earlier Docker mounted is let go at once when nothing uses it`(started: Double, isHeld: Bool) {
         var held = Self.held("a")
-        let look = HeldVolumes.Look(uses: [:], dockerStarted: Self.start + .seconds(started))
+        let look = HeldVolumes.UsageObservation(uses: [:], dockerStarted: Self.start + .seconds(started))
         held.reconcile(with: look, after: Self.nothing, at: Self.start + .seconds(5))
         #expect(held.isHeld("site_pages") == isHeld)
         var used = Self.held("a")
@@ -76,7 +78,7 @@ import Testing
         isHeld: Bool
     ) {
         var held = Self.held("a")
-        let look = HeldVolumes.Look(uses: [:], named: Set(named))
+        let look = HeldVolumes.UsageObservation(uses: [:], named: Set(named))
         held.reconcile(with: look, after: Self.nothing, at: Self.start + .seconds(later))
         #expect(held.isHeld("site_pages") == isHeld)
     }
@@ -84,7 +86,7 @@ import Testing
     @Test(arguments: [11.0, 121, 3600])
     func `while Docker makes a container, which it does not list yet, no mount of its time is let go`(later: Double) {
         var held = Self.held("a")
-        var look = HeldVolumes.Look(uses: [:], named: [], isMaking: true)
+        var look = HeldVolumes.UsageObservation(uses: [:], named: [], isMaking: true)
         held.reconcile(with: look, after: Self.nothing, at: Self.start + .seconds(later))
         #expect(held.isHeld("site_pages"))
         look.dockerStarted = Self.start + .seconds(1)
@@ -116,7 +118,7 @@ import Testing
 
     @Test func `what a killed Docker left over goes though another container uses the volume`() {
         var held = Self.held("a", "b")
-        let look = HeldVolumes.Look(uses: ["site_pages": ["c1"]], dockerStarted: Self.start + .seconds(100))
+        let look = HeldVolumes.UsageObservation(uses: ["site_pages": ["c1"]], dockerStarted: Self.start + .seconds(100))
         held.take("site_pages", id: "c", at: Self.start + .seconds(200))
         held.reconcile(with: look, after: Self.nothing, at: Self.start + .seconds(119))
         #expect(held.holds(of: "site_pages") == ["a", "b", "c"])
@@ -128,7 +130,7 @@ import Testing
 
     @Test func `a running container keeps the volume held while another one starts and stops beside it`() {
         var held = Self.held("web")
-        let look = HeldVolumes.Look(uses: ["site_pages": ["web"]], dockerStarted: .zero)
+        let look = HeldVolumes.UsageObservation(uses: ["site_pages": ["web"]], dockerStarted: .zero)
         held.take("site_pages", id: "worker", at: Self.start + .seconds(600))
         held.reconcile(with: look, after: look, at: Self.start + .seconds(601))
         held.drop("site_pages", id: "worker")
@@ -164,7 +166,7 @@ import Testing
 
     @Test func `a copy's hold does not end with Docker, only with the copy`() {
         var held = Self.held(HeldVolumes.copy)
-        let look = HeldVolumes.Look(uses: [:], dockerStarted: Self.start + .seconds(50))
+        let look = HeldVolumes.UsageObservation(uses: [:], dockerStarted: Self.start + .seconds(50))
         held.reconcile(with: look, after: Self.nothing, at: Self.start + .seconds(60))
         #expect(held.isHeld("site_pages"))
         held.reconcile(with: look, after: Self.nothing, at: Self.start + .seconds(120))

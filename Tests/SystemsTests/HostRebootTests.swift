@@ -6,28 +6,28 @@ import Testing
 @testable import Systems
 
 @Suite struct HostRebootTests {
-    typealias Seen = HostReboot.Seen
+    typealias ObservedState = HostReboot.ObservedState
     typealias Note = HostReboot.Note
 
     /// A host that has done all but what a test says.
     static func seen(
         note: Note? = Note(boot: "1"),
         boot: String? = "1",
-        drain: HostDrain.Seen = HostDrain.Seen(isDrained: true),
+        drain: HostDrain.ObservedState = HostDrain.ObservedState(isDrained: true),
         isReady: Bool = true,
         lacks: [String] = [],
         ceph: HostCephState? = HostCephState(hasDisks: true, isHeld: true)
-    ) -> Seen {
-        Seen(note: note, boot: boot, drain: drain, isReady: isReady, lacks: lacks, ceph: ceph)
+    ) -> ObservedState {
+        ObservedState(note: note, boot: boot, drain: drain, isReady: isReady, lacks: lacks, ceph: ceph)
     }
 
-    static func next(_ seen: Seen, followsServices: Bool = true) -> HostReboot.Step {
+    static func next(_ seen: ObservedState, followsServices: Bool = true) -> HostReboot.Step {
         HostReboot.next(seen, hasCeph: true, followsServices: followsServices)
     }
 
     @Test(arguments: [false, true])
     func `it begins by draining the host and noting which start of it is to end`(wasDrained: Bool) {
-        let seen = Self.seen(note: nil, drain: HostDrain.Seen(isDrained: wasDrained))
+        let seen = Self.seen(note: nil, drain: HostDrain.ObservedState(isDrained: wasDrained))
         #expect(Self.next(seen) == .begin(Note(boot: "1", staysDrained: wasDrained)))
     }
 
@@ -36,7 +36,7 @@ import Testing
     }
 
     @Test func `what it runs is followed away first, then Ceph is told, then it goes`() {
-        let running = HostDrain.Seen(isDrained: true, running: ["site_web.1"])
+        let running = HostDrain.ObservedState(isDrained: true, running: ["site_web.1"])
         #expect(Self.next(Self.seen(drain: running)) == .wait("site_web.1 to end there"))
         #expect(Self.next(Self.seen(ceph: HostCephState(hasDisks: true))) == .hold)
         #expect(Self.next(Self.seen()) == .reboot)
@@ -44,7 +44,7 @@ import Testing
     }
 
     @Test func `services that find no other place are waited for, unless by force`() {
-        let short = Self.seen(drain: HostDrain.Seen(isDrained: true, short: ["site_web 0 of 1"]))
+        let short = Self.seen(drain: HostDrain.ObservedState(isDrained: true, short: ["site_web 0 of 1"]))
         #expect(Self.next(short) == .wait("site_web 0 of 1 to run elsewhere"))
         #expect(Self.next(short, followsServices: false) == .reboot)
     }
@@ -80,9 +80,9 @@ import Testing
         _ updates: PackageUpdates?,
         boot: String = "1",
         isHeld: Bool = true,
-        drain: HostDrain.Seen = HostDrain.Seen(isDrained: true)
+        drain: HostDrain.ObservedState = HostDrain.ObservedState(isDrained: true)
     ) -> HostReboot.Step {
-        let seen = Seen(
+        let seen = ObservedState(
             note: Note(boot: "1", upgrades: true),
             boot: boot,
             drain: drain,
@@ -95,7 +95,7 @@ import Testing
     static let waiting = PackageUpdates([.init("runc", installed: "1", candidate: "2")])
 
     @Test func `a host is upgraded once it is drained, and reboots if something runs what was replaced`() {
-        let running = HostDrain.Seen(isDrained: true, running: ["site_web.1"])
+        let running = HostDrain.ObservedState(isDrained: true, running: ["site_web.1"])
         #expect(Self.upgrading(nil, drain: running) == .wait("site_web.1 to end there"))
         #expect(Self.upgrading(nil, isHeld: false) == .look)
         #expect(Self.upgrading(Self.waiting, isHeld: false) == .hold)
@@ -133,7 +133,7 @@ import Testing
 
     @Test(arguments: [
         Note(boot: "b-1"), Note(boot: "b-1", staysDrained: true), Note(boot: "b-1", upgrades: true),
-        Note(boot: "b-1", upgrades: true, isItsOwn: true),
+        Note(boot: "b-1", upgrades: true, isAgentDriven: true),
     ])
     func `the note is read as it was written`(note: Note) {
         let swarm = SwarmSample(nodes: [SwarmSample.node("a", note: note.text), SwarmSample.node("b")])

@@ -5,14 +5,14 @@ import Testing
 @testable import Systems
 
 @Suite struct HostReplacementTests {
-    typealias Seen = HostReplacement.Seen
+    typealias ObservedState = HostReplacement.ObservedState
     static let replacement = HostReplacement(host: "c", hasCeph: true)
 
     /// c has died, and a bare machine answers in its place.
-    static func dead(trusted: Bool = true) throws -> Seen {
+    static func dead(trusted: Bool = true) throws -> ObservedState {
         var world = try CephWorld.whole()
         world.replace("c")
-        return Seen(
+        return ObservedState(
             nodes: SwarmFormationTests.nodes(["a", "b", "c"], down: ["c"]),
             known: ["id-a", "id-b"],
             cluster: world.seen.cluster,
@@ -20,7 +20,7 @@ import Testing
         )
     }
 
-    static func changed(_ change: (inout Seen) -> Void) throws -> Seen {
+    static func changed(_ change: (inout ObservedState) -> Void) throws -> ObservedState {
         var seen = try dead()
         change(&seen)
         return seen
@@ -39,7 +39,7 @@ import Testing
 
     struct Case: CustomTestStringConvertible {
         var testDescription: String
-        var change: @Sendable (inout Seen) -> Void
+        var change: @Sendable (inout ObservedState) -> Void
         var words: String
     }
 
@@ -103,7 +103,7 @@ import Testing
 
     @Test func `of a whole host nothing is left to remove, and without anything to do it is refused`() throws {
         let world = try CephWorld.whole()
-        let seen = Seen(
+        let seen = ObservedState(
             nodes: SwarmFormationTests.nodes(["a", "b", "c"]),
             known: ["id-a", "id-b", "id-c"],
             cluster: world.seen.cluster,

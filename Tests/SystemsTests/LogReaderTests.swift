@@ -22,7 +22,7 @@ struct LogReaderTests {
 
         var paths: [String] { said.withLock { $0 } }
 
-        func ask(_ path: String, _ hear: @escaping LogReader.Hear) async throws {
+        func ask(_ path: String, _ hear: @escaping LogReader.LineHandler) async throws {
             said.withLock { $0.append(path) }
             for line in try answer(path) { await hear(line) }
         }

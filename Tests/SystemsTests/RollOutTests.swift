@@ -77,18 +77,18 @@ extension SwarmSample {
             tasks: [SwarmSample.task("1", "rejected", desired: "shutdown", error: "No such image")]
         ).listing
         let complaints = RollOut(stack: "site").complaints(tasks, earlier: [])
-        #expect(complaints == ["web": RollOut.Complaint(task: "1", node: "a", words: "No such image")])
+        #expect(complaints == ["web": RollOut.TaskError(task: "1", node: "a", words: "No such image")])
         #expect(RollOut(stack: "site").complaints(tasks, earlier: ["1"]).isEmpty)
     }
 
     @Test func `why a task ended is not covered by what the next one waits for`() {
-        let ended = RollOut.Complaint(task: "1", node: "a", words: "task: non-zero exit (3)")
-        let waits = RollOut.Complaint(task: "2", words: "no suitable node")
+        let ended = RollOut.TaskError(task: "1", node: "a", words: "task: non-zero exit (3)")
+        let waits = RollOut.TaskError(task: "2", words: "no suitable node")
         #expect(ended.followed(by: waits) == ended && waits.followed(by: ended) == ended)
     }
 
     @Test func `what a health check said is told beside the log, also when the container is gone`() {
-        var said = RollOut.Said()
+        var said = RollOut.TaskOutput()
         said.take(.init(lines: "no sun today"))
         said.take(.init(lines: "no sun today", check: "health check: exit code 1: "))
         said.take(nil)

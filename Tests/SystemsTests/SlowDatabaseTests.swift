@@ -28,7 +28,7 @@ import Testing
 
     @Test(arguments: [(0, true), (600, false)])
     func `apply waits for as long as the member makes progress`(idleSeconds: Int, waits: Bool) {
-        let seen = DatabaseSeen(members: Self.joining(idleSeconds: idleSeconds).seen, contents: nil)
+        let seen = ObservedDatabases(members: Self.joining(idleSeconds: idleSeconds).seen, contents: nil)
         #expect(DatabaseFormation(goal: Self.goal).decision(seen).isMoving == waits)
     }
 

@@ -68,7 +68,7 @@ import Testing
     ]
 
     @Test(arguments: cases) func `a disk's state and what to do next are said`(_ example: Case) {
-        let place = StorageReport.Place(host: "merlin", files: example.hasAgent ? FilesStatus(.working) : nil)
+        let place = StorageReport.Place(host: "merlin", files: example.hasAgent ? CephMountStatus(.working) : nil)
         let report = StorageReport(
             status: StorageStatus(engine: "ceph"),
             places: [place],

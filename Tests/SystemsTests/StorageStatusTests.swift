@@ -150,7 +150,7 @@ import Testing
     ) {
         let now = Date(timeIntervalSince1970: 1000)
         let files = hanging.map { seconds in
-            seconds.map { FilesStatus(.hung, since: now - $0) } ?? FilesStatus(.working)
+            seconds.map { CephMountStatus(.hung, since: now - $0) } ?? CephMountStatus(.working)
         }
         for isLate in [true, false] {
             let status = StorageStatus.unanswered("x", isLate: isLate, files: files, isAlone: isAlone, now: now)
@@ -175,9 +175,9 @@ import Testing
 
     @Test func `a monitor's slow operations come with the command that ends them`() {
         let told = "Ceph warns: 1 slow ops, oldest one blocked for 469 sec, mon.kestrel has slow ops"
-        #expect(StorageStatus.remedied(told).hasSuffix("-- systemctl restart ceph-mon@kestrel` ends it"))
+        #expect(StorageStatus.addingRemedy(told).hasSuffix("-- systemctl restart ceph-mon@kestrel` ends it"))
         #expect(
-            StorageStatus.remedied("Ceph warns: 1 slow ops, osd.2 has slow ops")
+            StorageStatus.addingRemedy("Ceph warns: 1 slow ops, osd.2 has slow ops")
                 == "Ceph warns: 1 slow ops, osd.2 has slow ops"
         )
     }

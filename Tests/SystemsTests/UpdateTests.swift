@@ -34,15 +34,15 @@ struct UpdateTests {
         ])
     }
 
-    static func offered(_ services: [Docker.Service]) throws -> (UpdateUnit, UpdateMemory) {
+    static func offered(_ services: [Docker.Service]) throws -> (UpdateUnit, ImageUpdateState) {
         let settings = StackUpdates(stack: "site", policy: .auto, units: [services.map(\.id)])
         let unit = try #require(UpdateUnit.all([settings], among: services, registry: nil, logins: [:]).first)
-        var memory = UpdateMemory()
+        var memory = ImageUpdateState()
         memory.see(new, for: unit, now: now)
         return (unit, memory)
     }
 
-    static func begun(_ services: [Docker.Service]) throws -> (UpdateRun, UpdateMemory) {
+    static func begun(_ services: [Docker.Service]) throws -> (UpdateRun, ImageUpdateState) {
         var (unit, memory) = try offered(services)
         let run = UpdateRun(unit, try #require(memory.offer(for: unit)), image: new, before: old, now: now)
         memory.runs[unit.name] = run
@@ -51,7 +51,7 @@ struct UpdateTests {
 
     static func reason(
         _ unit: UpdateUnit,
-        _ memory: UpdateMemory,
+        _ memory: ImageUpdateState,
         hours: Double,
         _ edit: (inout UpdateChoice) -> Void = { _ in }
     ) throws -> String {
@@ -156,10 +156,10 @@ struct UpdateTests {
     }
 
     @Test func `a bare 429 doubles the pause, and is news once after a day`() {
-        var pauses: [RegistryPause] = []
+        var pauses: [RegistryBackoff] = []
         for _ in 0..<7 {
             pauses.append(
-                RegistryPause(.limited(seconds: nil), of: "a", after: pauses.last, now: pauses.last?.until ?? .zero)
+                RegistryBackoff(.limited(seconds: nil), of: "a", after: pauses.last, now: pauses.last?.until ?? .zero)
             )
         }
         #expect(pauses.map { $0.until.components.seconds / 3600 } == [1, 3, 7, 15, 31, 47, 63])

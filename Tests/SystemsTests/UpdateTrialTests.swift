@@ -113,7 +113,7 @@ import Testing
     }
 
     @Test func `a notice replaces the one with its topic, whatever their texts are`() {
-        var memory = UpdateMemory()
+        var memory = ImageUpdateState()
         memory.tell("first", next: "", at: UpdateTests.now, topic: .updated(unit: "a"))
         memory.tell("other", next: "", at: UpdateTests.now, topic: .offered(unit: "a"))
         memory.tell("second", next: "", at: UpdateTests.now, topic: .updated(unit: "a"))
@@ -121,7 +121,7 @@ import Testing
     }
 
     @Test func `a jump of the clock is told from drift and from a long gap`() {
-        let watch = ClockWatch(date: UpdateTests.now, elapsed: .zero)
+        let watch = ClockJumpDetector(date: UpdateTests.now, elapsed: .zero)
         #expect(watch.jump(date: UpdateTests.now + 3660, elapsed: .seconds(60)) == 3600)
         #expect(watch.jump(date: UpdateTests.now + 90, elapsed: .seconds(60)) == 0)
         #expect(watch.jump(date: UpdateTests.now + 9000, elapsed: .seconds(1200)) == 0)

@@ -45,18 +45,18 @@ import Testing
     static let hourly = SnapshotSchedule(every: 3600, keep: 3)
 
     static func names(_ minutesAgo: Int...) -> [String] {
-        minutesAgo.map { SnapshotRota.name(at: now.addingTimeInterval(Double(-60 * $0))) }
+        minutesAgo.map { SnapshotRotation.name(at: now.addingTimeInterval(Double(-60 * $0))) }
     }
 
-    static func work(_ existing: [String]) -> SnapshotRota.Work {
-        SnapshotRota.work(existing: existing, schedule: hourly, now: now)
+    static func work(_ existing: [String]) -> SnapshotRotation.Work {
+        SnapshotRotation.work(existing: existing, schedule: hourly, now: now)
     }
 
     @Test func `a name tells its time`() {
-        #expect(SnapshotRota.name(at: Self.now) == "scheduled-2027-01-15T08-00-00Z")
-        #expect(SnapshotRota.time(of: "scheduled-2027-01-15T08-00-00Z") == Self.now)
-        #expect(SnapshotRota.time(of: "before-upgrade") == nil)
-        #expect(SnapshotRota.time(of: "scheduled-soon") == nil)
+        #expect(SnapshotRotation.name(at: Self.now) == "scheduled-2027-01-15T08-00-00Z")
+        #expect(SnapshotRotation.time(of: "scheduled-2027-01-15T08-00-00Z") == Self.now)
+        #expect(SnapshotRotation.time(of: "before-upgrade") == nil)
+        #expect(SnapshotRotation.time(of: "scheduled-soon") == nil)
     }
 
     @Test func `the first is made at once`() { #expect(Self.work([]) == .init(make: Self.names(0)[0])) }

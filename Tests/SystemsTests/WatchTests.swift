@@ -13,7 +13,7 @@ struct WatchTests {
                 "gives no answer that will do"
             ]
         )
-        var day = EstateDay(now: Date(timeIntervalSince1970: 1_000_000))
+        var day = DailyMetrics(now: Date(timeIntervalSince1970: 1_000_000))
         day.add(
             [
                 .init(
@@ -94,7 +94,7 @@ struct WatchTests {
             Prometheus.Sample(labels: labels.merging(["__name__": name]) { $1 }, value: value)
         }
         let isSilent = values["probe_http_status_code"] == 0
-        #expect(AlertsReport.Watch.silentPages(samples) == (isSilent ? [page] : []))
+        #expect(AlertsReport.Watch.unresponsivePages(samples) == (isSilent ? [page] : []))
         let reasons = isSilent ? [page: "SSL certificate problem: certificate has expired"] : [:]
         let watches = AlertsReport.Watch.probed(samples, reasons: reasons)
         #expect(watches.map(\.now) == [words] && watches.map(\.isWell) == [values["probe_success"] == 1])

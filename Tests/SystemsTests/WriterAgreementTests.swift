@@ -22,13 +22,13 @@ import Testing
         leaving: Set<String> = [],
         standing: WriterAssignment? = .init(writer: "a", epoch: 7)
     )
-        -> WriterAgreement.Seen
+        -> WriterAgreement.ObservedRouters
     {
         let named = zip(order, routers).reduce(into: [:]) { $0[$1.0] = $1.1 }
         return .init(order: order, routers: named, leaving: leaving, standing: standing)
     }
 
-    static func next(_ seen: WriterAgreement.Seen) -> WriterAssignment? {
+    static func next(_ seen: WriterAgreement.ObservedRouters) -> WriterAssignment? {
         var agreement = WriterAgreement()
         return agreement.next(seen, now: 0)
     }
@@ -123,7 +123,7 @@ import Testing
         }
         var (agreement, standing, changes) = (WriterAgreement(), WriterAssignment?.none, 0)
         for second in 0..<10 {
-            let seen = WriterAgreement.Seen(
+            let seen = WriterAgreement.ObservedRouters(
                 order: Self.order,
                 routers: zip(Self.order, routers).reduce(into: [:]) { $0[$1.0] = $1.1 },
                 standing: ([standing] + routers.map(\.assignment)).compactMap(\.self).max { $0.epoch < $1.epoch }

@@ -55,10 +55,10 @@ import Trust
     @Test func `a seal is of these files and of this line alone`() async throws {
         let directory = try temporary()
         defer { try? FileManager.default.removeItem(atPath: directory) }
-        func line(_ name: String) async throws -> RecoveryLine {
+        func line(_ name: String) async throws -> RecoveryKey {
             let key = OperatorKey(environment: ["TRIVET_KEY": "\(directory)/\(name)"])
             try await key.create()
-            return try await RecoveryLine(key)
+            return try await RecoveryKey(key)
         }
         let (own, other) = (try await line("own"), try await line("other"))
         var files = ["a": "1", "b": "2"]
@@ -78,12 +78,12 @@ import Trust
         let store = SecretStore(directory: directory, key: keys[0])
         #expect(EstateSeal(try await store.load()) == nil)
         for key in keys {
-            #expect(try await EstateSeal.share(try await RecoveryLine(key), in: store))
-            #expect(try await !EstateSeal.share(try await RecoveryLine(key), in: store))
+            #expect(try await EstateSeal.share(try await RecoveryKey(key), in: store))
+            #expect(try await !EstateSeal.share(try await RecoveryKey(key), in: store))
         }
         var files = ["a": "1"]
         files[EstateSeal.name] = EstateSeal(try await store.load())?.text(of: files)
-        for key in keys { #expect(EstateSeal(try await RecoveryLine(key)).isValid(for: files)) }
+        for key in keys { #expect(EstateSeal(try await RecoveryKey(key)).isValid(for: files)) }
     }
 
     @Test func `without the key the error says where it is looked for`() async throws {

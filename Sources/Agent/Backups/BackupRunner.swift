@@ -18,7 +18,7 @@ struct BackupRunner: Sendable {
     var unit: any BackupUnit = SystemdBackupUnit()
     /// The most recently started job, which counts as running even before it has a log. Jobs have a low CPU weight, so
     /// on a busy host the first line may take many seconds.
-    private let newest = NewsBoard<Heading?>(nil)
+    private let newest = ObservableValue<Heading?>(nil)
 
     /// The first line of a job's log.
     private struct Heading: Equatable {
@@ -44,7 +44,7 @@ struct BackupRunner: Sendable {
             if let current = await records().first(where: \.isRunning) { throw busy("is running: \(current.job)") }
             let heading = try Heading(job)
             let framed =
-                ["sh", "-c", Self.frame, "trivet-backup", heading.line, command.executable] + command.arguments
+                ["sh", "-c", Self.wrapperScript, "trivet-backup", heading.line, command.executable] + command.arguments
             let result = try await unit.start(job, running: framed, log: "\(logs)/\(heading.log)")
             guard !result.succeeded else { return newest.put(heading) }
             words = Failure.tail(result.errors)
@@ -70,7 +70,7 @@ struct BackupRunner: Sendable {
 
     /// The wrapper script that logs a job's start and exit status, even if systemd stops the job. The unit itself never
     /// fails. The end line is missing only if the host crashed.
-    private static let frame = """
+    private static let wrapperScript = """
         trap : TERM
         printf '%s\\n' "$1"
         shift

@@ -13,10 +13,10 @@ import Systems
 struct BackupsPart: AgentPart {
     let system = BackupsSystem.name
     let services: [any Service]
-    let peerOrders: Set<String> = [
+    let peerPostPaths: Set<String> = [
         BackupsAPI.start.path, BackupsAPI.shareRequests.path, BackupsAPI.removeStaleLocks.path,
     ]
-    private let keeper: BackupKeeper
+    private let keeper: BackupController
     private let runner: BackupRunner
     private let lockRemover: StaleLockRemover
     private let peers: Peers
@@ -24,7 +24,7 @@ struct BackupsPart: AgentPart {
     init(_ context: AgentContext, volumes: VolumeFiles, isWriter: @escaping @Sendable () async -> Bool) {
         let settings = context.settings
         let peers = context.peers
-        let memo = FileMemo<BackupSettings?>()
+        let memo = FileCache<BackupSettings?>()
         let runner = BackupRunner(
             host: settings.host,
             settings: {
@@ -36,9 +36,9 @@ struct BackupsPart: AgentPart {
             isAlone: peers.all.isEmpty
         )
         let lockRemover = StaleLockRemover(runner: runner)
-        let keeper = BackupKeeper(
+        let keeper = BackupController(
             runner: runner,
-            dependencies: BackupKeeper.Dependencies(
+            dependencies: BackupController.Dependencies(
                 leader: context.leader,
                 isWriter: isWriter,
                 services: { await context.table.lastReading()?.services.count },
@@ -78,10 +78,10 @@ struct BackupsPart: AgentPart {
             do {
                 let job = try await call.body()
                 // Only the scheduler sends jobs over the network, and it never requests a restore.
-                guard !isForPeers || !job.isRestore else { throw PeersOnly.refusal }
+                guard !isForPeers || !job.isRestore else { throw PeerAllowlist.refusal }
                 try await runner.start(job)
                 return BackupReply()
-            } catch let refusal as Answers.Refusal where refusal.status == .forbidden {
+            } catch let refusal as AgentResponses.Refusal where refusal.status == .forbidden {
                 throw refusal
             } catch {
                 return BackupReply(failure: Planning.Failure.of(error, while: "the request"))
@@ -96,7 +96,7 @@ struct BackupsPart: AgentPart {
         router.serve(BackupsAPI.request) { call in
             let items = try await call.body()
             let now = Date(timeIntervalSince1970: Date().timeIntervalSince1970.rounded(.down))
-            let wishes = items.map { HostBackups.Wish(item: $0, since: now) }
+            let wishes = items.map { HostBackups.BackupRequest(item: $0, since: now) }
             await peers.tell(BackupsAPI.shareRequests, wishes)
             await keeper.wish(wishes)
             return wishes

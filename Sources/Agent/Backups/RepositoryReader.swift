@@ -10,20 +10,20 @@ struct RepositoryReader: Sendable {
 
     /// - Parameter previous: the last listing. It is kept if the repository cannot be read, so that the last good
     ///   backups are still known.
-    func read(_ settings: BackupSettings, records: [BackupRecord], previous: HostBackups.Shelf?) async
-        -> HostBackups.Shelf
+    func read(_ settings: BackupSettings, records: [BackupRecord], previous: HostBackups.RepositoryListing?) async
+        -> HostBackups.RepositoryListing
     {
         // Backups that end after this moment may be missing from the list.
         let begin = Date()
         do {
-            var shelf = HostBackups.Shelf(at: begin, snapshots: try await newestSnapshots(records))
+            var shelf = HostBackups.RepositoryListing(at: begin, snapshots: try await newestSnapshots(records))
             if let directory = settings.directory {
                 shelf.isOnOwnDisks = (try? await run(BackupCommands.isOnOwnDisks(directory)))?.succeeded
             }
             return shelf
         } catch {
             let failure = Planning.Failure.of(error)
-            var shelf = previous ?? HostBackups.Shelf(at: begin, snapshots: [])
+            var shelf = previous ?? HostBackups.RepositoryListing(at: begin, snapshots: [])
             shelf.at = begin
             shelf.problem = failure.words.map(Restic.words) ?? failure.what
             return shelf

@@ -24,7 +24,7 @@ struct BalancePart: AgentPart, Service {
     let context: AgentContext
     let store: UpdateStore
     let volumes: VolumeFiles
-    let warnings = NewsBoard<[String]>([])
+    let warnings = ObservableValue<[String]>([])
 
     var services: [any Service] { context.peers.all.isEmpty ? [] : [self] }
 
@@ -51,7 +51,7 @@ struct BalancePart: AgentPart, Service {
             let time = Stopwatch()
             var schedule = BalanceSchedule(delay: context.settings.rebalance.map { .seconds($0) })
             await context.leader.run("rebalancing") {
-                try await Beat.wait(Self.checkInterval)
+                try await SharedTimer.wait(Self.checkInterval)
                 if let hosts = await usableHosts() { schedule.observe(usable: hosts, now: time.now()) }
             } leading: {
                 await endAbandonedMoves()
@@ -142,7 +142,7 @@ struct BalancePart: AgentPart, Service {
         let servers = (context.settings.prometheuses ?? []).map {
             Prometheus.Client(http: context.http, address: $0, port: MonitoringSystem.prometheusPort)
         }
-        let samples = await firstAnswer(of: servers) {
+        let samples = await firstResponse(of: servers) {
             try await $0.query("max_over_time(sum by (service) (trivet_service_memory_bytes)[1d:10m])")
         }.answer
         return (samples ?? []).reduce(into: [:]) { peaks, sample in

@@ -31,14 +31,14 @@ package struct AgentClient: Sendable {
         return configuration
     }
     /// The default HTTP client. It lives as long as the process, so it needs no shutdown.
-    private static let patient = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
+    private static let sharedHTTPClient = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
 
     package init(
         socket: String = "/run/trivet/agent.sock",
         http: HTTPClient? = nil,
         deadline: Duration = .seconds(10)
     ) {
-        wire = Wire(http: http ?? Self.patient, socket: socket, deadline: deadline)
+        wire = Wire(http: http ?? Self.sharedHTTPClient, socket: socket, deadline: deadline)
     }
 
     /// Returns the response body. `path` includes the query, such as `/v1/events?limit=20`.
@@ -77,7 +77,7 @@ package struct AgentClient: Sendable {
     }
 
     private func refusal(_ status: Int, _ body: [UInt8]) -> Failure {
-        let message = try? JSONDecoder().decode(Answers.Message.self, from: Data(body)).message
+        let message = try? JSONDecoder().decode(AgentResponses.Message.self, from: Data(body)).message
         return .refused(status: status, message: message ?? String(decoding: body, as: UTF8.self))
     }
 }

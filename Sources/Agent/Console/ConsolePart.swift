@@ -12,27 +12,27 @@ import Systems
 /// Handles logins and permissions for the web console on this host.
 struct ConsolePart: AgentPart {
     let system = ConsoleSystem.name
-    let peerOrders: Set<String> = [ConsoleAPI.sharePeople.path, ConsoleAPI.order.path]
+    let peerPostPaths: Set<String> = [ConsoleAPI.sharePeople.path, ConsoleAPI.order.path]
     private let sessions: ConsoleSessions?
-    private let orders: ServiceOrders
+    private let orders: ConsoleCommandRunner
 
     init(_ context: AgentContext) {
         let settings = context.settings
-        orders = ServiceOrders(settings: settings, peers: context.peers, table: context.table)
+        orders = ConsoleCommandRunner(settings: settings, peers: context.peers, table: context.table)
         guard let name = settings.wayIn?.consoleName, let key = HostFile.text(ConsoleSystem.key) else {
             sessions = nil
             return
         }
-        let people = SharedState<ConsolePeople>(
+        let people = SharedState<ConsoleUsers>(
             path: context.paths.people,
             route: ConsoleAPI.sharePeople,
             peers: context.peers,
-            seal: Seal(key: Secret(key))
+            seal: TokenSigner(key: Secret(key))
         ) { people in
             let now = Int(Date().timeIntervalSince1970)
             people.answered = people.answered.filter { $0.value > now }
         }
-        sessions = ConsoleSessions(name: name, seal: Seal(key: Secret(key)), people: people)
+        sessions = ConsoleSessions(name: name, seal: TokenSigner(key: Secret(key)), people: people)
     }
 
     var services: [any Service] { sessions.map { [$0.people] } ?? [] }
@@ -45,9 +45,12 @@ struct ConsolePart: AgentPart {
         }
         router.serve(ConsoleAPI.invite) { call in
             guard let invitation = try? await call.body(),
-                ConsolePeople.isName(invitation.person)
+                ConsoleUsers.isName(invitation.person)
             else {
-                throw Answers.Refusal(.badRequest, "an invitation needs a role and a name of letters, digits, - and _")
+                throw AgentResponses.Refusal(
+                    .badRequest,
+                    "an invitation needs a role and a name of letters, digits, - and _"
+                )
             }
             return "https://\(sessions.name)/join#\(await sessions.link(for: invitation.person, invitation.role))"
         }
@@ -55,7 +58,7 @@ struct ConsolePart: AgentPart {
             let name = try call.parameter("name")
             await sessions.people.change { $0.remove(name) }
         }
-        addOrders(to: router, sessions)
+        addCommandRoute(to: router, sessions)
     }
 
     func addConsoleRoutes(to router: Router<BasicRequestContext>) {
@@ -66,22 +69,22 @@ struct ConsolePart: AgentPart {
             do throws(ConsoleSessions.Refusal) {
                 try await sessions.check(link)
             } catch {
-                throw Answers.Refusal(.forbidden, error.words, isPlainText: true)
+                throw AgentResponses.Refusal(.forbidden, error.words, isPlainText: true)
             }
         }
         router.serve(ConsoleAPI.logIn) { call in
             guard let answer = try? await call.body() else {
-                throw Answers.Refusal(.badRequest, "this is not a valid passkey response", isPlainText: true)
+                throw AgentResponses.Refusal(.badRequest, "this is not a valid passkey response", isPlainText: true)
             }
             do throws(ConsoleSessions.Refusal) {
                 return try await sessions.enter(answer)
             } catch {
-                throw Answers.Refusal(.forbidden, error.words, isPlainText: true)
+                throw AgentResponses.Refusal(.forbidden, error.words, isPlainText: true)
             }
         }
         router.serve(ConsoleAPI.visitor) { call in
             guard let visitor = await sessions.visitor(try call.parameter("session")) else {
-                throw Answers.Refusal(.unauthorized, "this session has expired", isPlainText: true)
+                throw AgentResponses.Refusal(.unauthorized, "this session has expired", isPlainText: true)
             }
             return visitor
         }
@@ -91,16 +94,20 @@ struct ConsolePart: AgentPart {
         router.accept(ConsoleAPI.logOutEverywhere) { call in
             await sessions.leave(try call.parameter("session"), everywhere: true)
         }
-        addOrders(to: router, sessions)
+        addCommandRoute(to: router, sessions)
     }
 
     /// Adds the route that runs console commands. The agent that runs a forwarded command checks the session again.
-    private func addOrders(to router: Router<BasicRequestContext>, _ sessions: ConsoleSessions) {
+    private func addCommandRoute(to router: Router<BasicRequestContext>, _ sessions: ConsoleSessions) {
         router.serve(ConsoleAPI.order) { call in
             guard let order = try? await call.body(), order.isAllowed,
                 let visitor = await sessions.visitor(order.session), visitor.role == .operate
             else {
-                throw Answers.Refusal(.forbidden, "this session is not allowed to run this command", isPlainText: true)
+                throw AgentResponses.Refusal(
+                    .forbidden,
+                    "this session is not allowed to run this command",
+                    isPlainText: true
+                )
             }
             return try await orders.perform(order, as: visitor.person)
         }

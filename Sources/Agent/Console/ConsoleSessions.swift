@@ -3,7 +3,7 @@ import FoundationEssentials
 import Planning
 import Systems
 
-extension ConsolePeople: SharedContent {}
+extension ConsoleUsers: SharedContent {}
 
 /// Authenticates console users by their passkeys. This runs in the agent, so that a vulnerability in the public console
 /// process cannot grant access.
@@ -12,14 +12,14 @@ struct ConsoleSessions: Sendable {
 
     /// The console's host name, such as `console.weather.example`.
     let name: String
-    let seal: Seal
-    let people: SharedState<ConsolePeople>
+    let seal: TokenSigner
+    let people: SharedState<ConsoleUsers>
     var now: @Sendable () -> Int = { Int(Date().timeIntervalSince1970) }
 
     private static let month = 30 * 86400
 
     /// Creates an invitation token that registers one device. It expires after fifteen minutes.
-    func link(for person: String, _ role: ConsolePeople.Role) async -> String {
+    func link(for person: String, _ role: ConsoleUsers.Role) async -> String {
         let round = await people.content.rounds[person, default: 0]
         return seal.write("link", [person, role.rawValue, "\(round)", "\(now() + 900)", Self.number()])
     }
@@ -30,13 +30,13 @@ struct ConsoleSessions: Sendable {
     /// The decoded contents of an invitation link.
     private struct Link {
         var person: String
-        var role: ConsolePeople.Role
+        var role: ConsoleUsers.Role
         var round: Int
         var end: Int
         var number: String
 
         /// Whether the invitation is still valid: not expired, revoked or used.
-        func holds(in people: ConsolePeople, at now: Int) -> Bool {
+        func holds(in people: ConsoleUsers, at now: Int) -> Bool {
             end > now && people.rounds[person, default: 0] == round
                 && !people.devices.values.contains { $0.link == number }
         }
@@ -50,7 +50,7 @@ struct ConsoleSessions: Sendable {
     }
 
     private func read(_ link: String) throws(Refusal) -> Link {
-        guard let words = seal.read("link", link), words.count == 5, let role = ConsolePeople.Role(rawValue: words[1]),
+        guard let words = seal.read("link", link), words.count == 5, let role = ConsoleUsers.Role(rawValue: words[1]),
             let round = Int(words[2]), let end = Int(words[3])
         else { throw Refusal(words: "this link is not a valid invitation to this console") }
         return Link(person: words[0], role: role, round: round, end: end, number: words[4])
@@ -65,7 +65,7 @@ struct ConsoleSessions: Sendable {
     /// Logs in with a passkey, or registers a new one from an invitation.
     ///
     /// - Returns: the session token.
-    func enter(_ answer: PasskeyAnswer) async throws(Refusal) -> String {
+    func enter(_ answer: PasskeyResponse) async throws(Refusal) -> String {
         guard let challenge = answer.challenge(of: name) else {
             throw Refusal(
                 words: "the passkey response is for another site, or your device did not verify your identity"
@@ -75,7 +75,7 @@ struct ConsoleSessions: Sendable {
         return await session(of: answer.device)
     }
 
-    private func login(_ answer: PasskeyAnswer, _ challenge: String) async throws(Refusal) {
+    private func login(_ answer: PasskeyResponse, _ challenge: String) async throws(Refusal) {
         guard let words = seal.read("challenge", challenge), let end = words.first.flatMap({ Int($0) }), end > now()
         else {
             throw Refusal(words: "the login timed out: reload the page")
@@ -91,13 +91,13 @@ struct ConsoleSessions: Sendable {
         guard isFirst else { throw Refusal(words: "this login challenge was already used: reload the page") }
     }
 
-    private func join(_ answer: PasskeyAnswer, _ challenge: String) async throws(Refusal) {
+    private func join(_ answer: PasskeyResponse, _ challenge: String) async throws(Refusal) {
         let link = try read(answer.link)
         let time = now()
         guard challenge == answer.link, answer.isKey else {
             throw Refusal(words: "this passkey was not created for this link: open the link again")
         }
-        let device = ConsolePeople.Device(
+        let device = ConsoleUsers.Device(
             person: link.person,
             role: link.role,
             key: answer.proof,

@@ -5,7 +5,7 @@ import Escaping
 import FoundationEssentials
 import Planning
 
-extension PasskeyAnswer {
+extension PasskeyResponse {
     /// The key under which the device is stored. It is a hash, because the credential ID can contain anything.
     var device: String { String(Digest.sha256(id).prefix(32)) }
 

@@ -7,8 +7,8 @@ import Systems
 /// The agent's HTTP handlers for the local database member, the local router and the sessions of all routers.
 struct DatabaseHandlers: Sendable {
     let host: String
-    let keeper: DatabaseKeeper
-    let writer: WriterKeeper
+    let keeper: DatabaseController
+    let writer: WriterController
     let router: RouterClient
     let peers: Peers
 
@@ -17,7 +17,7 @@ struct DatabaseHandlers: Sendable {
         addSessions(to: router)
         router.serve(DatabaseAPI.member) { _ in
             guard let state = await keeper.state() else {
-                throw Answers.Refusal(
+                throw AgentResponses.Refusal(
                     .serviceUnavailable,
                     "this host has no database member, or has not checked it yet"
                 )
@@ -26,15 +26,15 @@ struct DatabaseHandlers: Sendable {
         }
         router.serve(DatabaseAPI.claim) { call in
             guard let claim = try? await call.body() else {
-                throw Answers.Refusal(.badRequest, "a vote request needs a host and a position")
+                throw AgentResponses.Refusal(.badRequest, "a vote request needs a host and a position")
             }
             // A vote is binding for a minute, so a peer may request one only for itself.
-            guard Sender.isHost(claim.host) else { throw PeersOnly.refusal }
+            guard Sender.isHost(claim.host) else { throw PeerAllowlist.refusal }
             return await keeper.answer(claim)
         }
         router.serve(DatabaseAPI.recover) { call in
             guard let order = try? await call.body() else {
-                throw Answers.Refusal(.badRequest, "the body is not a valid recovery request")
+                throw AgentResponses.Refusal(.badRequest, "the body is not a valid recovery request")
             }
             do {
                 try await keeper.recover(order)

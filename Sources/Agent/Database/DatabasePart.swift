@@ -14,12 +14,12 @@ import Systems
 /// The part of the agent that manages the host's database member and router.
 struct DatabasePart: AgentPart {
     let system = DatabaseSystem.name
-    let keeper: DatabaseKeeper
+    let keeper: DatabaseController
     let api: DatabaseHandlers
-    let writer: WriterKeeper
+    let writer: WriterController
     private let link: RouterLink
     private let router: RouterClient
-    private let keylessTables: KeylessTableWatch
+    private let keylessTables: KeylessTableMonitor
     private let config: @Sendable () -> DatabaseCluster?
     private let isWanted: @Sendable () -> Bool
 
@@ -29,33 +29,33 @@ struct DatabasePart: AgentPart {
         let table = context.table
         let config = Self.config(at: context.paths.databaseConfig)
         let router = RouterClient(http: context.http, socket: context.paths.router)
-        let writer = WriterKeeper(
+        let writer = WriterController(
             host: settings.host,
-            dependencies: WriterKeeper.Dependencies(
+            dependencies: WriterController.Dependencies(
                 order: { config()?.members.map(\.host) ?? [] },
                 drained: { await Self.drained(table, settings) },
                 tell: { await router.tell($0) },
-                lookAround: { await router.lookAround() }
+                probeMembers: { await router.probeMembers() }
             )
         )
-        keeper = DatabaseKeeper(
+        keeper = DatabaseController(
             host: settings.host,
             config: config,
-            dependencies: DatabaseKeeper.Dependencies(
+            dependencies: DatabaseController.Dependencies(
                 others: { await Self.others(peers) },
                 ask: { host, claim in await Self.ask(host, claim, peers) },
                 writer: { await writer.writer },
-                makeWay: { await Logger.agent.attempt("moving the writer away") { try await writer.leave() } },
+                moveWriterAway: { await Logger.agent.attempt("moving the writer away") { try await writer.leave() } },
                 room: { HostFacts.disk(DatabaseNames.data).map { $0.total - $0.used } },
                 holdsUp: {
                     writer.news.value.router?.members.first { $0.name == settings.host }?.holdsUp ?? false
                 },
                 statement: { try? await ServerThreads.read(within: .milliseconds(150)).statement },
-                isRecovering: { MemberLook().isRecovering }
+                isRecovering: { LocalMemberProbe().isRecovering }
             ),
             journal: context.journal
         )
-        keylessTables = KeylessTableWatch {
+        keylessTables = KeylessTableMonitor {
             config()?.engine == .galera && writer.news.value.router?.writer == settings.host
         }
         self.config = config
@@ -67,7 +67,7 @@ struct DatabasePart: AgentPart {
     }
 
     var services: [any Service] { [keeper, writer, link, keylessTables] }
-    var peerOrders: Set<String> { [DatabaseAPI.claim.path] }
+    var peerPostPaths: Set<String> { [DatabaseAPI.claim.path] }
 
     func addRoutes(to router: Router<BasicRequestContext>) { api.add(to: router) }
 
@@ -83,7 +83,7 @@ struct DatabasePart: AgentPart {
     }
 
     private static func config(at path: String) -> @Sendable () -> DatabaseCluster? {
-        let memo = FileMemo<DatabaseCluster?>()
+        let memo = FileCache<DatabaseCluster?>()
         return {
             memo.value(of: path) {
                 FileManager.default.contents(atPath: path).flatMap {
@@ -94,7 +94,7 @@ struct DatabasePart: AgentPart {
     }
 
     /// Returns the drained hosts, or nil if this host is not the Swarm leader.
-    private static func drained(_ table: TableKeeper, _ settings: AgentSettings) async -> Set<String>? {
+    private static func drained(_ table: RoutingTableController, _ settings: AgentSettings) async -> Set<String>? {
         guard let nodes = await table.lastReading()?.nodes,
             nodes.contains(where: { $0.leader && $0.address == settings.address })
         else { return nil }

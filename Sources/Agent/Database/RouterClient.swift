@@ -63,7 +63,7 @@ struct RouterClient: Sendable {
     }
 
     /// Makes the router run a health check on all database members now.
-    func lookAround() async {
+    func probeMembers() async {
         await Logger.agent.attempt("requesting a member health check from the router") {
             try await wire.send(.post, "/v1/look")
         }

@@ -4,7 +4,7 @@ import Systems
 /// Receives the reports of this host's database router for as long as the agent runs, reconnecting as needed.
 struct RouterLink: Service {
     let client: RouterClient
-    let keeper: WriterKeeper
+    let keeper: WriterController
     /// Whether the estate has a database, and therefore a router.
     let isWanted: @Sendable () -> Bool
     var clock: any Clock<Duration> = ContinuousClock()

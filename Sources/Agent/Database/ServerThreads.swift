@@ -10,7 +10,7 @@ struct ServerThreads: Sendable {
 
     /// The query for the threads and their running time. An applier's `TIME` restarts with each batch of rows, so the
     /// age of its transaction counts too. Replica threads are excluded, because their `TIME` is the replication lag.
-    private static let question = """
+    private static let threadQuery = """
         SELECT TID, USER = 'system user' AND COMMAND NOT LIKE 'Slave%' AS is_applier, DB, STATE, LEFT(INFO, 1000),
             GREATEST(TIME, IFNULL(TIMESTAMPDIFF(SECOND, trx_started, NOW()), 0)),
             (SELECT SUM(trx_rows_modified) FROM information_schema.INNODB_TRX
@@ -23,7 +23,7 @@ struct ServerThreads: Sendable {
     /// - Parameter deadline: the timeout, which applies separately to the login and to the query.
     static func read(within deadline: Duration, socket: String = DatabaseNames.socket) async throws -> ServerThreads {
         // InnoDB gives the start of a transaction in the system's time zone.
-        let statement = "SET STATEMENT time_zone = SYSTEM FOR \(question)"
+        let statement = "SET STATEMENT time_zone = SYSTEM FOR \(threadQuery)"
         return ServerThreads(rows: try await LocalServer.rows(of: statement, socket: socket, within: deadline))
     }
 

@@ -12,7 +12,7 @@ struct CertificateFiles: Sendable {
     private let home: String
 
     /// - Parameter root: Caddy's storage directory, which must be directly inside the home of Caddy's user.
-    init(root: String = EdgeSystem.certificateStore, acme: WayIn.ACME) {
+    init(root: String = EdgeSystem.certificateStore, acme: IngressSettings.ACME) {
         home = HostFile.parent(of: root)
         self.root = "\(root)/certificates/\(acme.storeName)"
     }
@@ -29,8 +29,8 @@ struct CertificateFiles: Sendable {
     private func read(_ name: String) -> SharedCertificate? {
         guard Self.isPlain(name) else { return nil }
         let path = "\(root)/\(name)/\(name)"
-        guard let chain = HostFile.foreignText("\(path).crt"), let key = HostFile.foreignText("\(path).key"),
-            let origin = HostFile.foreignText("\(path).json"), let until = Self.end(of: chain)
+        guard let chain = HostFile.untrustedText("\(path).crt"), let key = HostFile.untrustedText("\(path).key"),
+            let origin = HostFile.untrustedText("\(path).json"), let until = Self.end(of: chain)
         else { return nil }
         let entry = SharedCertificate(name: name, chain: chain, key: key, origin: origin, until: until)
         return entry.isWhole ? entry : nil

@@ -16,21 +16,21 @@ struct EdgePart: AgentPart, StatusContributor {
     let services: [any Service]
     private let state = EdgeHealth()
     private let context: AgentContext
-    private let wayIn: WayIn
+    private let wayIn: IngressSettings
     private let files: CertificateFiles?
-    private let board = CertificateBoard()
-    private let refusals: CertificateRefusals
+    private let board = ObservableCertificates()
+    private let refusals: CertificateErrorLog
 
     init(_ context: AgentContext) {
         let settings = context.settings
         self.context = context
-        let wayIn = settings.wayIn ?? WayIn()
+        let wayIn = settings.wayIn ?? IngressSettings()
         self.wayIn = wayIn
         files = wayIn.acme.map { CertificateFiles(acme: $0) }
-        refusals = CertificateRefusals(missingRecord: WayIn.missingRecord(to: wayIn.addresses ?? []))
+        refusals = CertificateErrorLog(missingRecord: IngressSettings.missingRecord(to: wayIn.addresses ?? []))
         var services: [any Service] = [
             ResolverService(port: settings.port + 1, board: context.table.board, logger: context.logger),
-            EdgeFeeder(
+            CaddyController(
                 caddy: Caddy.Client(http: context.http, socket: context.paths.caddy),
                 keeper: context.table,
                 port: settings.edgePort,
@@ -46,7 +46,7 @@ struct EdgePart: AgentPart, StatusContributor {
         ]
         if wayIn.isSecure {
             services.append(
-                CertificateKeeper(
+                CertificateController(
                     host: settings.host,
                     wayIn: wayIn,
                     files: files,
@@ -107,7 +107,7 @@ struct EdgePart: AgentPart, StatusContributor {
         }
         router.serve(EdgeAPI.certificate) { call in
             guard let entry = try files?.entry(call.parameter("name")) else {
-                throw Answers.Refusal(.notFound, "there is no such certificate")
+                throw AgentResponses.Refusal(.notFound, "there is no such certificate")
             }
             return entry
         }

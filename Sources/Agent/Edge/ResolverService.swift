@@ -12,7 +12,7 @@ import Systems
 /// the HTTP requests behind them wait instead of failing.
 struct ResolverService: Service {
     let port: Int
-    let board: TableBoard
+    let board: SharedRoutingTable
     let logger: Logger
     var environment = ProcessInfo.processInfo.environment
 
@@ -26,7 +26,7 @@ struct ResolverService: Service {
         while !Task.isCancelled {
             do {
                 let descriptor = try ServiceManager.sockets(environment).first ?? Self.bind(port)
-                ServiceManager.tell("FDSTORE=1\nFDNAME=resolver", with: descriptor, environment: environment)
+                ServiceManager.notify("FDSTORE=1\nFDNAME=resolver", with: descriptor, environment: environment)
                 await serve(descriptor)
                 return
             } catch {
@@ -74,7 +74,7 @@ struct ResolverService: Service {
     }
 
     /// Responds to every queued DNS query. The read event fires again when more arrive.
-    static func answerAll(_ descriptor: Int32, _ board: TableBoard) {
+    static func answerAll(_ descriptor: Int32, _ board: SharedRoutingTable) {
         var buffer = [UInt8](repeating: 0, count: 1500)
         while true {
             var sender = sockaddr_storage()

@@ -8,7 +8,7 @@ actor ElectionCaller {
     /// After this many failures in a row, `trivet status` reports the refusal and the attempts slow down.
     private static let toleratedFailures = 5
 
-    private let lead: SwarmLead
+    private let lead: SwarmLeadership
     private let logger: Logger
     private var raftID: UInt64?
     /// Identifies the node and the Docker process for which `raftID` was looked up.
@@ -17,7 +17,7 @@ actor ElectionCaller {
     /// The reason why no election can be called.
     private(set) var refusal: String?
 
-    init(lead: SwarmLead, logger: Logger) {
+    init(lead: SwarmLeadership, logger: Logger) {
         self.lead = lead
         self.logger = logger
     }

@@ -18,7 +18,7 @@ struct FailoverPart: AgentPart, Service {
     init(_ context: AgentContext, fence: Fence) {
         self.context = context
         self.fence = fence
-        let lead = SwarmLead(manager: "\(context.settings.address):2377") { try await Shell.run($0) }
+        let lead = SwarmLeadership(manager: "\(context.settings.address):2377") { try await Shell.run($0) }
         elections = ElectionCaller(lead: lead, logger: context.logger)
     }
 
@@ -36,7 +36,7 @@ struct FailoverPart: AgentPart, Service {
             elections: elections,
             journal: context.journal,
             logger: context.logger,
-            refresh: { await context.table.stir() }
+            refresh: { await context.table.noteActivity() }
         )
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
@@ -80,13 +80,13 @@ struct FailoverPart: AgentPart, Service {
             suspects: context.suspects.current,
             nodes: (reading?.nodes ?? []).map(Failover.Node.init),
             marked: Set(reading?.marked ?? []),
-            withoutFiles: fence.hostsWithoutFiles
+            withoutFiles: fence.hostsWithoutMount
         )
     }
 
     /// Keeps this manager's Raft ID current. It is looked up again after the node rejoins or Docker restarts.
     private func prepareElections() async {
-        while (try? await Beat.wait(elections.pause)) != nil {
+        while (try? await SharedTimer.wait(elections.pause)) != nil {
             let own = await context.table.lastReading()?.nodes.first { $0.address == settings.address && $0.reachable }
             guard let own, await context.table.problem == nil else { continue }
             await elections.prepare(for: "\(own.id) \(FileStamp("/run/docker/swarm/control.sock")?.modified ?? 0)")

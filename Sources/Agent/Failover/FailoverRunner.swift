@@ -26,7 +26,7 @@ struct FailoverRunner: Sendable {
     func run(observing view: () async -> Failover.View) async {
         let addresses = Dictionary(settings.peers.map { ($0.name, $0.address) }) { first, _ in first }
         var failover = Failover(address: settings.address, peers: addresses)
-        let signal = suspects.gone.enrol().signal
+        let signal = suspects.gone.subscribe().signal
         var action = Failover.firstAction
         while let event = try? await perform(action, wokenBy: signal) {
             action = failover.next(after: event, seeing: await view(), now: time.now())
@@ -38,7 +38,7 @@ struct FailoverRunner: Sendable {
     func perform(_ action: Failover.Action, wokenBy signal: WakeSignal) async throws -> Failover.Event {
         try Task.checkCancellation()
         switch action {
-        case .watch(let pause): try await Beat.wait(for: signal, pause)
+        case .watch(let pause): try await SharedTimer.wait(for: signal, pause)
         case .sleep(let duration): try await time.sleep(duration)
         case .askPeers: return .votes(await peers.without(suspects.current).ask(FenceAPI.silentHosts).map(\.value))
         case .awaitNodes(let condition, let timeout): return .nodes(await nodes(meeting: condition, within: timeout))

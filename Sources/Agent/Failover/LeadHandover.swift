@@ -14,9 +14,9 @@ package enum LeadHandover {
             let nodes = await Logger.agent.attempt("finding the Swarm leader") { try await docker.nodes() }
             return nodes?.contains { $0.id == own && $0.manager?.leader == true } == true ? nodes : nil
         }
-        for successor in SwarmLead.successors(among: await nodesWhileLeading() ?? []) {
+        for successor in SwarmLeadership.successors(among: await nodesWhileLeading() ?? []) {
             await Logger.agent.attempt("transferring the Swarm leadership to \(successor)") {
-                let lead = SwarmLead(manager: successor) { try await Shell.run($0) }
+                let lead = SwarmLeadership(manager: successor) { try await Shell.run($0) }
                 try await lead.callElection(raftID: lead.identify())
                 try await Task.sleep(for: .milliseconds(500))
             }

@@ -15,7 +15,7 @@ struct PeerWatch: Service {
         case suspect(failedChecks: Int)
 
         static let newSuspect = PeerState.suspect(failedChecks: 0)
-        /// The number of checks between renewals of the ``QuickRefusal`` rule, which expires after a minute.
+        /// The number of checks between renewals of the ``GossipBlocker`` rule, which expires after a minute.
         private static let checksPerRenewal = 20
 
         var isSuspect: Bool { if case .suspect = self { true } else { false } }
@@ -43,12 +43,12 @@ struct PeerWatch: Service {
 
     let peers: Peers
     let suspects: Suspects
-    let keeper: TableKeeper
-    let refusal: QuickRefusal
+    let keeper: RoutingTableController
+    let refusal: GossipBlocker
     /// The last reported storage state of each peer, for use once it is unreachable.
-    let known: KnownFiles
+    let known: PeerMountCache
     /// Called with a peer's database routing state, and with nil when its heartbeats stop.
-    var routing: @Sendable (RoutingNews?, _ peer: String) async -> Void = { _, _ in }
+    var routing: @Sendable (HostRoutingState?, _ peer: String) async -> Void = { _, _ in }
     /// Called when a whole host is gone, not just its agent.
     var lost: @Sendable (Peers.Peer) async -> Void = { _ in }
     /// Replaces the TCP probe ``Peers/isGone(_:)`` in tests.
@@ -110,11 +110,11 @@ struct PeerWatch: Service {
     /// Stores the peer's state in ``Suspects``, and updates the routing table and the firewall to match.
     private func record(_ state: PeerState, of peer: Peers.Peer, isGone: Bool = false) async {
         let hasChanged = suspects.set(peer.address, isSuspect: state.isSuspect, isGone: isGone)
-        if hasChanged { await keeper.reconsider() }
+        if hasChanged { await keeper.republish() }
         if state.isGossipBlockDue { await refusal.refuse(peer.address) }
         guard hasChanged else { return }
         if state == .responsive { await refusal.admit(peer.address) }
-        await keeper.stir()
+        await keeper.noteActivity()
         if isGone { await lost(peer) }
     }
 }

@@ -3,10 +3,10 @@ import Hosts
 import Planning
 import Systems
 
-extension CephOrder {
+extension CephRequest {
     /// Blocklists a client. Half a second is added because Ceph rejects an integer for `expire`.
-    static func block(_ client: String, seconds: Int) -> CephOrder {
-        CephOrder(
+    static func block(_ client: String, seconds: Int) -> CephRequest {
+        CephRequest(
             "osd blocklist",
             ["blocklistop": .text("add"), "addr": .text(client), "expire": .decimal(Double(seconds) + 0.5)]
         )
@@ -22,7 +22,7 @@ extension Ceph.Client {
             let seconds = deadline / .seconds(1)
             do {
                 if program == "ceph", let order = order(Array(arguments.drop { $0 != "json" }.dropFirst())) {
-                    return try await speak(order, as: user, within: seconds)
+                    return try await sendRequest(order, as: user, within: seconds)
                 }
                 let result = try await Shell.run(Command(program, arguments, timeout: seconds))
                 return Ceph.Output(status: result.status, output: result.output, errors: result.errors)
@@ -34,9 +34,9 @@ extension Ceph.Client {
 
     /// Translates frequent or urgent commands into direct monitor requests, and returns nil for all others. The `ceph`
     /// CLI is slow because it first loads the description of every command.
-    private static func order(_ words: [String]) -> CephOrder? {
+    private static func order(_ words: [String]) -> CephRequest? {
         if words == ["status"] || words == ["osd", "blocklist", "ls"] {
-            return CephOrder(words.joined(separator: " "), ["format": .text("json")])
+            return CephRequest(words.joined(separator: " "), ["format": .text("json")])
         }
         guard words.count == 5, words.starts(with: ["osd", "blocklist", "add"]), let seconds = Int(words[4]) else {
             return nil
@@ -44,11 +44,13 @@ extension Ceph.Client {
         return .block(words[3], seconds: seconds)
     }
 
-    private static func speak(_ order: CephOrder, as user: String, within seconds: Double) async throws -> Ceph.Output {
-        var command = CephSpeaker.command([order], as: user, patience: max(1, Int(seconds) - 1))
+    private static func sendRequest(_ order: CephRequest, as user: String, within seconds: Double) async throws
+        -> Ceph.Output
+    {
+        var command = CephMonitorClient.command([order], as: user, patience: max(1, Int(seconds) - 1))
         command.timeout = seconds
         let result = try await Shell.run(command)
-        guard let answer = CephSpeaker.answers(result)?.first else {
+        guard let answer = CephMonitorClient.answers(result)?.first else {
             return Ceph.Output(status: 1, errors: result.errors)
         }
         return Ceph.Output(

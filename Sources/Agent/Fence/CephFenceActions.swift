@@ -9,13 +9,13 @@ struct CephFenceActions: FenceActions {
     private static let pool = CephNames.fencePool
     /// How long a client stays blocklisted, in seconds: effectively forever. If the entry expired, a host that was
     /// still cut off could later flush stale writes. A returning host remounts CephFS as a new client.
-    static let forGood = 365 * 86400
+    static let blocklistSeconds = 365 * 86400
 
     let host: String
     let ceph: Ceph.Client
     let mounts: MountWatch
     let neighbours: Neighbours
-    let known: KnownFiles
+    let known: PeerMountCache
     var now: @Sendable () -> Date = { Date() }
 
     func client() async throws -> String { try await mounts.client() }
@@ -49,7 +49,7 @@ struct CephFenceActions: FenceActions {
         return try await ceph.breakLock(on: volume, lock: Self.lock, pool: Self.pool, of: locker)
     }
 
-    func ask(_ host: String, for volume: String) async -> Handover.Answer {
+    func ask(_ host: String, for volume: String) async -> Handover.ReleaseResult {
         await neighbours.ask(host, toYield: volume)
     }
 
@@ -75,6 +75,6 @@ struct CephFenceActions: FenceActions {
     func blocklist(_ host: String, client: String?) async throws {
         var clients = Set([client].compactMap { $0 })
         if host != self.host { clients.formUnion(await mounted(on: host) ?? []) }
-        for client in clients.sorted() { try await ceph.block(client, seconds: Self.forGood) }
+        for client in clients.sorted() { try await ceph.block(client, seconds: Self.blocklistSeconds) }
     }
 }

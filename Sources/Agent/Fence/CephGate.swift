@@ -7,7 +7,7 @@ import Systems
 /// The caller must serialise the calls that acquire and release the same volume.
 actor CephGate: VolumeGate {
     /// The reason why the gate temporarily refuses all volumes.
-    enum Closing: String {
+    enum CloseReason: String {
         case cutOff = "this host is cut off from the others"
         case mounting = "the file system is being remounted"
     }
@@ -22,7 +22,7 @@ actor CephGate: VolumeGate {
     private let clock: any Clock<Duration>
     /// The locker IDs of this host's locks whose release was attempted but not confirmed, by volume.
     private var doubtful: [String: String] = [:]
-    private var closed: Set<Closing> = []
+    private var closed: Set<CloseReason> = []
     /// Increases each time the gate closes, so that an acquisition that began before a remount cannot succeed after it.
     private var generation = 0
 
@@ -56,20 +56,20 @@ actor CephGate: VolumeGate {
             doubtful[volume] = nil
             return
         }
-        try await end(lock.client, of: volume)
+        try await blocklistStaleClient(lock.client, of: volume)
         doubtful[volume] = lock.locker
         try await actions.breakLock(lock, of: volume)
         doubtful[volume] = nil
     }
 
-    func isElsewhere(_ volume: String) async throws -> Bool {
+    func isHeldByAnotherHost(_ volume: String) async throws -> Bool {
         guard try engine() == .ceph, let lock = try await actions.look(at: volume) else { return false }
         return lock.host != host
     }
 
     /// Blocklists the client named in one of this host's locks unless it is the current client. The lock may belong to
     /// an earlier server with the same name, which must never write again. Does nothing while CephFS is not mounted.
-    private func end(_ client: String?, of volume: String) async throws {
+    private func blocklistStaleClient(_ client: String?, of volume: String) async throws {
         guard let client, let present = try? await actions.client(), client != present else { return }
         guard try await !actions.blocked().contains(client) else { return }
         try await actions.blocklist(host, client: client)
@@ -79,12 +79,12 @@ actor CephGate: VolumeGate {
     }
 
     /// Refuses all volumes until ``open(after:)`` is called with the same reason.
-    func close(because reason: Closing) {
+    func close(because reason: CloseReason) {
         closed.insert(reason)
         generation += 1
     }
 
-    func open(after reason: Closing) { closed.remove(reason) }
+    func open(after reason: CloseReason) { closed.remove(reason) }
 
     /// Makes one attempt to acquire the volume. Returns the reason for a refusal, or nil on success.
     private func refusal(of volume: String) async throws -> Handover.Refusal? {
@@ -94,16 +94,16 @@ actor CephGate: VolumeGate {
         do {
             let client = try await actions.client()
             var handover = Handover(host: host, client: client, doubtful: doubtful[volume])
-            if let refusal = await walk(&handover, volume) { return refusal }
+            if let refusal = await runHandover(&handover, volume) { return refusal }
             // If CephFS was remounted in the meantime, the lock names the previous client.
             let isSame = try await actions.client() == client
-            return isSame && generation == started ? nil : .notMounted(Closing.mounting.rawValue)
+            return isSame && generation == started ? nil : .notMounted(CloseReason.mounting.rawValue)
         } catch {
             return .notMounted("\(error)")
         }
     }
 
-    private func walk(_ handover: inout Handover, _ volume: String) async -> Handover.Refusal? {
+    private func runHandover(_ handover: inout Handover, _ volume: String) async -> Handover.Refusal? {
         while true {
             let step = handover.next()
             if case .done = step { return nil }
@@ -129,13 +129,13 @@ actor CephGate: VolumeGate {
             try await actions.blocklist(host, client: client)
             handover.blocklist()
         case .breakLock(let lock):
-            if try await actions.breakLock(lock, of: volume) { await tell(lock, volume) }
+            if try await actions.breakLock(lock, of: volume) { await recordTakeover(lock, volume) }
             handover.broke()
         case .done, .refuse: break
         }
     }
 
-    private func tell(_ lock: Handover.Lock, _ volume: String) async {
+    private func recordTakeover(_ lock: Handover.Lock, _ volume: String) async {
         guard lock.host != host else { return }
         await journal.note(
             what: JournalEntry.What.volumeTaken,

@@ -14,7 +14,7 @@ protocol FenceActions: Sendable {
     @discardableResult
     func breakLock(_ lock: Handover.Lock, of volume: String) async throws -> Bool
     /// Requests that the host's agent release the volume if nothing on that host uses it.
-    func ask(_ host: String, for volume: String) async -> Handover.Answer
+    func ask(_ host: String, for volume: String) async -> Handover.ReleaseResult
     func judge(_ host: String) async -> Absence
     /// Returns the clients on the Ceph monitors' blocklist.
     func blocked() async throws -> Set<String>

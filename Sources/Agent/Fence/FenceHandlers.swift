@@ -10,10 +10,10 @@ import Systems
 struct FenceHandlers: Sendable {
     let neighbours: Neighbours
     let watch: MountWatch
-    let keeper: VolumeKeeper
+    let keeper: VolumeController
     let journal: Journal
     /// This host's database routing state, which is sent with each heartbeat.
-    let routing: NewsBoard<RoutingNews>
+    let routing: ObservableValue<HostRoutingState>
 
     func add(to router: Router<BasicRequestContext>) {
         let hosts = [neighbours.settings.host] + neighbours.settings.peers.map(\.name)
@@ -32,8 +32,8 @@ struct FenceHandlers: Sendable {
                 let notice = try? await call.body(),
                 // Validate the host names, because operators read them in the event journal.
                 Set([notice.host, notice.unseen]).isSubset(of: hosts), Sender.isHost(notice.host)
-            else { throw Answers.Refusal(.badRequest, "the request must name valid hosts") }
-            await IsolationKeeper.note(notice, in: journal)
+            else { throw AgentResponses.Refusal(.badRequest, "the request must name valid hosts") }
+            await IsolationController.note(notice, in: journal)
             return [String]()
         }
         router.serve(StorageAPI.host) { _ in await watch.status }
@@ -41,19 +41,19 @@ struct FenceHandlers: Sendable {
             guard let order = try? await call.body(),
                 VolumeName.isValid(order.volume)
             else {
-                throw Answers.Refusal(.badRequest, "the request must name a valid volume")
+                throw AgentResponses.Refusal(.badRequest, "the request must name a valid volume")
             }
             return YieldResponse(answer: await answer(on: order.volume))
         }
     }
 
     @concurrent private func tell(_ writer: inout any ResponseBodyWriter) async throws {
-        let subscription = routing.enrol()
+        let subscription = routing.subscribe()
         defer { routing.leave(subscription.number) }
         try await Heartbeats.tell {
             Heartbeat(files: await watch.status, routing: routing.value)
         } wait: {
-            try await Beat.wait(for: subscription.signal)
+            try await SharedTimer.wait(for: subscription.signal)
         } write: {
             try await writer.write($0)
         }
@@ -61,7 +61,7 @@ struct FenceHandlers: Sendable {
 
     /// Handles another host's request to release a volume. That host waits two seconds. A slower release may still
     /// complete, which it then sees from the lock.
-    private func answer(on volume: String) async -> Handover.Answer {
+    private func answer(on volume: String) async -> Handover.ReleaseResult {
         switch await Logger.agent.attempt("releasing the volume \(volume)", { try await keeper.yield(volume) }) {
         case .free?: .letGo
         case .unsure?: .unsure

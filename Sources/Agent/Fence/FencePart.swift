@@ -17,7 +17,7 @@ struct Fence: Sendable {
     fileprivate let context: AgentContext
     private let config: @Sendable () throws -> VolumeConfig
     private let ceph: Ceph.Client
-    let known = KnownFiles()
+    let known = PeerMountCache()
 
     init(_ context: AgentContext) {
         let settings = context.settings
@@ -47,7 +47,7 @@ struct Fence: Sendable {
     }
 
     /// The other hosts that should have CephFS mounted, and whose mount does not work.
-    var hostsWithoutFiles: Set<String> { known.hostsWithoutFiles(engine: try? config().engine) }
+    var hostsWithoutMount: Set<String> { known.hostsWithoutMount(engine: try? config().engine) }
 
     /// Reads the state of shared storage for `trivet status`.
     var reader: StorageReader {
@@ -56,7 +56,7 @@ struct Fence: Sendable {
 
     /// Returns the background services for fencing. `volumes` is passed in because it is created after the gate, and
     /// must recheck its locks after a remount.
-    fileprivate func services(volumes: VolumeKeeper) -> [any Service] {
+    fileprivate func services(volumes: VolumeController) -> [any Service] {
         let config = config
         let settings = context.settings
         let docker = context.docker
@@ -68,7 +68,7 @@ struct Fence: Sendable {
         let quick = ceph.within(.seconds(5))
         let monitor = "/run/ceph/ceph-mon.\(settings.host).asok"
         return [
-            MountCare(
+            MountWatchdog(
                 watch: watch,
                 gate: gate,
                 users: users,
@@ -89,8 +89,8 @@ struct Fence: Sendable {
                 config: config,
                 journal: journal
             ),
-            IsolationKeeper(settings: settings, peers: neighbours.peers, suspects: suspects, journal: journal),
-            MonitorCare(settings: settings, journal: journal),
+            IsolationController(settings: settings, peers: neighbours.peers, suspects: suspects, journal: journal),
+            CephMonitorWatchdog(settings: settings, journal: journal),
             LossReporter(
                 settings: settings,
                 ceph: ceph,
@@ -113,7 +113,7 @@ struct FencePart: AgentPart {
     private let api: FenceHandlers
 
     /// - Parameter routing: this host's database routing state, which is sent with each heartbeat.
-    init(_ fence: Fence, volumes: VolumeKeeper, routing: NewsBoard<RoutingNews>) {
+    init(_ fence: Fence, volumes: VolumeController, routing: ObservableValue<HostRoutingState>) {
         services = fence.services(volumes: volumes)
         api = FenceHandlers(
             neighbours: fence.neighbours,
@@ -124,7 +124,7 @@ struct FencePart: AgentPart {
         )
     }
 
-    var peerOrders: Set<String> { [FenceAPI.yield.path, FenceAPI.isolation.path] }
+    var peerPostPaths: Set<String> { [FenceAPI.yield.path, FenceAPI.isolation.path] }
 
     func addRoutes(to router: Router<BasicRequestContext>) { api.add(to: router) }
 }

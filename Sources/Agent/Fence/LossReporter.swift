@@ -9,21 +9,21 @@ import Systems
 /// over its metadata server and blocklists its clients, which releases their open files.
 ///
 /// A false report heals by itself. A live OSD is up again within two seconds, the metadata server becomes a standby,
-/// and ``MountCare`` on that host remounts CephFS.
+/// and ``MountWatchdog`` on that host remounts CephFS.
 /// See docs/internals/files.md, "When an OSD is lost".
 struct LossReporter: Service {
     let settings: AgentSettings
     let ceph: Ceph.Client
     /// Sends commands to Ceph as `client.admin`, whose key is stored on monitor hosts. One process sends all of them,
     /// because starting it takes longer than the commands do.
-    var tell: @Sendable ([CephOrder]) async throws -> [CephAnswer]? = {
-        CephSpeaker.answers(try await Shell.run(CephSpeaker.command($0)))
+    var tell: @Sendable ([CephRequest]) async throws -> [CephResponse]? = {
+        CephMonitorClient.answers(try await Shell.run(CephMonitorClient.command($0)))
     }
     /// Returns the state of this host's Ceph monitor. Only the host of the leading monitor reports a loss.
     let monitor: @Sendable () -> Ceph.Monitor?
     let callElection: @Sendable () -> Void
     let neighbours: Neighbours
-    let known: KnownFiles
+    let known: PeerMountCache
     let isWanted: @Sendable () -> Bool
     let journal: Journal
     let logger: Logger
@@ -34,8 +34,8 @@ struct LossReporter: Service {
         guard !settings.peers.isEmpty else { return try await gracefulShutdown() }
         await cancelWhenGracefulShutdown {
             var lost = LostHosts()
-            let signal = neighbours.suspects.lost.enrol().signal
-            while (try? await Beat.wait(for: signal)) != nil {
+            let signal = neighbours.suspects.lost.subscribe().signal
+            while (try? await SharedTimer.wait(for: signal)) != nil {
                 if neighbours.silent.isEmpty || isWanted() { await pass(&lost) }
             }
         }
@@ -84,10 +84,12 @@ struct LossReporter: Service {
     private func report(_ host: String) async throws {
         let files = known[host]
         let osds = files?.osds ?? []
-        let down = osds.isEmpty ? [] : [CephOrder.down(osds, at: settings.address(of: host) ?? host)]
-        let block = (files?.client).map { [CephOrder.block($0, seconds: CephFenceActions.forGood)] } ?? []
-        let others = (files?.otherClients ?? []).map { CephOrder.block($0, seconds: CephFenceActions.forGood) }
-        let answers = try await tell(down + others + block + [CephOrder("mds fail", ["role_or_gid": .text(host)])])
+        let down = osds.isEmpty ? [] : [CephRequest.down(osds, at: settings.address(of: host) ?? host)]
+        let block = (files?.client).map { [CephRequest.block($0, seconds: CephFenceActions.blocklistSeconds)] } ?? []
+        let others = (files?.otherClients ?? []).map {
+            CephRequest.block($0, seconds: CephFenceActions.blocklistSeconds)
+        }
+        let answers = try await tell(down + others + block + [CephRequest("mds fail", ["role_or_gid": .text(host)])])
         guard let answers, block.isEmpty || answers.dropLast().last?.status == 0 else {
             throw Failure(.refused, answers?.map(\.words).joined(separator: "; ") ?? "the Ceph monitors do not respond")
         }
@@ -110,7 +112,7 @@ struct LossReporter: Service {
         // A host that is back may have a new client by now.
         for session in try await patient.sessions()
         where session.address.hasPrefix("\(address):") && neighbours.silent.contains(host) {
-            try await patient.block(session.address, seconds: CephFenceActions.forGood)
+            try await patient.block(session.address, seconds: CephFenceActions.blocklistSeconds)
             try await patient.evict(session: session.id)
         }
     }

@@ -9,7 +9,7 @@ import Systems
 /// learn of the next metadata server or of OSDs that are down. Closing the connection makes it choose another monitor
 /// at once. If the host is not lost after all, the only cost is a new connection.
 struct MonitorConnections: Sendable {
-    let mount: @Sendable () -> MountedFiles?
+    let mount: @Sendable () -> CephMountEntry?
     var run: @Sendable (Command) async -> Void = { await Logger.agent.run($0) }
 
     func close(to address: String) async {

@@ -15,7 +15,7 @@ struct Neighbours: Sendable {
     /// The timeout for Docker requests, in seconds.
     var patience: Double = 1.2
 
-    func ask(_ host: String, toYield volume: String) async -> Handover.Answer {
+    func ask(_ host: String, toYield volume: String) async -> Handover.ReleaseResult {
         guard let peer = peers.all.first(where: { $0.name == host }), !suspects.current.contains(peer.address) else {
             return .silent
         }
@@ -40,11 +40,11 @@ struct Neighbours: Sendable {
     var answering: Peers { peers.without(suspects.current) }
 
     /// This host's view of its peers, including their Swarm node states, as it is reported to other agents.
-    func seen() async -> Neighbourhood { Neighbourhood(silent: silent, states: await states()) }
+    func seen() async -> PeerReachability { PeerReachability(silent: silent, states: await states()) }
 
     /// The peers that this host cannot reach. It omits the Swarm node states, so it never waits for Docker.
-    var missed: Neighbourhood {
-        Neighbourhood(
+    var missed: PeerReachability {
+        PeerReachability(
             silent: silent,
             gone: Set(peers.all.filter { suspects.gone.value.contains($0.address) }.map(\.name))
         )

@@ -34,8 +34,8 @@ struct SelfFence: Service {
             var cutOff = Self.newCutOff
             var memory = Memory()
             let start = clock.now
-            while (try? await Beat.wait(clock: clock)) != nil {
-                let isCutOff = cutOff.next(await seen(), now: clock.now - start)
+            while (try? await SharedTimer.wait(clock: clock)) != nil {
+                let isCutOff = cutOff.next(await observe(), now: clock.now - start)
                 await act(isCutOff, &memory)
             }
         }
@@ -43,7 +43,7 @@ struct SelfFence: Service {
 
     func act(_ isCutOff: Bool, _ memory: inout Memory) async {
         guard let config = try? config(), config.engine == .ceph else { return }
-        guard isCutOff else { return await comeBack(&memory) }
+        guard isCutOff else { return await liftFence(&memory) }
         if !memory.isFenced { await gate.close(because: .cutOff) }
         let ended = await users.end { config.isExclusive($0) }
         if !memory.isFenced {
@@ -62,7 +62,7 @@ struct SelfFence: Service {
         await unit.stop()
     }
 
-    private func comeBack(_ memory: inout Memory) async {
+    private func liftFence(_ memory: inout Memory) async {
         if memory.mayBeUnmounted { await unit.start() }
         memory.mayBeUnmounted = false
         guard memory.isFenced else { return }
@@ -73,11 +73,11 @@ struct SelfFence: Service {
     }
 
     /// Collects this host's connectivity. Docker is queried only if no majority of the agents responds.
-    private func seen() async -> CutOff.Seen {
+    private func observe() async -> CutOff.Connectivity {
         let hosts = peers.all.count + 1
         let answering = hosts - suspects.current.count
         let isAlone = answering * 2 <= hosts
-        return CutOff.Seen(hasQuorum: isAlone ? await hasQuorum() : true, answering: answering, hosts: hosts)
+        return CutOff.Connectivity(hasQuorum: isAlone ? await hasQuorum() : true, answering: answering, hosts: hosts)
     }
 
     /// Whether the Swarm has a leader and most managers are reachable. A cut-off leader still claims leadership for up

@@ -12,18 +12,18 @@ struct DockerReader: Sendable {
     /// a hanging Docker does not make the host appear dead.
     var patience = 1.4
     /// The timeout in seconds for the version request, which works even during a leader election.
-    var versionPatience = 1.4
+    var versionTimeout = 1.4
     /// The timeout in seconds for the node list, which hangs while the Swarm has no leader.
-    var swarmPatience = 1.4
+    var nodeListTimeout = 1.4
 
-    func write(to status: inout HostStatus, by keeper: TableKeeper? = nil) async {
+    func write(to status: inout HostStatus, by keeper: RoutingTableController? = nil) async {
         async let containers = within(patience, "Docker did not list its containers in time") {
             if let keeper { try await keeper.containers() } else { try await docker.containers() }
         }
-        async let nodes = within(swarmPatience, "the Swarm managers do not respond; they may be electing a leader") {
+        async let nodes = within(nodeListTimeout, "the Swarm managers do not respond; they may be electing a leader") {
             try await docker.nodes()
         }
-        async let version = within(versionPatience, "") { try await docker.version() }
+        async let version = within(versionTimeout, "") { try await docker.version() }
         switch await within(patience, "Docker does not respond", { try await docker.info() }) {
         case .success(let info):
             status.docker = info.serverVersion

@@ -14,7 +14,7 @@ struct FirewallWatch: Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            repeat { await self.look() } while (try? await Beat.wait(.seconds(10), clock: self.clock)) != nil
+            repeat { await self.look() } while (try? await SharedTimer.wait(.seconds(10), clock: self.clock)) != nil
         }
     }
 

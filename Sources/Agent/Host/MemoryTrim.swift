@@ -8,7 +8,7 @@ struct MemoryTrim: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             var pause = Duration.seconds(60)
-            while (try? await Beat.wait(pause)) != nil {
+            while (try? await SharedTimer.wait(pause)) != nil {
                 pause = .seconds(600)
                 // The first executable mapping is the program's code. It is read-only, so dropping its pages is safe.
                 let code = HostFile.text("/proc/self/maps")?.split(separator: "\n").first { $0.contains(" r-xp ") }

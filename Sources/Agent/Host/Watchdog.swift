@@ -13,16 +13,16 @@ struct Watchdog: Service {
     let isAlive: @Sendable () async -> Bool
     /// The time between notifications, which is half of systemd's watchdog timeout.
     let interval: Duration
-    let tell: @Sendable (String) -> Void
+    let notify: @Sendable (String) -> Void
     let logger: Logger
-    var wait: @Sendable (Duration) async throws -> Void = { try await Beat.wait($0) }
+    var wait: @Sendable (Duration) async throws -> Void = { try await SharedTimer.wait($0) }
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
             try? await awaitReadiness()
             try? await keepReporting()
         }
-        tell("STOPPING=1")
+        notify("STOPPING=1")
     }
 
     /// Waits until the agent is healthy, then notifies systemd. It extends the start timeout meanwhile, so that a slow
@@ -30,10 +30,10 @@ struct Watchdog: Service {
     func awaitReadiness() async throws {
         let start = ContinuousClock.now
         while await !isAlive() {
-            if .now - start < Self.longestStart { tell("EXTEND_TIMEOUT_USEC=60000000") }
+            if .now - start < Self.longestStart { notify("EXTEND_TIMEOUT_USEC=60000000") }
             try await wait(Self.startPause)
         }
-        tell("READY=1\nWATCHDOG=1")
+        notify("READY=1\nWATCHDOG=1")
     }
 
     /// Notifies systemd after each successful health check. A failed check is retried after a second, because waiting a
@@ -45,13 +45,13 @@ struct Watchdog: Service {
                 logger.error("the agent failed its own health check")
                 try await wait(.seconds(1))
             }
-            tell("WATCHDOG=1")
+            notify("WATCHDOG=1")
         }
     }
 }
 
 extension Watchdog {
-    init(keeper: TableKeeper, client: AgentClient, environment: [String: String], logger: Logger) {
+    init(keeper: RoutingTableController, client: AgentClient, environment: [String: String], logger: Logger) {
         self.init(
             isAlive: {
                 // If Docker does not respond, one refresh of the routing table can take three request timeouts.
@@ -59,7 +59,7 @@ extension Watchdog {
                 return (try? await client.get(StatusAPI.health)) != nil
             },
             interval: ServiceManager.watchdogInterval(environment) ?? .seconds(10),
-            tell: { ServiceManager.tell($0, environment: environment) },
+            notify: { ServiceManager.notify($0, environment: environment) },
             logger: logger
         )
     }

@@ -16,14 +16,14 @@ struct ImageFetcher: Sendable {
     let docker: Docker.Client
     let peers: Peers
     let store: UpdateStore
-    let shelf: ImageShelf
+    let shelf: ImagePruner
     let registry: String?
 
     func add(to router: Router<BasicRequestContext>) {
         router.serve(ImageUpdatesAPI.facts) { call in
             guard let image = call.query("image"), Self.isPlain(image),
                 let config = try await docker.config(image: image)
-            else { throw Answers.Refusal(.notFound, "this host does not have the image") }
+            else { throw AgentResponses.Refusal(.notFound, "this host does not have the image") }
             return ImageFacts(config)
         }
         router.serve(ImageUpdatesAPI.fetch) { call in
@@ -34,7 +34,7 @@ struct ImageFetcher: Sendable {
                 try await shelf.wanted().contains(where: {
                     ImageReference(ImageReference.origin(of: $0)).repository == origin.repository
                 })
-            else { throw Answers.Refusal(.notFound, "no service uses an image from this repository") }
+            else { throw AgentResponses.Refusal(.notFound, "no service uses an image from this repository") }
             return try await fetch(request.image, copies: request.copies)
         }
     }

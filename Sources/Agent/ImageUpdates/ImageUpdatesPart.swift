@@ -12,11 +12,11 @@ import Systems
 /// The part of the agent that finds and deploys new images for the estate's services.
 struct ImageUpdatesPart: AgentPart {
     let system = ImageUpdatesSystem.name
-    let peerOrders: Set<String> = [
+    let peerPostPaths: Set<String> = [
         ImageUpdatesAPI.fetch.path, ImageUpdatesAPI.imagePushed.path, ImageUpdatesAPI.hookCalled.path,
     ]
     let store: UpdateStore
-    private let keeper: UpdateKeeper
+    private let keeper: UpdateController
 
     init(_ context: AgentContext, volumes: VolumeFiles) {
         let registry = context.settings.registry
@@ -26,7 +26,7 @@ struct ImageUpdatesPart: AgentPart {
                 .whileProgressing,
             peers: context.peers,
             store: store,
-            shelf: ImageShelf(docker: context.docker, peers: context.peers, journal: context.journal),
+            shelf: ImagePruner(docker: context.docker, peers: context.peers, journal: context.journal),
             registry: registry
         )
         let edge = Wire(
@@ -34,11 +34,11 @@ struct ImageUpdatesPart: AgentPart {
             base: "http://127.0.0.1:\(context.settings.edgePort)",
             deadline: .seconds(16)
         )
-        keeper = UpdateKeeper(
+        keeper = UpdateController(
             starter: UpdateStarter(
                 context: context,
                 store: store,
-                watch: RegistryWatch(store: store, own: registry) { await fetcher.facts(of: $0) },
+                watch: RegistryPoller(store: store, own: registry) { await fetcher.facts(of: $0) },
                 fetcher: fetcher,
                 errors: RouteErrors(peers: context.peers, edge: edge),
                 volumes: volumes,
@@ -74,7 +74,7 @@ struct ImageUpdatesPart: AgentPart {
             let isAsked = { (path: String?) in Digest.sha256("/v1\(path ?? "")") == Digest.sha256(call.request.uri.path)
             }
             guard isAsked(hooks?.registry) || isAsked(hooks?.outside) else {
-                throw Answers.Refusal(.notFound, "there is no such hook\n", isPlainText: true)
+                throw AgentResponses.Refusal(.notFound, "there is no such hook\n", isPlainText: true)
             }
             let isPush = isAsked(hooks?.registry)
             (isPush ? keeper.pushed : keeper.called).raise()
@@ -95,9 +95,12 @@ struct ImageUpdatesPart: AgentPart {
         }
     }
 
-    private func perform(_ order: UpdateOrder) async throws {
+    private func perform(_ order: ImageUpdateRequest) async throws {
         let context = keeper.starter.context
-        let changed = Answers.Refusal(.notFound, "\(order.unit) has changed in the meantime; check `trivet update`")
+        let changed = AgentResponses.Refusal(
+            .notFound,
+            "\(order.unit) has changed in the meantime; check `trivet update`"
+        )
         guard let unit = try await store.units().first(where: { $0.name == order.unit }) else { throw changed }
         let tasks = try await context.docker.tasks(filters: ["service": unit.services.map(\.id)]).map(\.id)
         try await store.change { memory in

@@ -93,6 +93,6 @@ struct UpdateRunner: Sendable {
         // previous image failed too.
         if run.phase == .goingBack { try await context.docker.change(service: service.id) { _ in } }
         _ = try await store.units()
-        await context.table.stir()
+        await context.table.noteActivity()
     }
 }

@@ -13,7 +13,7 @@ import Systems
 struct UpdateStarter: Sendable {
     let context: AgentContext
     let store: UpdateStore
-    let watch: RegistryWatch
+    let watch: RegistryPoller
     let fetcher: ImageFetcher
     let errors: RouteErrors
     let volumes: VolumeFiles
@@ -81,7 +81,7 @@ struct UpdateStarter: Sendable {
         return choice
     }
 
-    private func begin(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer) async throws {
+    private func begin(_ unit: UpdateUnit, _ offer: ImageUpdateState.Offer) async throws {
         await store.note("pulling the image", of: unit.name)
         // Check the registry again, because the image may have been withdrawn during the waiting period.
         await watch.look(at: [unit])
@@ -96,7 +96,7 @@ struct UpdateStarter: Sendable {
             unit,
             offer,
             image: image,
-            before: try await wayBack(of: unit, isAsked: offer.isAsked),
+            before: try await rollbackImage(of: unit, isAsked: offer.isAsked),
             now: Date()
         )
         run.probed = await errors.visit(run.routes)
@@ -112,7 +112,7 @@ struct UpdateStarter: Sendable {
     }
 
     /// Returns a reference to the running image that every host can pull, for use in a rollback.
-    private func wayBack(of unit: UpdateUnit, isAsked: Bool) async throws -> String {
+    private func rollbackImage(of unit: UpdateUnit, isAsked: Bool) async throws -> String {
         let running = unit.lead.image
         guard !context.peers.all.isEmpty, await !watch.has(ImageReference(running)) else { return running }
         if let copy = await fetcher.rescue(running) { return copy }

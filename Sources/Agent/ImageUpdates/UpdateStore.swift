@@ -5,14 +5,14 @@ import Hosts
 import Logging
 import Systems
 
-/// Stores ``UpdateMemory`` in a numbered Swarm config. Each change creates the config with the next number. Swarm
+/// Stores ``ImageUpdateState`` in a numbered Swarm config. Each change creates the config with the next number. Swarm
 /// rejects duplicate names, so a former leader cannot overwrite newer state.
 actor UpdateStore {
     nonisolated let docker: Docker.Client
     private let registry: String?
     private let directory: String
     /// The state as last read, or nil if it has not been read since this host became the Swarm leader.
-    private(set) var known: UpdateMemory?
+    private(set) var known: ImageUpdateState?
     private var knownUnits: [UpdateUnit] = []
     private let lock = KeyedLock()
     /// The progress message of each running update, keyed by the name of the ``UpdateUnit``.
@@ -49,18 +49,20 @@ actor UpdateStore {
         return knownUnits
     }
 
-    func read() async throws -> UpdateMemory { try await change { _ in } }
+    func read() async throws -> ImageUpdateState { try await change { _ in } }
 
     @discardableResult
-    func change(_ edit: @Sendable (inout UpdateMemory) throws -> Void) async throws -> UpdateMemory {
+    func change(_ edit: @Sendable (inout ImageUpdateState) throws -> Void) async throws -> ImageUpdateState {
         try await lock.take(Labels.updates) { try await readAndWrite(edit) }
     }
 
-    private func readAndWrite(_ edit: @Sendable (inout UpdateMemory) throws -> Void) async throws -> UpdateMemory {
+    private func readAndWrite(_ edit: @Sendable (inout ImageUpdateState) throws -> Void) async throws
+        -> ImageUpdateState
+    {
         let stored = try await docker.numbered(labelled: Labels.updates)
         let old =
-            try stored.last.map { try StatusCoding.decoder().decode(UpdateMemory.self, from: Data($0.content)) }
-            ?? UpdateMemory()
+            try stored.last.map { try StatusCoding.decoder().decode(ImageUpdateState.self, from: Data($0.content)) }
+            ?? ImageUpdateState()
         var new = old
         try edit(&new)
         if new != old {

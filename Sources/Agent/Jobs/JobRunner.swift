@@ -94,7 +94,7 @@ struct JobRunner: Sendable {
     static func judged(_ run: JobRun, by task: Docker.Task?, timeout: Int?, now: Date) -> JobRun {
         var run = run
         let age = now.timeIntervalSince(run.start)
-        run.reason = task?.defeat
+        run.reason = task?.terminalFailure
         if task?.isComplete == true || run.reason != nil {
             let hasExited = [.complete, .failed].contains(task?.status?.state)
             run.end = hasExited ? task?.status?.timestamp.flatMap(DockerTime.parse) : nil

@@ -10,12 +10,12 @@ import Systems
 /// Runs scheduled jobs, and serves the API that lists and starts them.
 struct JobsPart: AgentPart {
     let system = JobsSystem.name
-    private let clock: JobClock
+    private let clock: JobScheduler
     private let peers: Peers
 
     init(_ context: AgentContext, heartbeats: HeartbeatStore) {
         peers = context.peers
-        clock = JobClock(
+        clock = JobScheduler(
             runner: JobRunner(docker: context.docker),
             table: context.table,
             leader: context.leader
@@ -44,7 +44,7 @@ struct JobsPart: AgentPart {
         router.serve(JobsAPI.run) { call in
             let name = try call.parameter("name")
             guard let job = clock.jobs.first(where: { $0.name == name }) else {
-                throw Answers.Refusal(.notFound, "there is no job \(name)")
+                throw AgentResponses.Refusal(.notFound, "there is no job \(name)")
             }
             if let running = try await clock.runner.runs().first(where: { $0.job == name && $0.state == .running }) {
                 return running

@@ -25,29 +25,29 @@ struct Alertmanagers: Sendable {
             return await group.reduce(into: [any Error]()) { if let problem = $1 { $0.append(problem) } }
         }
         guard problems.count == clients.count else { return }
-        throw problems.first ?? Unwatched()
+        throw problems.first ?? MonitoringDisabled()
     }
 
     /// Queries all Alertmanagers and returns the first response, so that a host that is down causes no delay.
     func first<Value: Sendable>(_ question: @escaping @Sendable (Alertmanager.Client) async throws -> Value)
         async throws -> Value
     {
-        let first = await firstAnswer(of: clients, question)
-        guard let answer = first.answer else { throw first.problems.first ?? Unwatched() }
+        let first = await firstResponse(of: clients, question)
+        guard let answer = first.answer else { throw first.problems.first ?? MonitoringDisabled() }
         return answer
     }
 
     /// Tries the Alertmanagers in turn until one succeeds. Use this for changes that must be made only once.
     @discardableResult
     func any<Value>(_ body: (Alertmanager.Client) async throws -> Value) async throws -> Value {
-        var last: any Error = Unwatched()
+        var last: any Error = MonitoringDisabled()
         for client in clients {
             do { return try await body(client) } catch { last = error }
         }
         throw last
     }
 
-    private struct Unwatched: Error, CustomStringConvertible {
+    private struct MonitoringDisabled: Error, CustomStringConvertible {
         let description = "this estate has no monitoring: remove `monitoring: off` from the estate file"
     }
 }

@@ -16,31 +16,33 @@ struct DiskHealth: Service {
         var problem: String?
     }
 
-    let board: NewsBoard<[Disk]>
+    let board: ObservableValue<[Disk]>
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            repeat { board.put(await look()) } while (try? await Beat.wait(.seconds(3600))) != nil
+            repeat { board.put(await readDisks()) } while (try? await SharedTimer.wait(.seconds(3600))) != nil
         }
     }
 
-    private func look() async -> [Disk] {
+    private func readDisks() async -> [Disk] {
         struct Scan: Decodable {
             struct Device: Decodable { var name: String }
             var devices: [Device]?
         }
-        guard let scan = await answer(Scan.self, "--scan") else { return [] }
+        guard let scan = await runSmartctl(Scan.self, "--scan") else { return [] }
         var disks: [Disk] = []
         for device in scan.devices ?? [] {
             // `-n standby` avoids waking a sleeping disk, which then reports nothing.
-            guard let report = await answer(Report.self, "-n", "standby", "-H", "-A", device.name) else { continue }
+            guard let report = await runSmartctl(Report.self, "-n", "standby", "-H", "-A", device.name) else {
+                continue
+            }
             if let disk = report.disk(device.name) { disks.append(disk) }
         }
         return disks
     }
 
     /// Runs smartctl and decodes its JSON. Ignores the exit code, which is a bit mask that mostly describes the disk.
-    private func answer<Value: Decodable>(_ type: Value.Type, _ arguments: String...) async -> Value? {
+    private func runSmartctl<Value: Decodable>(_ type: Value.Type, _ arguments: String...) async -> Value? {
         let result = try? await Shell.run(Command("smartctl", ["-j"] + arguments, timeout: 60))
         return result.flatMap { try? JSONDecoder().decode(type, from: Data($0.output.utf8)) }
     }

@@ -41,11 +41,11 @@ struct HeartbeatStore: Service {
     ) {
         self.watches = watches
         self.now = now
-        state = SharedState(path: path, route: MonitoringAPI.shareHeartbeats, peers: peers) { heard in
+        state = SharedState(path: path, route: MonitoringAPI.shareHeartbeats, peers: peers) { records in
             let names = watches().map(\.name)
             let time = now()
-            heard = heard.filter { names.contains($0.key) && $0.value.isPossible(at: time) }
-            for name in names where heard[name] == nil { heard[name] = JobRecord(since: time) }
+            records = records.filter { names.contains($0.key) && $0.value.isPossible(at: time) }
+            for name in names where records[name] == nil { records[name] = JobRecord(since: time) }
         }
     }
 
@@ -70,16 +70,16 @@ struct HeartbeatStore: Service {
         record.take(report, at: time)
         // Merge the record like one from a peer. A duplicate within the same second then changes nothing and is not
         // replicated.
-        await state.change { [record] heard in heard.merge([name: record]) }
+        await state.change { [record] records in records.merge([name: record]) }
     }
 
     /// Merges the heartbeat records that another agent has sent.
     func hear(_ body: [UInt8]) async { await state.hear(body) }
 
     func states() async -> [State] {
-        let heard = await state.content
+        let records = await state.content
         return watches().map { watch in
-            let record = heard[watch.name] ?? JobRecord(since: now())
+            let record = records[watch.name] ?? JobRecord(since: now())
             return State(watch: watch, record: record, problem: record.problem(of: watch, now: now()))
         }
     }

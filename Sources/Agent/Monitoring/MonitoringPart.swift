@@ -16,13 +16,13 @@ import Systems
 struct MonitoringPart: AgentPart {
     let system = MonitoringSystem.name
     let services: [any Service]
-    let peerOrders: Set<String> = [MonitoringAPI.shareHeartbeats.path]
+    let peerPostPaths: Set<String> = [MonitoringAPI.shareHeartbeats.path]
     private let alertmanagers: Alertmanagers
     private let watches: WatchReader
-    private let table: TableKeeper
-    private let disks = NewsBoard<[DiskHealth.Disk]>([])
-    private let files = NewsBoard<StorageStatus?>(nil)
-    private let problems = NewsBoard<[String]>([])
+    private let table: RoutingTableController
+    private let disks = ObservableValue<[DiskHealth.Disk]>([])
+    private let files = ObservableValue<StorageStatus?>(nil)
+    private let problems = ObservableValue<[String]>([])
 
     var heartbeats: HeartbeatStore { watches.heartbeats }
 
@@ -39,13 +39,13 @@ struct MonitoringPart: AgentPart {
         let address = settings.address
 
         var services: [any Service] = [
-            FreshnessKeeper(sources: FreshnessSources(), board: watches.freshness, leader: context.leader),
+            FreshnessController(sources: FreshnessSources(), board: watches.freshness, leader: context.leader),
             watches.heartbeats,
             DiskHealth(board: disks),
-            StorageLook(board: files, leader: context.leader) {
+            StorageMetricsProbe(board: files, leader: context.leader) {
                 await storage.status(upTo: .seconds(290), within: .seconds(10))
             },
-            AlertKeeper(
+            AlertController(
                 alertmanagers: alertmanagers,
                 docker: context.docker,
                 journal: context.journal,
@@ -72,7 +72,7 @@ struct MonitoringPart: AgentPart {
         }
         router.serve(MonitoringAPI.day) { _ in
             guard let day = await watches.day(now: Date()) else {
-                throw Answers.Refusal(.serviceUnavailable, "no Prometheus server responds")
+                throw AgentResponses.Refusal(.serviceUnavailable, "no Prometheus server responds")
             }
             return day
         }
@@ -82,7 +82,7 @@ struct MonitoringPart: AgentPart {
         }
         router.accept(MonitoringAPI.silence) { call in
             guard let order = try? await call.body() else {
-                throw Answers.Refusal(.badRequest, "`label`, `what`, `seconds`, `why` and `who` are required")
+                throw AgentResponses.Refusal(.badRequest, "`label`, `what`, `seconds`, `why` and `who` are required")
             }
             try await alertmanagers.any { try await $0.put(Self.silence(order, now: Date())) }
         }
@@ -110,15 +110,15 @@ struct MonitoringPart: AgentPart {
         router.get(RouterPath("\(MonitoringAPI.prometheus.path)/**")) { request, _ in
             let path = request.uri.path.dropFirst(MonitoringAPI.prometheus.path.utf8.count)
             guard let login = HostFile.text(MonitoringSystem.login), request.headers[.authorization] == login else {
-                return Answers.text("authentication is required\n", status: .unauthorized)
+                return AgentResponses.text("authentication is required\n", status: .unauthorized)
             }
             guard path.hasBytePrefix("/api/v1/") else {
-                return Answers.text("there is no such API endpoint\n", status: .notFound)
+                return AgentResponses.text("there is no such API endpoint\n", status: .notFound)
             }
             let query = request.uri.query.map { "?\($0)" } ?? ""
             let question = path.dropFirst("/api/v1".utf8.count) + query
             guard let answer = await watches.pass(String(question)) else {
-                return Answers.text("no Prometheus server responds\n", status: .badGateway)
+                return AgentResponses.text("no Prometheus server responds\n", status: .badGateway)
             }
             return Response(
                 status: .init(code: answer.status),
@@ -129,21 +129,21 @@ struct MonitoringPart: AgentPart {
         for route in [MonitoringAPI.heartbeat, MonitoringAPI.heartbeatWithResult] {
             router.serve(route) { call in
                 guard let report = JobRecord.Report(try? call.parameter("word")) else {
-                    throw Answers.Refusal(
+                    throw AgentResponses.Refusal(
                         .badRequest,
                         "the optional suffix of a heartbeat URL must be `start`, `fail` or an exit code\n",
                         isPlainText: true
                     )
                 }
                 guard await heartbeats.take(report, secret: try call.parameter("secret")) else {
-                    throw Answers.Refusal(.notFound, "no job has this heartbeat URL\n", isPlainText: true)
+                    throw AgentResponses.Refusal(.notFound, "no job has this heartbeat URL\n", isPlainText: true)
                 }
                 return "ok\n"
             }
         }
     }
 
-    static func silence(_ order: SilenceOrder, now: Date) -> Alertmanager.Silence {
+    static func silence(_ order: SilenceRequest, now: Date) -> Alertmanager.Silence {
         Alertmanager.Silence(
             matchers: [.init(name: order.label.rawValue, value: order.what)],
             startsAt: now,

@@ -6,7 +6,7 @@ import Systems
 /// Writes the service discovery file from which the local Prometheus learns which tasks expose metrics.
 struct TaskTargets: Service {
     let path: String
-    let table: TableKeeper
+    let table: RoutingTableController
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
@@ -20,7 +20,7 @@ struct TaskTargets: Service {
                 {
                     written = text
                 }
-            } while (try? await table.doze(.seconds(5))) != nil
+            } while (try? await table.waitForNextCheck(.seconds(5))) != nil
         }
     }
 }

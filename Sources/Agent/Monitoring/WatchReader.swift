@@ -7,7 +7,7 @@ import Systems
 /// Collects the status of all watches in the estate file. The blackbox exporter probes pages, ports and DNS names. The
 /// agent on the Swarm leader checks freshness, and all agents receive job heartbeats.
 struct WatchReader: Sendable {
-    let freshness = NewsBoard<[FreshnessKeeper.Reading]>([])
+    let freshness = ObservableValue<[FreshnessController.Reading]>([])
     let heartbeats: HeartbeatStore
     private let prometheuses: [Prometheus.Client]
     private let peers: Peers
@@ -63,7 +63,7 @@ struct WatchReader: Sendable {
     }
 
     /// Forwards an API query to the first Prometheus server that responds. All of them hold the same metrics.
-    func pass(_ question: String) async -> Wire.Answer? {
+    func pass(_ question: String) async -> Wire.Response? {
         for prometheus in prometheuses {
             if let answer = try? await prometheus.ask(question) { return answer }
         }
@@ -71,23 +71,28 @@ struct WatchReader: Sendable {
     }
 
     /// Returns the metrics of the last 24 hours, or nil if no Prometheus server responds.
-    func day(now: Date) async -> EstateDay? {
+    func day(now: Date) async -> DailyMetrics? {
         for prometheus in prometheuses {
-            var day = EstateDay(now: now)
+            var day = DailyMetrics(now: now)
             do {
-                for question in EstateDay.questions {
+                for question in DailyMetrics.questions {
                     day.add(
-                        try await prometheus.query(question.query, from: day.begin, to: day.end, step: EstateDay.step),
+                        try await prometheus.query(
+                            question.query,
+                            from: day.begin,
+                            to: day.end,
+                            step: DailyMetrics.step
+                        ),
                         at: question.place
                     )
                 }
-                for question in EstateDay.hostQuestions {
+                for question in DailyMetrics.hostQueries {
                     day.add(
                         try await prometheus.query(
                             question.query,
                             from: day.hostBegin,
                             to: day.end,
-                            step: EstateDay.hostStep
+                            step: DailyMetrics.hostStep
                         ),
                         of: question.part
                     )
@@ -99,9 +104,9 @@ struct WatchReader: Sendable {
     }
 
     private func probed() async -> [AlertsReport.Watch] {
-        let answer = await firstAnswer(of: prometheuses) { try await $0.query(AlertsReport.Watch.query) }.answer
+        let answer = await firstResponse(of: prometheuses) { try await $0.query(AlertsReport.Watch.query) }.answer
         guard let samples = answer else { return [] }
-        let pages = Set(AlertsReport.Watch.silentPages(samples))
+        let pages = Set(AlertsReport.Watch.unresponsivePages(samples))
         let reasons = await withTaskGroup(of: (String, String?).self) { group in
             for page in pages {
                 group.addTask { (page, await FreshnessSources.silence(of: page, internalNames: internalNames)) }

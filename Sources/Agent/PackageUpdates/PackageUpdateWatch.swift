@@ -9,7 +9,7 @@ import Systems
 /// Queries APT for pending updates at startup, and whenever the package lists or the installed packages change. In
 /// practice, that is once a day and after each upgrade.
 actor PackageUpdateWatch: Service {
-    nonisolated let news = NewsBoard<PackageUpdates?>(nil)
+    nonisolated let news = ObservableValue<PackageUpdates?>(nil)
     private let path: String
     private let look: @Sendable () async -> CommandResult?
     private let times: @Sendable () -> [Double]
@@ -37,7 +37,7 @@ actor PackageUpdateWatch: Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            repeat { await self.pass() } while (try? await Beat.wait(.seconds(30))) != nil
+            repeat { await self.pass() } while (try? await SharedTimer.wait(.seconds(30))) != nil
         }
     }
 

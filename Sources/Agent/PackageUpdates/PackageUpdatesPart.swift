@@ -10,20 +10,20 @@ import Systems
 struct PackageUpdatesPart: AgentPart {
     let system = BaseSystem.name
     let services: [any Service]
-    let peerOrders: Set<String>
-    let news: NewsBoard<PackageUpdates?>
-    private let nodes: NodeKeeper
+    let peerPostPaths: Set<String>
+    let news: ObservableValue<PackageUpdates?>
+    private let nodes: NodeDrainController
 
     init(_ context: AgentContext, leaveDatabase: @escaping @Sendable () async -> Void) {
-        nodes = NodeKeeper(docker: context.docker)
+        nodes = NodeDrainController(docker: context.docker)
         let watch = PackageUpdateWatch(path: context.paths.updates)
         let agent = AgentClient(socket: context.paths.socket, http: context.http)
         news = watch.news
         // Without automatic upgrades, peers have no reason to request a drain.
-        peerOrders = context.settings.upgradeWindow == nil ? [] : [PackageUpdatesAPI.node.path]
+        peerPostPaths = context.settings.upgradeWindow == nil ? [] : [PackageUpdatesAPI.node.path]
         services = [
             watch,
-            OwnUpgrades(
+            AutomaticUpgrader(
                 settings: context.settings,
                 status: { try? await agent.get(StatusAPI.estate) },
                 nodes: nodes,

@@ -13,7 +13,7 @@ protocol AgentPart: Sendable {
     var system: SystemName { get }
     var services: [any Service] { get }
     /// The POST paths that other agents may call. All other POST requests are accepted only on the root-only socket.
-    var peerOrders: Set<String> { get }
+    var peerPostPaths: Set<String> { get }
     func addRoutes(to router: Router<BasicRequestContext>)
     /// Adds the part's API routes. Implement this variant if peers may do less than local root.
     func addRoutes(to router: Router<BasicRequestContext>, isForPeers: Bool)
@@ -26,7 +26,7 @@ protocol AgentPart: Sendable {
 
 extension AgentPart {
     var services: [any Service] { [] }
-    var peerOrders: Set<String> { [] }
+    var peerPostPaths: Set<String> { [] }
     func addRoutes(to router: Router<BasicRequestContext>) {}
     func addRoutes(to router: Router<BasicRequestContext>, isForPeers: Bool) { addRoutes(to: router) }
     func addConsoleRoutes(to router: Router<BasicRequestContext>) {}
@@ -59,7 +59,7 @@ struct AgentContext: Sendable {
     let peers: Peers
     let journal: Journal
     let suspects: Suspects
-    let table: TableKeeper
+    let table: RoutingTableController
     let logger: Logger
 
     var leader: LeaderTask { LeaderTask(logger: logger) { await table.isLeader(settings.address) } }

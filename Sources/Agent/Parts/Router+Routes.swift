@@ -16,7 +16,7 @@ struct AgentCall<Body> {
         do {
             return try AgentBody.decode(bytes.readableBytesView)
         } catch {
-            throw Answers.Refusal(.badRequest, "the request's body is not a valid \(Body.self)")
+            throw AgentResponses.Refusal(.badRequest, "the request's body is not a valid \(Body.self)")
         }
     }
 }
@@ -29,7 +29,7 @@ extension Router<BasicRequestContext> {
     ) where Body: SendableMetatype {
         serveRaw(route) { call in
             let value = try await handler(call)
-            return try (value as? String).map { Answers.text($0) } ?? Answers.json(value)
+            return try (value as? String).map { AgentResponses.text($0) } ?? AgentResponses.json(value)
         }
     }
 
@@ -51,7 +51,7 @@ extension Router<BasicRequestContext> {
     ) {
         let limit = route.bodyLimit
         on(RouterPath(route.path), method: route.method == .get ? .get : .post) { request, context in
-            try await Answers.guarded {
+            try await AgentResponses.guarded {
                 try await handler(AgentCall(request: request, context: context, bodyLimit: limit))
             }
         }

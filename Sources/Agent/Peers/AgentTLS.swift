@@ -26,7 +26,11 @@ enum AgentTLS {
     /// Builds a server configuration that accepts only clients with a certificate for `system`.
     ///
     /// - Parameter older: the peers that may still present a legacy certificate, named after their host.
-    static func server(_ paths: AgentPaths, for system: SystemName = AgentsSystem.name, older: OlderPeers? = nil) throws
+    static func server(
+        _ paths: AgentPaths,
+        for system: SystemName = AgentsSystem.name,
+        older: LegacyCertificatePeers? = nil
+    ) throws
         -> TLSChannelConfiguration
     {
         let authorities = try certificates(paths.authority)

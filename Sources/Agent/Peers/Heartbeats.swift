@@ -41,9 +41,9 @@ enum Heartbeats {
 /// The payload of a heartbeat. Fields that have not changed since the previous heartbeat are nil.
 struct Heartbeat: Sendable, Equatable {
     /// The state of the sender's shared storage mount.
-    var files: FilesStatus?
+    var files: CephMountStatus?
     /// The state of the sender's database routing.
-    var routing: RoutingNews?
+    var routing: HostRoutingState?
 
     func news(since told: Heartbeat) -> Heartbeat {
         Heartbeat(files: files == told.files ? nil : files, routing: routing == told.routing ? nil : routing)
@@ -55,8 +55,8 @@ extension Heartbeat: Codable {
     private enum Key: CodingKey { case routing }
 
     init(from decoder: any Decoder) throws {
-        files = try? FilesStatus(from: decoder)
-        routing = try decoder.container(keyedBy: Key.self).decodeIfPresent(RoutingNews.self, forKey: .routing)
+        files = try? CephMountStatus(from: decoder)
+        routing = try decoder.container(keyedBy: Key.self).decodeIfPresent(HostRoutingState.self, forKey: .routing)
     }
 
     func encode(to encoder: any Encoder) throws {
@@ -104,7 +104,7 @@ struct HeartbeatListener: Sendable {
             group.addTask { await silence(of: peer, after: last) }
             defer { group.cancelAll() }
             let end = await group.next() ?? .ended
-            return end == .ended && !last.isHeard ? .absent : end
+            return end == .ended && !last.hasReceivedAny ? .absent : end
         }
     }
 
@@ -132,9 +132,9 @@ struct HeartbeatListener: Sendable {
 }
 
 private final class LastHeartbeat: Sendable {
-    private let state = Mutex((at: ContinuousClock.now, isHeard: false))
+    private let state = Mutex((at: ContinuousClock.now, hasReceivedAny: false))
     var at: ContinuousClock.Instant { state.withLock { $0.at } }
     /// Whether at least one heartbeat has arrived.
-    var isHeard: Bool { state.withLock { $0.isHeard } }
+    var hasReceivedAny: Bool { state.withLock { $0.hasReceivedAny } }
     func note() { state.withLock { $0 = (.now, true) } }
 }

@@ -18,10 +18,10 @@ struct HintSender: Service {
             signal.raise()
         }
 
-        func take() -> Hint? {
+        func take() -> ContainerChangeNotice? {
             pending.withLock { pending in
                 defer { pending = nil }
-                return pending.map { Hint(gone: $0) }
+                return pending.map { ContainerChangeNotice(gone: $0) }
             }
         }
     }

@@ -13,7 +13,7 @@ struct Peers: Sendable {
         var address: String
         /// The base URL with scheme, name and port. The HTTP client maps the name to the peer's address.
         var base: String
-        var older: OlderPeers?
+        var older: LegacyCertificatePeers?
 
         /// The base URL for requests. It uses the IP address if the peer has a legacy certificate, which lacks the
         /// agent's name.
@@ -37,7 +37,7 @@ struct Peers: Sendable {
         self.deadline = deadline
     }
 
-    init(settings: AgentSettings, http: HTTPClient, older: OlderPeers? = nil) {
+    init(settings: AgentSettings, http: HTTPClient, older: LegacyCertificatePeers? = nil) {
         let peers = settings.peers.map { peer in
             let base = "https://\(peer.certifiedName):\(settings.port)"
             return Peer(name: peer.name, address: peer.address, base: base, older: older)
@@ -96,7 +96,7 @@ struct Peers: Sendable {
         _ body: Body,
         to peer: Peer,
         within deadline: Duration
-    ) async throws -> Wire.Answer {
+    ) async throws -> Wire.Response {
         try await wire(to: peer, deadline).send(
             route.method == .get ? .get : .post,
             route.target,
@@ -113,7 +113,7 @@ struct Peers: Sendable {
     }
 
     /// Opens a streaming response. The headers must arrive within 700 ms, which is enough for a live peer.
-    func open(_ peer: Peer, _ path: String) async throws -> Wire.StreamedAnswer {
+    func open(_ peer: Peer, _ path: String) async throws -> Wire.StreamedResponse {
         try await wire(to: peer, .milliseconds(700)).open(path)
     }
 

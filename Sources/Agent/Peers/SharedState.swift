@@ -17,7 +17,7 @@ actor SharedState<Content: SharedContent>: Service {
     /// The API route on which peers receive the value.
     private let route: AgentRoute<String, NoContent>
     private let peers: Peers
-    private let seal: Seal?
+    private let seal: TokenSigner?
     private let tidy: @Sendable (inout Content) -> Void
     private(set) var content: Content
 
@@ -28,7 +28,7 @@ actor SharedState<Content: SharedContent>: Service {
         path: String,
         route: AgentRoute<String, NoContent>,
         peers: Peers,
-        seal: Seal? = nil,
+        seal: TokenSigner? = nil,
         tidy: @escaping @Sendable (inout Content) -> Void = { _ in }
     ) {
         self.seal = seal
@@ -43,7 +43,7 @@ actor SharedState<Content: SharedContent>: Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            repeat { await self.handOn() } while (try? await Beat.wait(.seconds(60))) != nil
+            repeat { await self.broadcast() } while (try? await SharedTimer.wait(.seconds(60))) != nil
         }
     }
 
@@ -51,7 +51,7 @@ actor SharedState<Content: SharedContent>: Service {
         let before = content
         let result = body(&content)
         // Broadcast only real changes, because untrusted clients can repeat a request any number of times.
-        if content != before { await handOn() }
+        if content != before { await broadcast() }
         return result
     }
 
@@ -69,7 +69,7 @@ actor SharedState<Content: SharedContent>: Service {
         if content != before { save() }
     }
 
-    private func handOn() async {
+    private func broadcast() async {
         tidy(&content)
         save()
         guard content != Content(), let body = try? JSONEncoder().encode(content) else { return }

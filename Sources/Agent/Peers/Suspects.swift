@@ -8,9 +8,9 @@ final class Suspects: Sendable {
     private let isolated = Mutex<Set<String>>([])
 
     /// The addresses of hosts that do not even respond to TCP probes.
-    let gone = NewsBoard<Set<String>>([])
+    let gone = ObservableValue<Set<String>>([])
     /// The names of hosts that no other host can reach either.
-    let lost = NewsBoard<Set<String>>([])
+    let lost = ObservableValue<Set<String>>([])
 
     var current: Set<String> { silent.union(isolated.withLock { $0 }) }
     /// The addresses of unresponsive hosts, without those that are only avoided because this host is isolated.

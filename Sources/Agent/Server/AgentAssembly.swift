@@ -18,7 +18,7 @@ struct AgentAssembly {
         settings: AgentSettings,
         paths: AgentPaths,
         http: HTTPClient,
-        older: OlderPeers? = nil,
+        older: LegacyCertificatePeers? = nil,
         tls: TLSChannelConfiguration?,
         readers: TLSChannelConfiguration? = nil,
         version: String,
@@ -30,7 +30,7 @@ struct AgentAssembly {
         let reader = SwarmReader(docker: docker, settings: settings)
         let suspects = Suspects()
         let ports = PortCache(docker: docker, peers: peers)
-        let table = TableKeeper(
+        let table = RoutingTableController(
             reader: reader,
             ports: ports,
             peers: peers,
@@ -113,7 +113,7 @@ struct AgentAssembly {
             ),
             HintSender(peers: context.peers, outbox: outbox),
             peerWatch(context, parts),
-            TaskCare(
+            TaskWatchdog(
                 docker: context.docker,
                 peers: context.peers,
                 keeper: table,
@@ -122,16 +122,16 @@ struct AgentAssembly {
                 address: context.settings.address,
                 leader: context.leader
             ),
-            AnchorKeeper(context: context),
+            AnchorController(context: context),
             MemoryTrim(),
-            LeaderCare(
+            LeaderWatchdog(
                 journal: journal,
                 host: context.settings.host,
                 leader: context.leader,
                 nodes: {
                     await table.lastReading()?.nodes.filter { !context.suspects.current.contains($0.address) } ?? []
                 },
-                pause: { try await table.doze(.seconds(20)) }
+                pause: { try await table.waitForNextCheck(.seconds(20)) }
             ),
         ]
     }
@@ -141,7 +141,7 @@ struct AgentAssembly {
             peers: context.peers,
             suspects: context.suspects,
             keeper: context.table,
-            refusal: QuickRefusal(),
+            refusal: GossipBlocker(),
             known: parts.fence.known,
             routing: { news, host in await parts.database.writer.hear(news, of: host) },
             lost: { peer in

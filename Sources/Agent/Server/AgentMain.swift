@@ -81,7 +81,7 @@ package enum AgentMain {
         http: HTTPClient,
         version: String
     ) async throws {
-        let older = OlderPeers(path: paths.olderPeers)
+        let older = LegacyCertificatePeers(path: paths.olderPeers)
         let assembly = try AgentAssembly(
             settings: settings,
             paths: paths,

@@ -9,7 +9,7 @@ import Systems
 /// The agent's HTTP API, served on its Unix socket and to its peers.
 struct AgentServer: Sendable {
     let status: StatusReader
-    let keeper: TableKeeper
+    let keeper: RoutingTableController
     let journal: Journal
     let logs: LogSource
     let metrics: Metrics
@@ -23,7 +23,9 @@ struct AgentServer: Sendable {
         let router = Router()
         if isForPeers {
             router.add(
-                middleware: PeersOnly(orders: parts.reduce(into: [SwarmAPI.hint.path]) { $0.formUnion($1.peerOrders) })
+                middleware: PeerAllowlist(
+                    orders: parts.reduce(into: [SwarmAPI.hint.path]) { $0.formUnion($1.peerPostPaths) }
+                )
             )
         }
         router.serve(StatusAPI.health) { _ in "ok\n" }
@@ -60,11 +62,11 @@ struct AgentServer: Sendable {
             return await status.estate(isFollowed: isFollowed)
         }
         router.accept(StatusAPI.nextChange) { _ in
-            try await keeper.awaitStir(upTo: .seconds(4))
+            try await keeper.awaitActivity(upTo: .seconds(4))
         }
         router.serve(StorageAPI.estate) { _ in
             guard let report = await status.storageReport() else {
-                throw Answers.Refusal(
+                throw AgentResponses.Refusal(
                     .serviceUnavailable,
                     "volumes are not configured on this host yet; run `trivet apply`"
                 )
@@ -89,7 +91,7 @@ struct AgentServer: Sendable {
         // Only managers serve their routing table to peers, because a worker's table is itself a copy.
         router.serve(EdgeAPI.table) { call in
             guard let table = await keeper.current(), await keeper.lastReading() != nil || !call.request.isLocal else {
-                throw Answers.Refusal(.serviceUnavailable, "not a manager")
+                throw AgentResponses.Refusal(.serviceUnavailable, "not a manager")
             }
             return table
         }
@@ -99,9 +101,9 @@ struct AgentServer: Sendable {
         router.accept(SwarmAPI.hint) { call in
             let hint = try? await call.body()
             if let hint, !hint.gone.isEmpty {
-                await keeper.depart(hint.gone, on: Sender.address(in: status.settings))
+                await keeper.markStopping(hint.gone, on: Sender.address(in: status.settings))
             }
-            await keeper.stir()
+            await keeper.noteActivity()
         }
     }
 
@@ -114,7 +116,7 @@ struct AgentServer: Sendable {
         }
         router.accept(JournalAPI.record) { call in
             guard let note = try? await call.body() else {
-                throw Answers.Refusal(.badRequest, "an event needs the fields who, what, subject and detail")
+                throw AgentResponses.Refusal(.badRequest, "an event needs the fields who, what, subject and detail")
             }
             try await journal.record(note)
         }
@@ -139,14 +141,17 @@ struct AgentServer: Sendable {
         let query = request.uri.queryParameters
         // Validate the names, because they become part of Docker API URLs.
         guard
-            [query["service"], query["container"]].allSatisfy({ $0.map { ConsolePeople.isPlain(String($0)) } ?? true })
+            [query["service"], query["container"]].allSatisfy({ $0.map { ConsoleUsers.isPlain(String($0)) } ?? true })
         else {
-            throw Answers.Refusal(.notFound, "there is no service or container of this name")
+            throw AgentResponses.Refusal(.notFound, "there is no service or container of this name")
         }
         // Older CLI versions send the time as the operator typed it.
         let since = query["since"].flatMap { LogTime(asked: String($0), now: Date()) }
         guard since != nil || query["since"] == nil else {
-            return try Answers.json(Answers.Message(message: "since= takes seconds since 1970"), status: .badRequest)
+            return try AgentResponses.json(
+                AgentResponses.Message(message: "since= takes seconds since 1970"),
+                status: .badRequest
+            )
         }
         let options = Docker.LogOptions(
             follow: query["follow"].map { $0 == "true" || $0 == "1" } ?? false,

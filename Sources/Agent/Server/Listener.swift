@@ -59,7 +59,7 @@ struct Listener: Service {
                 configuration: .init(address: .unixDomainSocket(path: path)),
                 onServerRunning: { _ in
                     Logger.agent.attempt("setting the owner of \(path)") {
-                        try HostFile.give(path, mode: "0600", owner: owner, group: "root")
+                        try HostFile.setOwnership(path, mode: "0600", owner: owner, group: "root")
                     }
                 },
                 logger: quiet

@@ -72,7 +72,7 @@ struct LogSource: Sendable {
     func find(_ request: Request) async throws -> Found {
         if let name = request.service { return try await service(name, request) }
         if let id = request.container { return try await container(id, request) }
-        throw Answers.Refusal(.notFound, "specify a service or a container")
+        throw AgentResponses.Refusal(.notFound, "specify a service or a container")
     }
 
     private func service(_ name: String, _ request: Request) async throws -> Found {
@@ -84,7 +84,7 @@ struct LogSource: Sendable {
             let log = try await Log(request) { [docker] in try await docker.logs(service: service.id, $0) }
             return .service(log, name: service.spec.name, tasks)
         } catch let failure as Docker.Failure where failure.code == .notFound {
-            throw Answers.Refusal(.notFound, "there is no service \(name)")
+            throw AgentResponses.Refusal(.notFound, "there is no service \(name)")
         } catch let failure as Docker.Failure where !request.isLocal {
             for peer in peers.all {
                 if let found = try? await peers.stream(from: peer, request.path(service: name)) {
@@ -118,9 +118,9 @@ struct LogSource: Sendable {
                     return .elsewhere(found)
                 }
             }
-            throw Answers.Refusal(.notFound, "no reachable host has a container \(id)")
+            throw AgentResponses.Refusal(.notFound, "no reachable host has a container \(id)")
         } catch let failure as Docker.Failure where failure.code == .notFound {
-            throw Answers.Refusal(.notFound, failure.message)
+            throw AgentResponses.Refusal(.notFound, failure.message)
         }
     }
 

@@ -8,7 +8,7 @@ import Systems
 /// Exports the Prometheus metrics that no standard exporter provides. Every manager exports the same Swarm metrics, so
 /// aggregate them with `max`, not `sum`.
 struct Metrics: Sendable {
-    let keeper: TableKeeper
+    let keeper: RoutingTableController
     let peers: Peers
     let parts: [any AgentPart]
     let version: String
@@ -21,7 +21,9 @@ struct Metrics: Sendable {
         return router
     }
 
-    func answer() async -> Response { Answers.text(await render(), type: "text/plain; version=0.0.4; charset=utf-8") }
+    func answer() async -> Response {
+        AgentResponses.text(await render(), type: "text/plain; version=0.0.4; charset=utf-8")
+    }
 
     func render() async -> String {
         var page = MetricsPage()

@@ -11,28 +11,28 @@ struct StatusReader: Sendable {
     let settings: AgentSettings
     let docker: Docker.Client
     let swarm: SwarmReader
-    let keeper: TableKeeper
+    let keeper: RoutingTableController
     let ports: PortCache
     let peers: Peers
     let storage: StorageReader
     let parts: [any AgentPart]
     let space: SpaceGuard
-    let database: DatabaseKeeper
-    let writer: WriterKeeper
-    let updates: NewsBoard<PackageUpdates?>
+    let database: DatabaseController
+    let writer: WriterController
+    let updates: ObservableValue<PackageUpdates?>
     var images: UpdateStore?
     var units = UnitHealth()
     var endings: @Sendable () -> [String] = { AgentTLS.endings() }
     let version: String
     /// The timeout for each status check, in seconds. Peers wait two seconds for the whole response.
-    private static let patience = 1.4
+    private static let checkTimeout = 1.4
 
     /// Returns this host's status. The checks run in parallel, so that a busy host does not appear to be down.
     func host() async -> HostStatus {
         let facts = HostFacts.read()
-        async let stopped = answer(within: Self.patience) { [units] in await units.problems() }
+        async let stopped = answer(within: Self.checkTimeout) { [units] in await units.problems() }
         async let health = health()
-        async let disks = answer(within: Self.patience) { [space] in await space.status() }
+        async let disks = answer(within: Self.checkTimeout) { [space] in await space.status() }
         var status = HostStatus(
             name: settings.host,
             address: settings.address,
@@ -63,7 +63,7 @@ struct StatusReader: Sendable {
     private func health() async -> [SystemName: SystemHealth] {
         await withTaskGroup(of: (SystemName, SystemHealth?).self) { group in
             for part in parts {
-                group.addTask { (part.system, await part.health(within: Self.patience, of: settings.host)) }
+                group.addTask { (part.system, await part.health(within: Self.checkTimeout, of: settings.host)) }
             }
             return await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
         }
@@ -110,7 +110,7 @@ struct StatusReader: Sendable {
         async let own = host()
         async let others = peers.ask(StatusAPI.host)
         async let services = Result.of {
-            if isFollowed, let services = await keeper.restingServices() { return services }
+            if isFollowed, let services = await keeper.cachedServicesIfIdle() { return services }
             return try await self.services()
         }
         async let storage = storageStatus(upTo: isFollowed ? .seconds(60) : .zero)
@@ -144,7 +144,7 @@ struct StatusReader: Sendable {
 
     private func storageStatus(upTo age: Duration) async -> StorageStatus? {
         let seen = await storage.status(upTo: age)
-        let day = await space.filesFullAt(seen)
+        let day = await space.cephFullAt(seen)
         var status = seen
         status?.fullAt = day
         return status
@@ -152,7 +152,7 @@ struct StatusReader: Sendable {
 
     func storageReport() async -> StorageReport? {
         let seen = await storage.report()
-        let day = await space.filesFullAt(seen?.status)
+        let day = await space.cephFullAt(seen?.status)
         var report = seen
         report?.status.fullAt = day
         return report

@@ -4,7 +4,7 @@ import Systems
 
 /// Stores disk usage samples and image ages. Both tables are bounded, and losing them costs only a forecast.
 extension Journal {
-    struct Sighting: Sendable, Equatable {
+    struct ImageUsageTimes: Sendable, Equatable {
         var seen: Date
         var used: Date?
     }
@@ -43,7 +43,7 @@ extension Journal {
     /// Records the images that are on this host and which of them are in use. Forgets all other images.
     ///
     /// - Returns: for each image, when it was first seen and when it was last used.
-    func note(images: Set<String>, used: Set<String>) throws -> [String: Sighting] {
+    func note(images: Set<String>, used: Set<String>) throws -> [String: ImageUsageTimes] {
         let time = now()
         return try database.transaction {
             var known = try sightings()
@@ -52,7 +52,7 @@ extension Journal {
                 known[gone] = nil
             }
             for id in images where known[id] == nil || used.contains(id) {
-                let sighting = Sighting(seen: known[id]?.seen ?? time, used: used.contains(id) ? time : nil)
+                let sighting = ImageUsageTimes(seen: known[id]?.seen ?? time, used: used.contains(id) ? time : nil)
                 known[id] = sighting
                 try database.run(
                     "INSERT OR REPLACE INTO image (id, seen, used) VALUES (?, ?, ?)",
@@ -65,10 +65,10 @@ extension Journal {
         }
     }
 
-    private func sightings() throws -> [String: Sighting] {
+    private func sightings() throws -> [String: ImageUsageTimes] {
         let rows = try database.rows("SELECT id, seen, used FROM image") { row in
             let used = row.real(2).map { Date(timeIntervalSince1970: $0) }
-            return (row.text(0), Sighting(seen: Date(timeIntervalSince1970: row.real(1) ?? 0), used: used))
+            return (row.text(0), ImageUsageTimes(seen: Date(timeIntervalSince1970: row.real(1) ?? 0), used: used))
         }
         return Dictionary(uniqueKeysWithValues: rows)
     }

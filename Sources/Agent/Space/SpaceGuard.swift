@@ -15,7 +15,7 @@ actor SpaceGuard: Service {
 
     private static let files = "ceph"
 
-    let shelf: ImageShelf
+    let shelf: ImagePruner
     let rules: SpaceRules
     private let probe: any DiskProbe
     private let dependencies: Dependencies
@@ -35,12 +35,12 @@ actor SpaceGuard: Service {
     private var samples: [String: [FillSample]] = [:]
     private var nextSample = Date.distantPast
     private var nextTidying = Date.distantPast
-    private var told: Set<String> = []
+    private var reportedFullDisks: Set<String> = []
     private var hindrance: String?
     private(set) var totals = Totals()
 
     init(
-        shelf: ImageShelf,
+        shelf: ImagePruner,
         rules: SpaceRules,
         probe: any DiskProbe,
         dependencies: Dependencies,
@@ -71,14 +71,14 @@ actor SpaceGuard: Service {
         let disks = await probe.disks()
         await sample(disks)
         let full = disks.filter(isFull)
-        told.formIntersection(full.map(\.path))
+        reportedFullDisks.formIntersection(full.map(\.path))
         if full.isEmpty { hindrance = nil }
         guard !full.isEmpty, now() >= nextTidying else { return }
         for disk in full { await tidy(disk) }
         // If the cleanup did not free enough, wait five minutes instead of retrying every 30 seconds.
         let stays = await probe.disks().filter(isFull)
         nextTidying = stays.isEmpty ? .distantPast : now().addingTimeInterval(300)
-        for disk in stays where told.insert(disk.path).inserted { await tell(disk) }
+        for disk in stays where reportedFullDisks.insert(disk.path).inserted { await reportStillFull(disk) }
     }
 
     private func isFull(_ disk: WatchedDisk) -> Bool { disk.status.fullness >= rules.tidyAt }
@@ -138,7 +138,7 @@ actor SpaceGuard: Service {
         )
     }
 
-    private func tell(_ disk: WatchedDisk) async {
+    private func reportStillFull(_ disk: WatchedDisk) async {
         let why = hindrance.map { "; cannot remove unused images: \($0)" } ?? "; nothing else is safe to remove"
         await journal.note(
             what: JournalEntry.What.diskStaysFull,
@@ -164,7 +164,7 @@ extension SpaceGuard {
     }
 
     /// Forecasts when Ceph will be too full to accept writes.
-    func filesFullAt(_ status: StorageStatus?) -> Date? {
+    func cephFullAt(_ status: StorageStatus?) -> Date? {
         guard let space = status?.space else { return nil }
         return forecast(Self.files, space, status?.limit ?? space.total)
     }

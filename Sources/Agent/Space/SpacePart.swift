@@ -16,10 +16,10 @@ struct SpacePart: AgentPart {
     init(_ context: AgentContext, storage: StorageReader) {
         // Removing an image takes longer than an ordinary Docker request.
         let slow = Docker.Client(http: context.http, socket: context.paths.docker, deadline: .seconds(120))
-        let place = DockerPlace(docker: context.docker)
+        let place = DockerRootCache(docker: context.docker)
         host = context.settings.host
         keeper = SpaceGuard(
-            shelf: ImageShelf(docker: slow, peers: context.peers, journal: context.journal),
+            shelf: ImagePruner(docker: slow, peers: context.peers, journal: context.journal),
             rules: context.settings.space ?? .standard,
             probe: HostDiskProbe(images: { await place.path() }),
             dependencies: SpaceGuard.Dependencies(
@@ -67,7 +67,7 @@ struct SpacePart: AgentPart {
 }
 
 /// Caches the path of Docker's data directory.
-private actor DockerPlace {
+private actor DockerRootCache {
     private let docker: Docker.Client
     private var known: String?
 

@@ -62,14 +62,14 @@ extension Ceph.Health {
     ]
 
     /// Health checks that average over up to 15 minutes, and therefore persist long after a network problem is over.
-    private static let passing: Set<String> = ["OSD_SLOW_PING_TIME_BACK", "OSD_SLOW_PING_TIME_FRONT"]
+    private static let transientCodes: Set<String> = ["OSD_SLOW_PING_TIME_BACK", "OSD_SLOW_PING_TIME_FRONT"]
 
     private struct CodedCheck {
         var code: String
         var check: Check
     }
 
-    private var loud: [CodedCheck] {
+    private var unmutedChecks: [CodedCheck] {
         (checks ?? [:]).filter { $0.value.muted != true }.sorted { $0.key < $1.key }.map {
             CodedCheck(code: $0.key, check: $0.value)
         }
@@ -79,7 +79,7 @@ extension Ceph.Health {
     ///
     /// - Parameter monitor: a monitor host, to be named in the suggested commands that unset flags.
     func otherWarnings(monitor: String?) -> [String] {
-        loud.filter { !Self.known.union(Self.passing).contains($0.code) }.map { entry in
+        unmutedChecks.filter { !Self.known.union(Self.transientCodes).contains($0.code) }.map { entry in
             let own = entry.code == "OSD_FLAGS" ? (entry.check.detail ?? []).map(\.message) : []
             let message = own.isEmpty ? entry.check.summary.message : own.joined(separator: ", ")
             let flags = entry.code == "OSDMAP_FLAGS" ? Self.flags(in: message).map { "unset \($0)" } : []
@@ -93,7 +93,7 @@ extension Ceph.Health {
 
     /// Notes about recently slow OSD connections, or nil if there are none.
     var remarks: [String]? {
-        let all = loud.filter { Self.passing.contains($0.code) }.map { entry in
+        let all = unmutedChecks.filter { Self.transientCodes.contains($0.code) }.map { entry in
             let network = entry.code.hasSuffix("BACK") ? "between OSDs" : "between OSDs and clients"
             return "Ceph's connections \(network) were slow in the last 15 minutes: \(entry.check.summary.message)"
         }
@@ -101,7 +101,7 @@ extension Ceph.Health {
     }
 
     /// Whether individual hosts or OSDs have flags set. Only `ceph health detail` names them.
-    var hasFlagsOfParts: Bool { loud.contains { $0.code == "OSD_FLAGS" } }
+    var hasHostOrOSDFlags: Bool { unmutedChecks.contains { $0.code == "OSD_FLAGS" } }
 
     /// Returns the `ceph osd` arguments that clear the flags in a message such as `host merlin has flags noout`.
     private static func unsetting(_ message: String) -> String? {
@@ -118,7 +118,7 @@ extension Ceph.Health {
 
     /// Ceph's own health messages. The detail lines of a check are omitted if there are more than five.
     var details: [String] {
-        loud.filter { !$0.code.hasPrefix("MGR_MODULE") }.flatMap { entry in
+        unmutedChecks.filter { !$0.code.hasPrefix("MGR_MODULE") }.flatMap { entry in
             let lines = (entry.check.detail ?? []).map(\.message)
             return [entry.check.summary.message] + (lines.count > 5 ? [] : lines.map { "  \($0)" })
         }

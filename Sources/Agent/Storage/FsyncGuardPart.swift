@@ -48,7 +48,9 @@ struct FsyncGuardPart: AgentPart, Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             var position = storedPosition
-            repeat { position = await recordKills(after: position) } while (try? await Beat.wait(.seconds(30))) != nil
+            repeat {
+                position = await recordKills(after: position)
+            } while (try? await SharedTimer.wait(.seconds(30))) != nil
         }
     }
 

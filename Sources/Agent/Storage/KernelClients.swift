@@ -15,17 +15,17 @@ final class KernelClients: Sendable {
     /// The kernel's debug directory. It has a subdirectory `FSID.client123` for each client.
     private let directory: String
     /// Queries a mount for its client name, `FSID.client123`. Returns nil if the mount hangs, fails or was replaced.
-    private let ask: @Sendable (MountedFiles) async -> String?
+    private let ask: @Sendable (CephMountEntry) async -> String?
     private let known = Mutex<Match?>(nil)
 
-    init(directory: String = "/sys/kernel/debug/ceph", ask: @escaping @Sendable (MountedFiles) async -> String?) {
+    init(directory: String = "/sys/kernel/debug/ceph", ask: @escaping @Sendable (CephMountEntry) async -> String?) {
         self.directory = directory
         self.ask = ask
     }
 
     /// Returns the mount's client. The mount is queried only once, because it may hang later. The kernel does not reuse
     /// a device number while its client exists, so the result is valid as long as both are unchanged.
-    func identity(of mount: MountedFiles) async -> MountIdentity? {
+    func identity(of mount: CephMountEntry) async -> MountIdentity? {
         if let match = known.withLock({ $0 }), match.device == mount.device, let identity = status(of: match.client) {
             return identity
         }

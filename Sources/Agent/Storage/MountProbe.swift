@@ -7,16 +7,16 @@ import Systems
 /// Inspects this host's CephFS mount.
 protocol MountProbe: Sendable {
     /// Returns the mount, or nil if nothing is mounted. This does not access the mounted file system.
-    func mount() -> MountedFiles?
+    func mount() -> CephMountEntry?
     /// Returns the mount's Ceph client, or nil if it cannot be determined.
-    func identity(of mount: MountedFiles) async -> MountIdentity?
+    func identity(of mount: CephMountEntry) async -> MountIdentity?
     /// The addresses of all the kernel's CephFS clients, including those of backups.
     func kernelClients() -> [String]
-    func touch() async -> MountTouch
+    func touch() async -> MountCheckResult
     func osds() -> [Int]
 }
 
-struct MountedFiles: Sendable, Equatable {
+struct CephMountEntry: Sendable, Equatable {
     /// `ceph` or `fuse.ceph-fuse`.
     var type: String
     /// Major and minor number. The kernel may give it to a later mount once nothing uses this one.
@@ -25,7 +25,7 @@ struct MountedFiles: Sendable, Equatable {
     var isKernelClient: Bool { type == "ceph" }
 }
 
-extension MountedFiles {
+extension CephMountEntry {
     /// Finds the topmost mount at exactly `root` in the text of `/proc/self/mountinfo`.
     init?(in list: String, at root: String) {
         let lines = list.split(separator: "\n").map { $0.split(separator: " ") }
@@ -41,7 +41,7 @@ struct MountIdentity: Sendable, Equatable {
     var isBlocklisted: Bool
 }
 
-enum MountTouch: Sendable, Equatable {
+enum MountCheckResult: Sendable, Equatable {
     case works
     case fails(String)
     case hangs
@@ -49,15 +49,15 @@ enum MountTouch: Sendable, Equatable {
 
 struct HostMountProbe: MountProbe {
     let root: String
-    private let reader = FileSystemReader(mostStuck: 1)
+    private let reader = FileSystemReader(maxStuck: 1)
     var sockets = "/run/ceph"
     private let kernel: KernelClients
-    private let mounts: MountMemo<MountedFiles?>
+    private let mounts: MountCache<CephMountEntry?>
 
     init(root: String) {
         self.root = root
-        let mounts = MountMemo { MountedFiles(in: $0, at: root) }
-        let reader = FileSystemReader(mostStuck: 1)
+        let mounts = MountCache { CephMountEntry(in: $0, at: root) }
+        let reader = FileSystemReader(maxStuck: 1)
         self.mounts = mounts
         kernel = KernelClients { mount in
             let client = try? await reader.read(within: 1) { try Self.kernelClient(at: root) }
@@ -65,18 +65,18 @@ struct HostMountProbe: MountProbe {
         }
     }
 
-    func mount() -> MountedFiles? { mounts.value }
+    func mount() -> CephMountEntry? { mounts.value }
 
-    func identity(of mount: MountedFiles) async -> MountIdentity? {
+    func identity(of mount: CephMountEntry) async -> MountIdentity? {
         mount.isKernelClient ? await kernel.identity(of: mount) : fuseClient()
     }
 
     func kernelClients() -> [String] { kernel.living() }
 
     /// Tests whether the mount works. It queries the file system first, because a directory lookup may be cached.
-    func touch() async -> MountTouch {
+    func touch() async -> MountCheckResult {
         do {
-            return try await reader.read(within: 3.3) { [root] () -> MountTouch in
+            return try await reader.read(within: 3.3) { [root] () -> MountCheckResult in
                 _ = try FileSystem.facts(root)
                 return FileSystem.isDirectory(root) ? .works : .fails("the mount point is not a directory")
             } ?? .hangs

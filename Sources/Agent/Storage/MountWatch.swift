@@ -1,11 +1,11 @@
 import FoundationEssentials
 import Systems
 
-/// Holds the latest state of this host's CephFS mount. ``MountCare`` refreshes it.
+/// Holds the latest state of this host's CephFS mount. ``MountWatchdog`` refreshes it.
 actor MountWatch {
     private let probe: any MountProbe
     private let now: @Sendable () -> Date
-    private(set) var status = FilesStatus(.missing)
+    private(set) var status = CephMountStatus(.missing)
 
     init(probe: any MountProbe, now: @escaping @Sendable () -> Date = { Date() }) {
         self.probe = probe
@@ -22,11 +22,11 @@ actor MountWatch {
         return identity.client
     }
 
-    nonisolated func mount() -> MountedFiles? { probe.mount() }
+    nonisolated func mount() -> CephMountEntry? { probe.mount() }
 
     @discardableResult
-    func look() async -> FilesStatus {
-        var fresh = await seen()
+    func look() async -> CephMountStatus {
+        var fresh = await probeStatus()
         fresh.osds = probe.osds()
         // Hosts in containers see the clients of the whole machine, so only those at this host's address count.
         let address = fresh.client.map { "\($0.prefix { $0 != ":" }):" }
@@ -37,14 +37,14 @@ actor MountWatch {
         return fresh
     }
 
-    private func seen() async -> FilesStatus {
-        guard let mount = probe.mount() else { return FilesStatus(.missing) }
+    private func probeStatus() async -> CephMountStatus {
+        guard let mount = probe.mount() else { return CephMountStatus(.missing) }
         let identity = await probe.identity(of: mount)
-        if let identity, identity.isBlocklisted { return FilesStatus(.blocklisted, client: identity.client) }
+        if let identity, identity.isBlocklisted { return CephMountStatus(.blocklisted, client: identity.client) }
         switch await probe.touch() {
-        case .works: return FilesStatus(.working, client: identity?.client)
-        case .hangs: return FilesStatus(.hung, client: identity?.client)
-        case .fails(let words): return FilesStatus(.broken, words: words, client: identity?.client)
+        case .works: return CephMountStatus(.working, client: identity?.client)
+        case .hangs: return CephMountStatus(.hung, client: identity?.client)
+        case .fails(let words): return CephMountStatus(.broken, words: words, client: identity?.client)
         }
     }
 }

@@ -12,10 +12,10 @@ struct StorageReader: Sendable {
     let watch: MountWatch
     let peers: Peers
     let config: @Sendable () throws -> VolumeConfig
-    private let memo = StorageMemo()
+    private let cache = StorageStatusCache()
 
     /// Returns the state of this host's CephFS mount, or nil if the estate does not use Ceph.
-    func files() async -> FilesStatus? {
+    func files() async -> CephMountStatus? {
         guard let config = try? config(), config.engine == .ceph else { return nil }
         return await watch.status
     }
@@ -30,7 +30,7 @@ struct StorageReader: Sendable {
         async let others = others()
         do {
             var status = try await ceph.within(patience).status()
-            if status.health.hasFlagsOfParts, let health = try? await ceph.within(.seconds(1)).health() {
+            if status.health.hasHostOrOSDFlags, let health = try? await ceph.within(.seconds(1)).health() {
                 status.health = health
             }
             return status.storage
@@ -47,15 +47,15 @@ struct StorageReader: Sendable {
         }
     }
 
-    /// Returns the storage status through ``StorageMemo``, for callers that poll.
+    /// Returns the storage status through ``StorageStatusCache``, for callers that poll.
     func status(upTo age: Duration, within patience: Duration = .seconds(3)) async -> StorageStatus? {
         let monitor = Ceph.AdminSocket("/run/ceph/ceph-mon.\(settings.host).asok", deadline: .milliseconds(200))
         let counts = await watch.status.state == .working ? await blocking { monitor.counts() } : nil
-        return await memo.status(upTo: age, counts: counts) { await status(within: patience) }
+        return await cache.status(upTo: age, counts: counts) { await status(within: patience) }
     }
 
     /// Returns the mount states of the other hosts, and whether all of those hosts are unreachable.
-    private func others() async -> (files: [FilesStatus], areGone: Bool) {
+    private func others() async -> (files: [CephMountStatus], areGone: Bool) {
         let files = await peerFiles()
         var areGone = files.isEmpty
         for peer in peers.all where areGone && !Task.isCancelled { areGone = await peers.isGone(peer) }
@@ -72,7 +72,7 @@ struct StorageReader: Sendable {
         let patient = ceph.within(.seconds(5))
         async let tree = try? patient.osdTree()
         async let usage = try? patient.osdUsage()
-        async let deaths = status.disks.working < status.disks.all ? deaths() : [:]
+        async let downTimes = status.disks.working < status.disks.all ? downTimes() : [:]
         async let monitors = try? patient.monitors()
         async let servers = try? patient.fileSystems()
         async let pools = try? patient.usage()
@@ -81,7 +81,7 @@ struct StorageReader: Sendable {
         return StorageReport(
             status: status,
             places: await places(files, monitors, servers),
-            disks: Self.disks(await tree, space, await deaths),
+            disks: Self.disks(await tree, space, await downTimes),
             hosts: Set([settings.host] + settings.peers.map(\.name)),
             // While an OSD is down, Ceph computes the free space for too few replicas.
             left: status.disks.working < status.disks.all
@@ -90,19 +90,19 @@ struct StorageReader: Sendable {
         )
     }
 
-    private func allFiles() async -> [String: FilesStatus] {
+    private func allFiles() async -> [String: CephMountStatus] {
         var all = await peerFiles()
         all[settings.host] = await watch.status
         return all
     }
 
-    private func peerFiles() async -> [String: FilesStatus] {
+    private func peerFiles() async -> [String: CephMountStatus] {
         let answers = await peers.ask(StorageAPI.host)
         return answers.reduce(into: [:]) { $0[$1.peer.name] = $1.value }
     }
 
     private func places(
-        _ files: [String: FilesStatus],
+        _ files: [String: CephMountStatus],
         _ monitors: Ceph.Monitors?,
         _ servers: Ceph.FileSystems?
     ) -> [StorageReport.Place] {
@@ -124,18 +124,18 @@ struct StorageReader: Sendable {
 
     /// Returns when each down OSD went down. This reads old OSD maps, because Ceph stores no timestamp for an OSD that
     /// announced its own shutdown.
-    private func deaths() async -> [Int: Date] {
-        var deaths: [Int: Date] = [:]
+    private func downTimes() async -> [Int: Date] {
+        var downTimes: [Int: Date] = [:]
         for osd in (try? await ceph.osdMap())?.osds ?? [] where osd.up == 0 {
-            deaths[osd.id] = try? await ceph.osdMap(at: osd.downAt).changed
+            downTimes[osd.id] = try? await ceph.osdMap(at: osd.downAt).changed
         }
-        return deaths
+        return downTimes
     }
 
     private static func disks(
         _ tree: Ceph.OSDTree?,
         _ space: [Int: Ceph.OSDUsage.Node],
-        _ deaths: [Int: Date]
+        _ downTimes: [Int: Date]
     ) -> [StorageReport.Disk] {
         (tree?.hosts ?? [:]).sorted { $0.key < $1.key }.flatMap { host, osds in
             osds.map { osd in
@@ -148,7 +148,7 @@ struct StorageReader: Sendable {
                         Amount(used: $0.usedKilobytes * 1024, total: $0.kilobytes * 1024)
                     },
                     parts: space[osd.id]?.groups,
-                    since: deaths[osd.id]
+                    since: downTimes[osd.id]
                 )
             }
         }

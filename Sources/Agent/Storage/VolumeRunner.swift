@@ -22,7 +22,7 @@ final class VolumeRunner: Service {
     }
 
     /// The number of stuck child processes at which new commands are refused, since they would hang too.
-    private static let mostStuck = 8
+    private static let maxStuck = 8
 
     private let jobs: AsyncStream<Job>
     private let queue: AsyncStream<Job>.Continuation
@@ -77,7 +77,7 @@ final class VolumeRunner: Service {
     }
 
     private func refuseWhenHung() throws {
-        let oldest = stuck.withLock { $0.count >= Self.mostStuck ? $0.values.min() : nil }
+        let oldest = stuck.withLock { $0.count >= Self.maxStuck ? $0.values.min() : nil }
         guard let oldest else { return }
         throw Self.silence(seconds: Int((ContinuousClock.now - oldest).components.seconds))
     }

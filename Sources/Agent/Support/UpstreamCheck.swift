@@ -44,14 +44,14 @@ struct UpstreamCheck: Sendable {
         }
     }
 
-    func refuses(_ address: String, _ port: Int) async -> Bool { await knock(address, port) == .refusal }
+    func refuses(_ address: String, _ port: Int) async -> Bool { await probe(address, port) == .refusal }
 
     /// Whether a connection is neither accepted nor refused, which means that the host itself is unreachable.
-    func isSilent(_ address: String, _ port: Int) async -> Bool { await knock(address, port) == .silence }
+    func isSilent(_ address: String, _ port: Int) async -> Bool { await probe(address, port) == .silence }
 
-    private enum Answer { case connection, refusal, silence }
+    private enum ProbeResult { case connection, refusal, silence }
 
-    private func knock(_ address: String, _ port: Int) async -> Answer {
+    private func probe(_ address: String, _ port: Int) async -> ProbeResult {
         do {
             let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
                 .connectTimeout(deadline)

@@ -13,7 +13,7 @@ struct EventWatcher: Service {
     ]
 
     let docker: Docker.Client
-    let keeper: TableKeeper
+    let keeper: RoutingTableController
     let outbox: HintSender.Outbox
     let journal: Journal
     let logger: Logger
@@ -22,12 +22,12 @@ struct EventWatcher: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             var backoff = Backoff(first: .milliseconds(100))
-            var deaths = Deaths()
+            var deaths = CrashDetector()
             while !Task.isCancelled {
                 do {
                     let events = try await docker.events(filters: Self.filters)
                     // Read the current state, because events may have been missed while disconnected.
-                    await keeper.stir()
+                    await keeper.noteActivity()
                     backoff.reset()
                     for try await event in events { await handle(event, &deaths) }
                     logger.warning("Docker closed its event stream")
@@ -41,14 +41,14 @@ struct EventWatcher: Service {
         }
     }
 
-    func handle(_ event: Docker.Event, _ deaths: inout Deaths) async {
+    func handle(_ event: Docker.Event, _ deaths: inout CrashDetector) async {
         let action = event.action ?? ""
         if event.type == "container", let id = event.actor?.id {
             if Self.announcesEnd(event) {
-                await keeper.depart([id])
+                await keeper.markStopping([id])
                 outbox.add([id])
             } else if action == "start" {
-                await keeper.arrive(id)
+                await keeper.markStarted(id)
                 outbox.add([])
             } else if action.hasPrefix("health_status") {
                 outbox.add([])
@@ -57,7 +57,7 @@ struct EventWatcher: Service {
                 await journal.note(what: change.what, subject: change.subject, detail: change.detail)
             }
         }
-        await keeper.stir()
+        await keeper.noteActivity()
     }
 
     /// Signals that conventionally make a program reload its configuration or logs instead of exiting.
@@ -76,7 +76,7 @@ struct EventWatcher: Service {
 }
 
 /// Distinguishes container crashes from exits that follow a signal.
-struct Deaths {
+struct CrashDetector {
     private var signalled: Set<String> = []
     private var outOfMemory: Set<String> = []
 

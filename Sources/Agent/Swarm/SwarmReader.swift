@@ -18,7 +18,7 @@ struct SwarmReader: Sendable {
         /// Tasks that Swarm holds back until others have ended.
         var held: [HeldTasks.Task] = []
         /// The completed tasks of services that Swarm does not restart after exit code 0.
-        var endings: [Ending] = []
+        var endings: [CompletedTask] = []
         /// The IDs of services that have a rebalancing move in progress.
         var balancing: [String] = []
         /// Nodes that are marked as lost.
@@ -101,7 +101,7 @@ struct SwarmReader: Sendable {
             crashes: Set(tasks.filter { $0.status?.state == .failed }.map(\.id)),
             waiting: tasks.compactMap(\.waiting),
             held: tasks.compactMap { $0.held(delay: delays[$0.service ?? ""] ?? .zero) },
-            endings: services.compactMap { Ending(of: $0, tasks: tasks, nodes: nodes) },
+            endings: services.compactMap { CompletedTask(of: $0, tasks: tasks, nodes: nodes) },
             balancing: services.filter { $0.spec.labels?[Labels.balancing] != nil }.map(\.id),
             marked: nodes.filter { $0.spec?.labels?[Labels.lost] != nil }.map(\.id),
             snapshot: SwarmSnapshot(nodes: nodes, services: services, tasks: tasks)
@@ -131,7 +131,7 @@ struct SwarmReader: Sendable {
                 status.outcome = "done"
                 status.problem = nil
             } else if service.isJob,
-                tasks.filter({ $0.service == service.id }).newest.contains(where: { $0.defeat != nil })
+                tasks.filter({ $0.service == service.id }).newest.contains(where: { $0.terminalFailure != nil })
             {
                 status.outcome = "failed"
             }

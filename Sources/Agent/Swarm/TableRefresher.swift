@@ -1,8 +1,8 @@
 import ServiceLifecycle
 
-/// Polls the Swarm at the interval that ``TableKeeper`` chooses, and immediately after each event.
+/// Polls the Swarm at the interval that ``RoutingTableController`` chooses, and immediately after each event.
 struct TableRefresher: Service {
-    let keeper: TableKeeper
+    let keeper: RoutingTableController
     var clock: any Clock<Duration> = ContinuousClock()
 
     func run() async throws {

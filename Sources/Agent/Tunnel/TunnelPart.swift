@@ -13,7 +13,7 @@ import Systems
 struct TunnelPart: AgentPart {
     let system = TunnelSystem.name
     let services: [any Service]
-    private let keeper: ConnectorKeeper
+    private let keeper: ConnectorController
     private let peers: Peers
 
     init(_ context: AgentContext) {
@@ -23,7 +23,7 @@ struct TunnelPart: AgentPart {
         func local(_ port: Int) -> Wire {
             Wire(http: context.http, base: "http://127.0.0.1:\(port)", deadline: .seconds(2))
         }
-        keeper = ConnectorKeeper(
+        keeper = ConnectorController(
             host: context.settings.host,
             caddy: local(context.settings.edgePort),
             connector: local(TunnelSystem.readyPort),
@@ -67,7 +67,7 @@ struct TunnelPart: AgentPart {
 }
 
 /// Starts and stops the Cloudflare Tunnel connector (cloudflared) according to Caddy's health.
-struct ConnectorKeeper: Service {
+struct ConnectorController: Service {
     private struct Ready: Decodable {
         var readyConnections: Int
         var connectorId: String?
@@ -87,7 +87,7 @@ struct ConnectorKeeper: Service {
     func run() async throws {
         await cancelWhenGracefulShutdown {
             var gate = ConnectorGate()
-            while (try? await Beat.wait()) != nil {
+            while (try? await SharedTimer.wait()) != nil {
                 if isWanted() { await pass(&gate) }
             }
         }

@@ -9,7 +9,7 @@ struct DatabaseFileWatch: Service {
     let context: AgentContext
     let files: VolumeFiles
     /// One database file for each volume that has any.
-    let found = NewsBoard<[String: String]>([:])
+    let found = ObservableValue<[String: String]>([:])
 
     private static let interval = Duration.seconds(60)
     /// After a search, a volume is left alone for this many times as long as the search took.
@@ -19,7 +19,7 @@ struct DatabaseFileWatch: Service {
         await cancelWhenGracefulShutdown {
             var due: [String: ContinuousClock.Instant] = [:]
             await context.leader.run("searching shared volumes for database files") {
-                try await Beat.wait(Self.interval)
+                try await SharedTimer.wait(Self.interval)
             } leading: {
                 for volume in await sharedVolumes().keys where due[volume].map({ $0 <= .now }) ?? true {
                     let start = ContinuousClock.now

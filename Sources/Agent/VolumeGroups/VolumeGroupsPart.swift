@@ -16,7 +16,7 @@ struct VolumeGroupsPart: AgentPart, Service {
     private let fence: Fence
     private let volumes: VolumesPart
     private let databaseFiles: DatabaseFileWatch
-    private let obstacles = NewsBoard<[String]>([])
+    private let obstacles = ObservableValue<[String]>([])
 
     init(_ context: AgentContext, fence: Fence, volumes: VolumesPart) {
         self.context = context
@@ -38,7 +38,7 @@ struct VolumeGroupsPart: AgentPart, Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            while (try? await Beat.wait(for: context.table.snapshotTaken, .seconds(60))) != nil {
+            while (try? await SharedTimer.wait(for: context.table.snapshotTaken, .seconds(60))) != nil {
                 await context.logger.attempt("placing the services that share a volume") { try await pass() }
             }
         }
@@ -74,7 +74,7 @@ struct VolumeGroupsPart: AgentPart, Service {
     }
 
     private func plan(for swarm: SwarmSnapshot, held: [String: Set<String>]) async -> GroupPlacement.Plan {
-        let withoutFiles = fence.hostsWithoutFiles.compactMap(context.settings.address(of:))
+        let withoutFiles = fence.hostsWithoutMount.compactMap(context.settings.address(of:))
         let isCeph = (try? volumes.files.config())?.engine == .ceph
         var addresses = context.suspects.current.union(withoutFiles)
         if isCeph, await fence.watch.status.state != .working { addresses.insert(context.settings.address) }

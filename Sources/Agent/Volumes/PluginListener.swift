@@ -4,7 +4,7 @@ import Hummingbird
 import Logging
 import ServiceLifecycle
 
-/// Serves the volume driver on Docker's plugin socket. If another process, such as ``VolumeStandIn``, replaces the
+/// Serves the volume driver on Docker's plugin socket. If another process, such as ``FallbackVolumeDriver``, replaces the
 /// socket, this binds the path again.
 struct PluginListener: Service {
     let path: String
@@ -58,16 +58,16 @@ struct PluginListener: Service {
     }
 
     private func watch() async {
-        let own = SocketPlace.identity(of: path)
-        while SocketPlace.identity(of: path) == own {
-            guard (try? await Beat.wait(clock: clock)) != nil else { return }
+        let own = SocketFileIdentity.identity(of: path)
+        while SocketFileIdentity.identity(of: path) == own {
+            guard (try? await SharedTimer.wait(clock: clock)) != nil else { return }
         }
         logger.notice("the volume driver's socket was replaced", metadata: ["where": "\(path)"])
     }
 }
 
 /// Distinguishes a socket file from a later one at the same path.
-enum SocketPlace {
+enum SocketFileIdentity {
     /// Returns the identity of the socket file, or nil if there is no socket at the path.
     static func identity(of path: String) -> FileStamp? {
         FileStamp(path).flatMap { $0.isSocket ? $0 : nil }

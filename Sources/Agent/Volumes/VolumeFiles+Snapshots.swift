@@ -18,20 +18,20 @@ extension VolumeFiles {
     }
 
     func makeSnapshot(_ snapshot: String, of name: String) async throws {
-        try refuseOnDirectory()
+        try requireSnapshotSupport()
         try await succeed("creating the snapshot \(snapshot) of \(name)") {
             $0.keeping("make_snapshot", [name, snapshot], within: 60)
         }
     }
 
     func removeSnapshot(_ snapshot: String, of name: String) async throws {
-        try refuseOnDirectory()
+        try requireSnapshotSupport()
         try await succeed("removing the snapshot \(snapshot) of \(name)") {
             $0.keeping("remove_snapshot", [name, snapshot], within: 60)
         }
     }
 
-    func refuseOnDirectory() throws {
+    func requireSnapshotSupport() throws {
         guard try config().engine == .directory else { return }
         throw Planning.Failure(
             .invalid,

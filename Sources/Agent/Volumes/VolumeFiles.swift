@@ -16,12 +16,12 @@ struct VolumeFiles: LocalVolumes {
     var configPath = VolumeConfig.path
     var mounts: @Sendable () -> MountTable = { MountTable.own() }
 
-    let reader = FileSystemReader(mostStuck: 8)
-    private let memo = FileMemo<VolumeConfig>()
+    let reader = FileSystemReader(maxStuck: 8)
+    private let configCache = FileCache<VolumeConfig>()
 
     /// Returns the current volume configuration. The file is checked each time, as `trivet apply` may just have changed
     /// it.
-    func config() throws -> VolumeConfig { try memo.value(of: configPath) { try readConfig() } }
+    func config() throws -> VolumeConfig { try configCache.value(of: configPath) { try readConfig() } }
 
     private func readConfig() throws -> VolumeConfig {
         guard let data = FileManager.default.contents(atPath: configPath) else {
@@ -141,9 +141,9 @@ extension VolumeFiles {
         switch config.engine {
         case .ceph where !isCeph:
             let seen = type.map { "it is \($0)" } ?? "nothing is mounted there"
-            throw Self.wrongPlace("\(config.root) is not CephFS: \(seen)")
+            throw Self.mountFailure("\(config.root) is not CephFS: \(seen)")
         case .directory where isCeph:
-            throw Self.wrongPlace("\(config.root) is CephFS, but the estate is configured for a plain directory")
+            throw Self.mountFailure("\(config.root) is CephFS, but the estate is configured for a plain directory")
         default: break
         }
     }
@@ -151,14 +151,14 @@ extension VolumeFiles {
     /// Throws if the volume script's exit status reports a missing or wrong file system.
     func check(_ refusal: VolumeScripts.Refusal, _ config: VolumeConfig) throws {
         switch refusal {
-        case .noRoot: throw Self.wrongPlace("\(config.root) does not exist")
-        case .otherFileSystem: throw Self.wrongPlace("\(config.root) is not on the configured file system")
-        case .noVolumes: throw Self.wrongPlace("\(config.root)/volumes does not exist; is its disk mounted?")
+        case .noRoot: throw Self.mountFailure("\(config.root) does not exist")
+        case .otherFileSystem: throw Self.mountFailure("\(config.root) is not on the configured file system")
+        case .noVolumes: throw Self.mountFailure("\(config.root)/volumes does not exist; is its disk mounted?")
         case .missing, .present, .tool, .setAside: break
         }
     }
 
-    private static func wrongPlace(_ what: String) -> Planning.Failure {
+    private static func mountFailure(_ what: String) -> Planning.Failure {
         Planning.Failure(.refused, what, next: "run `trivet plan` to see the problem, then `trivet apply` to mount it")
     }
 }

@@ -9,5 +9,5 @@ protocol VolumeGate: Sendable {
     func release(_ volume: String) async throws
 
     /// Whether another host holds the volume.
-    func isElsewhere(_ volume: String) async throws -> Bool
+    func isHeldByAnotherHost(_ volume: String) async throws -> Bool
 }

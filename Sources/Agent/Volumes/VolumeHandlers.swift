@@ -44,7 +44,7 @@ struct VolumeHandlers: Sendable {
             try await trash.replace(order.volume, by: other, keeping: aside, who: order.who)
             return VolumeReply()
         }
-        let filling = VolumeFilling(reader: reader, journal: journal)
+        let filling = VolumeCopyReservation(reader: reader, journal: journal)
         order(VolumesAPI.beginFilling, on: router) { VolumeReply(path: try await filling.begin($0.volume)) }
         order(VolumesAPI.endFilling, on: router) { order in
             try await filling.end(order.volume, who: order.who, detail: order.detail)
@@ -55,9 +55,9 @@ struct VolumeHandlers: Sendable {
     }
 
     private func order(
-        _ route: AgentRoute<VolumeOrder, VolumeReply>,
+        _ route: AgentRoute<VolumeRequest, VolumeReply>,
         on router: Router<BasicRequestContext>,
-        _ body: @escaping @Sendable (VolumeOrder) async throws -> VolumeReply
+        _ body: @escaping @Sendable (VolumeRequest) async throws -> VolumeReply
     ) {
         router.serve(route) { call in
             await Self.reply {
@@ -84,7 +84,7 @@ struct VolumeHandlers: Sendable {
 }
 
 extension VolumeHandlers {
-    func setQuota(_ order: VolumeOrder) async throws -> VolumeReply {
+    func setQuota(_ order: VolumeRequest) async throws -> VolumeReply {
         let config = try files.config()
         guard config.engine == .ceph else {
             throw Planning.Failure(
@@ -110,7 +110,7 @@ extension VolumeHandlers {
     }
 
     func snapshots(of name: String) async throws -> VolumeReply {
-        try files.refuseOnDirectory()
+        try files.requireSnapshotSupport()
         guard try await files.exists(name, within: 5) else {
             throw Planning.Failure(.invalid, "there is no volume \(name)", next: "trivet volume list")
         }
@@ -118,9 +118,9 @@ extension VolumeHandlers {
         return VolumeReply(snapshots: all[name] ?? [], path: try files.config().path(of: name) + "/.snap")
     }
 
-    func snapshot(_ order: VolumeOrder) async throws -> VolumeReply {
-        try files.refuseOnDirectory()
-        let name = order.snapshot ?? "manual-" + SnapshotRota.stamp(now())
+    func snapshot(_ order: VolumeRequest) async throws -> VolumeReply {
+        try files.requireSnapshotSupport()
+        let name = order.snapshot ?? "manual-" + SnapshotRotation.stamp(now())
         guard VolumeName.isValid(name) else {
             throw Planning.Failure(
                 .invalid,

@@ -9,7 +9,7 @@ import Systems
 /// and errors are returned in `Err` with status 200. If a response is lost, Docker may retry with an empty body,
 /// because it has already consumed the original.
 struct VolumePlugin: Sendable {
-    struct Question: Decodable, Sendable {
+    struct PluginRequest: Decodable, Sendable {
         enum CodingKeys: String, CodingKey {
             case name = "Name"
             case id = "ID"
@@ -46,57 +46,57 @@ struct VolumePlugin: Sendable {
         var mountpoint: String
     }
 
-    let driver: any VolumeAnswers
+    let driver: any VolumeDriverBackend
     let logger: Logger
 
     func router() -> Router<BasicRequestContext> {
         let router = Router()
-        answer("Plugin.Activate", on: router) { _ in Reply(implements: ["VolumeDriver"]) }
-        answer("VolumeDriver.Capabilities", on: router) { _ in Reply(capabilities: ["Scope": "global"]) }
-        answer("VolumeDriver.List", on: router) { _ in Reply(volumes: try await driver.list()) }
-        answer("VolumeDriver.Get", on: router) { try await Reply(volume: driver.get(name(of: $0))) }
-        answer("VolumeDriver.Path", on: router) { try Reply(mountpoint: driver.path(name(of: $0))) }
-        answer("VolumeDriver.Create", on: router) {
+        addEndpoint("Plugin.Activate", on: router) { _ in Reply(implements: ["VolumeDriver"]) }
+        addEndpoint("VolumeDriver.Capabilities", on: router) { _ in Reply(capabilities: ["Scope": "global"]) }
+        addEndpoint("VolumeDriver.List", on: router) { _ in Reply(volumes: try await driver.list()) }
+        addEndpoint("VolumeDriver.Get", on: router) { try await Reply(volume: driver.get(name(of: $0))) }
+        addEndpoint("VolumeDriver.Path", on: router) { try Reply(mountpoint: driver.path(name(of: $0))) }
+        addEndpoint("VolumeDriver.Create", on: router) {
             try await driver.create(name(of: $0), options: $0.options ?? [:])
             return Reply()
         }
-        answer("VolumeDriver.Remove", on: router) {
+        addEndpoint("VolumeDriver.Remove", on: router) {
             try await driver.remove(name(of: $0))
             return Reply()
         }
-        answer("VolumeDriver.Mount", on: router) {
+        addEndpoint("VolumeDriver.Mount", on: router) {
             Reply(mountpoint: try await driver.mount(name(of: $0), id: id(of: $0)))
         }
-        answer("VolumeDriver.Unmount", on: router) {
+        addEndpoint("VolumeDriver.Unmount", on: router) {
             try await driver.unmount(name(of: $0), id: id(of: $0))
             return Reply()
         }
         return router
     }
 
-    private func answer(
+    private func addEndpoint(
         _ path: RouterPath,
         on router: Router<BasicRequestContext>,
-        _ body: @escaping @Sendable (Question) async throws -> Reply
+        _ body: @escaping @Sendable (PluginRequest) async throws -> Reply
     ) {
         let logger = logger
         router.post(path) { request, _ in
             let bytes = try await request.body.collect(upTo: 1 << 20)
-            let question = try? JSONDecoder().decode(Question.self, from: Data(bytes.readableBytesView))
+            let question = try? JSONDecoder().decode(PluginRequest.self, from: Data(bytes.readableBytesView))
             do {
-                return try Answers.json(try await body(question ?? Question()))
+                return try AgentResponses.json(try await body(question ?? PluginRequest()))
             } catch {
-                let line = VolumeKeeper.line(error)
+                let line = VolumeController.line(error)
                 logger.info(
                     "refused a volume request from Docker",
                     metadata: ["question": "\(path)", "why": "\(line)"]
                 )
-                return try Answers.json(Reply(error: "trivet: \(line)"))
+                return try AgentResponses.json(Reply(error: "trivet: \(line)"))
             }
         }
     }
 
-    private func name(of question: Question) throws -> String {
+    private func name(of question: PluginRequest) throws -> String {
         guard let name = question.name, !name.isEmpty else {
             throw Planning.Failure(.invalid, "the request has no volume name; try again")
         }
@@ -106,7 +106,7 @@ struct VolumePlugin: Sendable {
         return name
     }
 
-    private func id(of question: Question) throws -> String {
+    private func id(of question: PluginRequest) throws -> String {
         guard let id = question.id, !id.isEmpty else {
             throw Planning.Failure(.invalid, "the request has no mount ID; try again")
         }
@@ -115,7 +115,7 @@ struct VolumePlugin: Sendable {
 }
 
 /// The operations behind Docker's volume plugin requests.
-protocol VolumeAnswers: Sendable {
+protocol VolumeDriverBackend: Sendable {
     func list() async throws -> [VolumePlugin.Volume]
     /// - Throws: when there is no such volume.
     func get(_ name: String) async throws -> VolumePlugin.Volume

@@ -14,7 +14,7 @@ struct VolumeReader: Sendable {
 
     let host: String
     let files: VolumeFiles
-    let keeper: VolumeKeeper
+    let keeper: VolumeController
     let meter: VolumeMeter
     let docker: Docker.Client
     let peers: Peers

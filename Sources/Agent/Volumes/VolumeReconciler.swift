@@ -6,12 +6,12 @@ import Systems
 /// Periodically reconciles the held volumes with Docker's containers, and ensures that Docker has loaded the driver.
 struct VolumeReconciler: Service {
     let docker: Docker.Client
-    let keeper: VolumeKeeper
+    let keeper: VolumeController
     let logger: Logger
     var mounted: @Sendable () -> Set<String> = { MountTable.mountedVolumes() }
     var dockerStarted: @Sendable () -> Duration? = { DockerProcess.running?.started }
     var isMaking: @Sendable () -> Bool = { ContainerFolders().isMaking }
-    var pause: @Sendable () async throws -> Void = { try await Beat.wait(.seconds(10)) }
+    var pause: @Sendable () async throws -> Void = { try await SharedTimer.wait(.seconds(10)) }
 
     struct Memory {
         /// The start time of the Docker daemon that is known to have loaded the volume driver.
@@ -50,7 +50,7 @@ struct VolumeReconciler: Service {
         }
         let isAsked = await keeper.holds().held.contains { uses[$0] == nil }
         // Scan the mounts of all processes only if a held volume has no container.
-        let look = HeldVolumes.Look(
+        let look = HeldVolumes.UsageObservation(
             uses: uses,
             mounted: isAsked ? mounted() : [],
             dockerStarted: started,

@@ -7,7 +7,7 @@ import Systems
 /// Moves removed volumes to the trash, from which they can be restored until they are purged. It never moves a volume
 /// that a host holds or a container refers to.
 struct VolumeTrash: Sendable {
-    let keeper: VolumeKeeper
+    let keeper: VolumeController
     let reader: VolumeReader
     let peers: Peers
     let journal: Journal
@@ -99,14 +99,14 @@ struct VolumeTrash: Sendable {
         for reply in others { users += reply.value?[name] ?? [] }
         // Check containers first, so the error can name them. The check of holds then catches any that are starting.
         if let refusal = VolumeStatus.refusal(of: name, usedBy: users, countsStopped: !isStaying) { throw refusal }
-        for reply in others { _ = try said(by: reply.peer, reply.answer) }
-        if isShared { try await askHolders(of: name) }
+        for reply in others { _ = try requireResponse(by: reply.peer, reply.answer) }
+        if isShared { try await checkPeerHolds(of: name) }
     }
 
-    private func askHolders(of name: String) async throws {
+    private func checkPeerHolds(of name: String) async throws {
         let holds = await peers.ask(VolumesAPI.holds)
         for reply in holds {
-            let holds = try said(by: reply.peer, reply.answer)
+            let holds = try requireResponse(by: reply.peer, reply.answer)
             guard holds.isSure else {
                 throw Planning.Failure(
                     .refused,
@@ -124,7 +124,7 @@ struct VolumeTrash: Sendable {
         }
     }
 
-    private func said<Value>(by peer: Peers.Peer, _ answer: Result<Value, Peers.Failure>) throws -> Value {
+    private func requireResponse<Value>(by peer: Peers.Peer, _ answer: Result<Value, Peers.Failure>) throws -> Value {
         switch answer {
         case .success(let value): return value
         case .failure(let failure):

@@ -28,7 +28,7 @@ struct VolumeUsers: Sendable {
     }
 
     /// Kills the processes that use a volume through any mount other than `device`, and returns their number.
-    func endStrays(besides device: String) -> Int { processes.end { _, mounted in mounted != device } }
+    func killStaleMountUsers(besides device: String) -> Int { processes.end { _, mounted in mounted != device } }
 
     private func endContainers(_ volumes: @Sendable (String) -> Bool) async -> [String] {
         let all = await answer(within: patience) { try await docker.containers() }

@@ -10,16 +10,16 @@ import Systems
 struct VolumesPart: AgentPart, StatusContributor {
     let system = VolumesSystem.name
     let services: [any Service]
-    let keeper: VolumeKeeper
+    let keeper: VolumeController
     let files: VolumeFiles
     private let api: VolumeHandlers
     private let meter: VolumeMeter
-    private let full = NewsBoard<[FullVolume]>([])
+    private let full = ObservableValue<[FullVolume]>([])
 
     init(_ context: AgentContext, gate: any VolumeGate) {
         let runner = VolumeRunner()
         files = VolumeFiles(runner: runner, configPath: context.paths.volumeConfig)
-        keeper = VolumeKeeper(
+        keeper = VolumeController(
             files: files,
             gate: gate,
             store: HeldFile(path: context.paths.volumesHeld),
@@ -38,7 +38,7 @@ struct VolumesPart: AgentPart, StatusContributor {
         )
         let trash = VolumeTrash(keeper: keeper, reader: reader, peers: context.peers, journal: context.journal)
         api = VolumeHandlers(reader: reader, trash: trash, journal: context.journal)
-        let chores = VolumeChores(
+        let chores = VolumeMaintenance(
             files: files,
             trash: trash,
             journal: context.journal,
@@ -50,17 +50,17 @@ struct VolumesPart: AgentPart, StatusContributor {
     }
 
     /// The services that answer Docker's requests for volumes and reconcile the held volumes with its containers.
-    private static func driverServices(_ context: AgentContext, keeper: VolumeKeeper, trash: VolumeTrash)
+    private static func driverServices(_ context: AgentContext, keeper: VolumeController, trash: VolumeTrash)
         -> [any Service]
     {
-        let plugin = VolumePlugin(driver: VolumeDriverAnswers(keeper: keeper, trash: trash), logger: context.logger)
+        let plugin = VolumePlugin(driver: AgentVolumeDriver(keeper: keeper, trash: trash), logger: context.logger)
         return [
             PluginListener(path: context.paths.plugin, plugin: plugin, logger: context.logger),
             VolumeReconciler(
                 docker: context.docker,
                 keeper: keeper,
                 logger: context.logger,
-                pause: { [table = context.table] in try await table.doze(.seconds(10)) }
+                pause: { [table = context.table] in try await table.waitForNextCheck(.seconds(10)) }
             ),
         ]
     }

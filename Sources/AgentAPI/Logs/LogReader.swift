@@ -7,13 +7,13 @@ package import Systems
 /// Like Docker, agents of every version send lines task by task, and do not mark the end of the history. The reader
 /// therefore fetches the history separately. It then follows from slightly earlier, and drops the duplicates.
 package final class LogReader: Sendable {
-    package typealias Hear = @Sendable (LogEntry) async -> Void
+    package typealias LineHandler = @Sendable (LogEntry) async -> Void
     /// Requests a path from an agent, and passes on each log line until the stream ends.
-    package typealias Ask = @Sendable (String, @escaping Hear) async throws -> Void
+    package typealias Fetch = @Sendable (String, @escaping LineHandler) async throws -> Void
 
     private let range: LogRange
     private let isLive: Bool
-    private let logs = Mutex<[LogTarget: LogPast]>([:])
+    private let logs = Mutex<[LogTarget: LogHistory]>([:])
     /// How many seconds before the newest line to start following, to catch lines that were missed from other tasks.
     private let overlap = Mutex(10)
 
@@ -24,17 +24,17 @@ package final class LogReader: Sendable {
     }
 
     /// Streams the last 200 lines of one log and then its new lines, for the console's log page.
-    package static func live(_ query: String, _ ask: @escaping Ask, _ hear: @escaping Hear) async throws {
+    package static func live(_ query: String, _ ask: @escaping Fetch, _ onLine: @escaping LineHandler) async throws {
         let reader = LogReader(LogRange(tail: 200), isLive: true)
         let target = LogTarget(query: query)
-        for line in try await reader.past(of: [target], ask) { await hear(line) }
-        try await reader.follow([target], ask, hear)
+        for line in try await reader.past(of: [target], ask) { await onLine(line) }
+        try await reader.follow([target], ask, onLine)
     }
 
     /// Returns the existing lines of all logs, oldest first, followed by any messages from Docker and the agents.
     ///
     /// - Throws: the first error, if no log can be read.
-    package func past(of targets: [LogTarget], _ ask: @escaping Ask) async throws -> [LogEntry] {
+    package func past(of targets: [LogTarget], _ ask: @escaping Fetch) async throws -> [LogEntry] {
         guard range.tail != 0 else { return [] }
         let begin = ContinuousClock.now
         var query = range.since.map { "&since=\($0.seconds)" } ?? ""
@@ -61,18 +61,18 @@ package final class LogReader: Sendable {
         if let first = failures.first, failures.count == targets.count { throw first }
         overlap.withLock { $0 += Int(begin.duration(to: .now).components.seconds) }
         let read = targets.map { change($0) { $0.take() } }
-        return read.flatMap { $0.lines }.sorted(by: LogPast.Line.isBefore).map(\.entry) + read.flatMap { $0.remarks }
+        return read.flatMap { $0.lines }.sorted(by: LogHistory.Line.isBefore).map(\.entry) + read.flatMap { $0.remarks }
     }
 
     /// Streams the lines that have not been read yet, until the logs end.
     ///
     /// - Throws: an error if a stream breaks. Calling this again resumes where it stopped.
-    package func follow(_ targets: [LogTarget], _ ask: @escaping Ask, _ hear: @escaping Hear) async throws {
+    package func follow(_ targets: [LogTarget], _ ask: @escaping Fetch, _ onLine: @escaping LineHandler) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             for target in targets {
                 let path = path(following: target)
                 group.addTask {
-                    try await ask(path) { line in if self.change(target, { $0.isNew(line) }) { await hear(line) } }
+                    try await ask(path) { line in if self.change(target, { $0.isNew(line) }) { await onLine(line) } }
                 }
             }
             try await group.waitForAll()
@@ -92,7 +92,7 @@ package final class LogReader: Sendable {
         return SwarmAPI.logs.query(encoded: "\(target.query)&follow=1\(query)").target
     }
 
-    private func change<Result: Sendable>(_ target: LogTarget, _ body: (inout LogPast) -> Result) -> Result {
-        logs.withLock { body(&$0[target, default: LogPast(target: target, range: range)]) }
+    private func change<Result: Sendable>(_ target: LogTarget, _ body: (inout LogHistory) -> Result) -> Result {
+        logs.withLock { body(&$0[target, default: LogHistory(target: target, range: range)]) }
     }
 }

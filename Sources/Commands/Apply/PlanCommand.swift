@@ -49,9 +49,9 @@ struct PlanCommand: AsyncParsableCommand {
         case .text: print(preview.servers.map(change.dialogue.text(ofOrder:)) ?? PlanText.render(plan, full: full))
         case .json: try Listing.json(plan)
         }
-        change.workspace.tellOfClosedDoors()
+        change.workspace.reportIngressWarnings()
         let problems = plan.unseen + plan.obstacles
         guard problems.isEmpty else { throw Failures(all: problems) }
-        if exitCode, !plan.isEmpty { throw EndedWith(status: ExitCode.pending.rawValue) }
+        if exitCode, !plan.isEmpty { throw SilentExit(status: ExitCode.pending.rawValue) }
     }
 }

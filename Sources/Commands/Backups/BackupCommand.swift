@@ -49,7 +49,7 @@ struct BackupStatusCommand: AsyncParsableCommand {
         case .json: try Listing.json(BackupReport(backups, now: Date()))
         case .text: print(BackupText.render(backups, now: Date()))
         }
-        if !backups.problems(now: Date()).isEmpty { throw EndedWith(status: ExitCode.failed.rawValue) }
+        if !backups.problems(now: Date()).isEmpty { throw SilentExit(status: ExitCode.failed.rawValue) }
     }
 }
 

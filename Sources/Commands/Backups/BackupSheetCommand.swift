@@ -33,13 +33,13 @@ struct BackupSheetCommand: AsyncParsableCommand {
 
     func run() async throws {
         let sheet = try RecoverySheet(estate.context())
-        guard !check else { return try await sheet.check(RecoveryLine(Terminal.askSecret(RecoverySheet.question))) }
-        let line = try await RecoveryLine()
+        guard !check else { return try await sheet.check(RecoveryKey(Terminal.askSecret(RecoverySheet.question))) }
+        let line = try await RecoveryKey()
         let text = try await sheet.issue(line)
         print(html ? await Self.page(text, line).text : text)
     }
 
-    static func page(_ text: String, _ line: RecoveryLine) async -> HTML {
+    static func page(_ text: String, _ line: RecoveryKey) async -> HTML {
         // The secret goes through standard input, because other users can see a process's arguments.
         let code = Command("qrencode", ["--type=SVG", "--output=-"], input: line.line.reveal())
         let drawn = try? await Shell.check(code).output

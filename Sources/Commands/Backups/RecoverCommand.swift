@@ -42,7 +42,7 @@ struct RecoverCommand: AsyncParsableCommand {
         guard !HostFile.exists(into) else {
             throw Failure(.invalid, "the directory \(into) already exists", next: "choose another with --into PATH")
         }
-        let line = try await RecoveryLine(try Terminal.askSecret(RecoverySheet.question))
+        let line = try await RecoveryKey(try Terminal.askSecret(RecoverySheet.question))
         let login = try user.map { user in
             ResticAccess.Login(
                 user: user,

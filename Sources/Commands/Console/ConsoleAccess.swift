@@ -22,7 +22,7 @@ struct ConsoleAccess {
             )
         }
         if let person = command.add {
-            let role: ConsolePeople.Role = command.view ? .view : .operate
+            let role: ConsoleUsers.Role = command.view ? .view : .operate
             let link = try await agents.send(ConsoleAPI.invite, ConsoleInvitation(person: person, role: role))
             print(link)
             Terminal.say("open this link on \(person)'s device within 15 minutes; it works only once")
@@ -56,7 +56,7 @@ struct ConsoleAccess {
 private struct KnownDevice: Listable {
     static let columns = ["PERSON", "ROLE", "SINCE"]
     var person: String
-    var role: ConsolePeople.Role
+    var role: ConsoleUsers.Role
     var since: Date
     var cells: [String] { [person, role.rawValue, since.ISO8601Format()] }
 }

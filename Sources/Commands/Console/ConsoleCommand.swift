@@ -51,7 +51,7 @@ struct ConsoleCommand: AsyncParsableCommand {
         if view, add == nil {
             throw ValidationError("--read-only requires --add, as in: trivet console --add bob --read-only")
         }
-        if let name = add ?? remove, !ConsolePeople.isName(name) {
+        if let name = add ?? remove, !ConsoleUsers.isName(name) {
             throw ValidationError(
                 "`\(name)` is not a valid name for a person: use letters, digits, - and _, such as ann-lee"
             )

@@ -36,7 +36,7 @@ struct DbShellCommand: AsyncParsableCommand {
         let place = try await place(client)
         let login = root ? ["--no-defaults", "--socket=\(DatabaseNames.socket)"] : try login(client)
         let script = Command("mariadb", login + (database.map { [$0] } ?? [])).description
-        try Successor.become(
+        try ProcessReplacement.become(
             client.workspace.connector.command(for: place, script: "exec \(script)", terminal: Terminal.isInteractive)
         )
     }
@@ -84,7 +84,7 @@ struct DbDumpCommand: AsyncParsableCommand {
             if let refusal = Self.refusal(of: database, among: try await client.contents(on: host)) { throw refusal }
         }
         let script = DatabaseDump.command(database).description
-        try Successor.become(client.workspace.connector.command(for: host, script: "exec \(script)"))
+        try ProcessReplacement.become(client.workspace.connector.command(for: host, script: "exec \(script)"))
     }
 }
 

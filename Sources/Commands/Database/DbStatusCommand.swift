@@ -27,7 +27,7 @@ struct DbStatusCommand: AsyncParsableCommand {
         case .json: try Listing.json(report)
         case .text: print(DatabaseText.render(report))
         }
-        if !report.problems.isEmpty { throw EndedWith(status: ExitCode.failed.rawValue) }
+        if !report.problems.isEmpty { throw SilentExit(status: ExitCode.failed.rawValue) }
     }
 }
 

@@ -40,7 +40,7 @@ struct RoutesCommand: AsyncParsableCommand {
         let context = try estate.context()
         let workspace = context.workspace
         let spec = try workspace.draft()
-        let visitor = try await RouteVisitor.make(for: spec, in: workspace, root: root)
+        let visitor = try await RouteProber.make(for: spec, in: workspace, root: root)
         let client = EstateClient(context)
         async let edges = Self.edges(client)
         let routes = try await client.status().routes.filter { name == nil || $0.host == name?.lowercased() }
@@ -56,7 +56,7 @@ struct RoutesCommand: AsyncParsableCommand {
         case .json: try Listing.json(reports)
         case .text: print(Self.text(reports))
         }
-        if reports.contains(where: { !$0.problems.isEmpty }) { throw EndedWith(status: ExitCode.failed.rawValue) }
+        if reports.contains(where: { !$0.problems.isEmpty }) { throw SilentExit(status: ExitCode.failed.rawValue) }
     }
 
     /// Fetches the state of Caddy on every host. Returns an empty list if the agents are too old to report it.
@@ -103,7 +103,7 @@ extension RouteReport: Listable {
     }
 
     private var certificate: String {
-        if let until { return SpaceWords.day(until) }
+        if let until { return DayFormat.day(until) }
         return way == .certificate || way == .own ? "none yet" : "-"
     }
 }

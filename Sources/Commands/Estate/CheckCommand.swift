@@ -93,7 +93,7 @@ struct CheckCommand: AsyncParsableCommand {
         switch format {
         case .json:
             try Listing.json(Report(faults: result.faults, notes: result.notes.map { ReportedNote($0) }))
-            if !result.faults.isEmpty { throw EndedWith(status: ExitCode.usage.rawValue) }
+            if !result.faults.isEmpty { throw SilentExit(status: ExitCode.usage.rawValue) }
         case .text:
             for line in Self.messages(for: result, showingNotes: notes) { Terminal.say(line) }
             guard result.faults.isEmpty else { throw InvalidEstate(faults: result.faults) }

@@ -37,7 +37,7 @@ struct HostCommand: AsyncParsableCommand {
                 command.isEmpty
                 ? "exec \"${SHELL:-sh}\" -l" : "exec " + command.map(Quote.shell).joined(separator: " ")
             let interactive = Terminal.isInteractive
-            try Successor.become(workspace.connector.command(for: host, script: script, terminal: interactive))
+            try ProcessReplacement.become(workspace.connector.command(for: host, script: script, terminal: interactive))
         }
     }
 }

@@ -18,7 +18,7 @@ struct HostDrainCommand: AsyncParsableCommand {
             """
     )
 
-    @OptionGroup var choice: HostChoice
+    @OptionGroup var choice: HostArguments
     @Flag(help: "Drain the host even if that may cause an outage.") var force = false
     @Option(help: ArgumentHelp("Wait at most this long for all tasks to move.", valueName: "seconds")) var timeout = 300
 

@@ -22,7 +22,7 @@ struct HostInstallCommand: AsyncParsableCommand {
             """
     )
 
-    @OptionGroup var choice: HostChoice
+    @OptionGroup var choice: HostArguments
     @Option(
         help: ArgumentHelp("Use this VLAN on the public network interface as the private network.", valueName: "id")
     )

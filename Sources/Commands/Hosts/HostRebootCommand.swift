@@ -33,6 +33,6 @@ struct HostRebootCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        try await HostRound(estate.context(), force: force, timeout: .seconds(timeout)).reboot(names)
+        try await RollingMaintenance(estate.context(), force: force, timeout: .seconds(timeout)).reboot(names)
     }
 }

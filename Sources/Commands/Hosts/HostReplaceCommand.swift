@@ -43,7 +43,7 @@ struct HostReplaceCommand: AsyncParsableCommand {
     var timeout = 300
 
     func run() async throws {
-        try await HostSuccession(
+        try await HostReplacementWorkflow(
             estate.context(assumeYes: yes),
             name: name,
             isOrdered: new,

@@ -16,7 +16,7 @@ struct HostResumeCommand: AsyncParsableCommand {
             """
     )
 
-    @OptionGroup var choice: HostChoice
+    @OptionGroup var choice: HostArguments
 
     func run() async throws {
         try await HostAvailability(choice.estate.context(), name: choice.name).resume()

@@ -38,8 +38,13 @@ struct HostUpgradeCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        try await HostRound(estate.context(assumeYes: yes), upgrades: true, force: force, timeout: .seconds(timeout))
-            .upgrade(names, describe: Self.table)
+        try await RollingMaintenance(
+            estate.context(assumeYes: yes),
+            upgrades: true,
+            force: force,
+            timeout: .seconds(timeout)
+        )
+        .upgrade(names, describe: Self.table)
     }
 
     /// Formats the pending updates, with a row for each new package version and the hosts that need it.

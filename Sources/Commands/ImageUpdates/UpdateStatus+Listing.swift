@@ -4,7 +4,7 @@ import Systems
 
 extension UpdateStatus: Listable {
     static let columns = ["SERVICE", "IMAGE", "NEW", "SINCE", "STATE"]
-    static let spare = ["IMAGE", "SINCE"]
+    static let droppableColumns = ["IMAGE", "SINCE"]
 
     var cells: [String] {
         let words = reason.map { state == .refused ? $0 : "\(state): \($0)" } ?? "\(state)"

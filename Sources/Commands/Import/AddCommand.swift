@@ -78,21 +78,21 @@ struct AddCommand: AsyncParsableCommand {
             notes: added.remarks,
             privileges: added.grants
         )
-        if format == .json { try Listing.json(report) } else { tell(report, added.spec, adder.workspace) }
+        if format == .json { try Listing.json(report) } else { printReport(report, added.spec, adder.workspace) }
     }
 
     private static func ask(_ question: StackAddition.Question) -> String {
         guard question.isSecret else { return Terminal.ask(question.text) }
-        guard let typed = unsafe getpass("\(Terminal.harmless(question.text)) ") else { return "" }
+        guard let typed = unsafe getpass("\(Terminal.sanitized(question.text)) ") else { return "" }
         return unsafe String(cString: typed)
     }
 
-    private func tell(_ report: Report, _ spec: StackSpec, _ workspace: Workspace) {
+    private func printReport(_ report: Report, _ spec: StackSpec, _ workspace: Workspace) {
         for file in report.files { print("wrote \(file)") }
         for secret in report.secrets { print("set the secret \(secret)") }
         print("added to \(workspace.file):\n" + EstateText.lines(of: spec).map { "  \($0)" }.joined(separator: "\n"))
         for note in report.notes { Terminal.say("note: \(note)") }
-        workspace.tellOfClosedDoors()
+        workspace.reportIngressWarnings()
         Terminal.say(
             "next: `trivet apply`"
                 + (report.secrets.isEmpty ? "" : "; then `trivet exec \(spec.name)_SERVICE -- env` shows its passwords")

@@ -42,20 +42,20 @@ struct JobsCommand: AsyncParsableCommand {
                 )
             }
             if runs { job.runs = [try await JobStarter(client.context).run(name)] }
-            if format == .json { try Listing.json(job) } else { print(job.story) }
+            if format == .json { try Listing.json(job) } else { print(job.runHistory) }
             jobs = [job]
         } else if jobs.isEmpty, format == .text {
             Terminal.say("There are no jobs. Add them under `jobs:` in the estate file, then run `trivet apply`.")
         } else {
             try Listing.print(jobs, as: format)
         }
-        if jobs.contains(where: { $0.runs.first?.state == .failed }) { throw EndedWith(status: 1) }
+        if jobs.contains(where: { $0.runs.first?.state == .failed }) { throw SilentExit(status: 1) }
     }
 }
 
 extension JobStatus: Listable {
     static let columns = ["JOB", "SERVICE", "AT", "NEXT", "LAST", "RESULT"]
-    static let spare = ["SERVICE", "NEXT"]
+    static let droppableColumns = ["SERVICE", "NEXT"]
     var cells: [String] {
         [
             name, service, at, LocalTime.text(next), runs.first.map { LocalTime.text($0.start) } ?? "-",
@@ -64,7 +64,7 @@ extension JobStatus: Listable {
     }
 
     /// The job's recent runs with their logs, oldest first, followed by the time of the next run.
-    var story: String {
+    var runHistory: String {
         let told = runs.reversed().flatMap { run in
             ["\(LocalTime.text(run.start))\(run.host.map { " on \($0)" } ?? ""): \(run.result)"]
                 + run.log.map { "    \(Terminal.visible($0))" }

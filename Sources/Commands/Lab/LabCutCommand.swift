@@ -16,8 +16,8 @@ struct LabCutCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var options: LabOptions
-    @OptionGroup var choice: LabHostChoice
-    @OptionGroup var cables: LabCableChoice
+    @OptionGroup var choice: LabHostArguments
+    @OptionGroup var cables: LabNetworkOptions
     @Option(
         help:
             "Drop only the private traffic between the named hosts and this one. Other hosts still reach both sides."

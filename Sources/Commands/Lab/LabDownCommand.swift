@@ -22,7 +22,7 @@ struct LabDownCommand: AsyncParsableCommand {
     func run() async throws {
         try Tools.check("down")
         let store = LabStore()
-        let down = LabDown(store: store, talk: .standardError)
+        let down = LabDown(store: store, progress: .standardError)
         if !(bases && options.name == nil && store.all().isEmpty) { try await down.run(try options.lab()) }
         if bases { try await down.removeBases() }
     }

@@ -13,8 +13,8 @@ struct LabHealCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var options: LabOptions
-    @OptionGroup var choice: LabHostChoice
-    @OptionGroup var cables: LabCableChoice
+    @OptionGroup var choice: LabHostArguments
+    @OptionGroup var cables: LabNetworkOptions
 
     func run() async throws {
         try Tools.check("heal")

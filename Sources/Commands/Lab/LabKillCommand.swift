@@ -15,7 +15,7 @@ struct LabKillCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var options: LabOptions
-    @OptionGroup var choice: LabHostChoice
+    @OptionGroup var choice: LabHostArguments
 
     func run() async throws {
         try Tools.check("kill")

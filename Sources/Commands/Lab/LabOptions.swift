@@ -11,7 +11,7 @@ struct LabOptions: ParsableArguments {
         try LabStore().choose(name, near: FileManager.default.currentDirectoryPath)
     }
 
-    func power(_ lab: Lab) -> LabPower { LabPower(lab: lab, paths: LabPaths(), talk: .standardError) }
+    func power(_ lab: Lab) -> LabPower { LabPower(lab: lab, paths: LabPaths(), progress: .standardError) }
 }
 
 extension LabOutput {

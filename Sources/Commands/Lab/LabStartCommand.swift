@@ -18,7 +18,7 @@ struct LabStartCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var options: LabOptions
-    @OptionGroup var choice: LabHostChoice
+    @OptionGroup var choice: LabHostArguments
     @Flag(help: "Replace the hosts with new machines.") var fresh = false
     @Flag(help: "Replace the hosts' data disks with empty ones.") var newDisk = false
 

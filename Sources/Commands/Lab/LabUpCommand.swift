@@ -65,7 +65,7 @@ struct LabUpCommand: AsyncParsableCommand {
         )
         request.virtualHosts = vm
         request.virtualMemory = vmMemory
-        let lab = try await LabUp(store: store, talk: .standardError).run(request)
+        let lab = try await LabUp(store: store, progress: .standardError).run(request)
         try Listing.print(try await lab.status(), as: .text)
         LabOutput.standardError.say("estate: \(LabPaths().estate(lab.name))")
     }

@@ -48,7 +48,7 @@ struct LogsCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let range = try WrittenTime.range(tail: tail, since: since, until: until)
+        let range = try TimeArgument.range(tail: tail, since: since, until: until)
         let printer = LogPrinter(format: format, hasTimes: timestamps)
         let reading = LogReading(try estate.context(), names: names, reader: LogReader(range)) {
             await printer.show($0)

@@ -51,7 +51,7 @@ struct AlertsListCommand: AsyncParsableCommand {
         case .text: print(AlertsText.render(report, now: Date()))
         }
         if report.alerts.contains(where: { $0.severity == "critical" && $0.quiet == nil }) {
-            throw EndedWith(status: ExitCode.failed.rawValue)
+            throw SilentExit(status: ExitCode.failed.rawValue)
         }
     }
 }

@@ -30,7 +30,7 @@ struct EventsCommand: AsyncParsableCommand {
         let found = try await client.get(JournalAPI.estateEvents.query("limit", limit))
         // The limit is applied again here, because older agents return one event for a limit of 0.
         try Listing.print(Array(found.events.sorted { $0.time < $1.time }.suffix(limit)), as: format)
-        TerminalDialogue().reportSilent(found.missing)
+        TerminalDialogue().reportUnresponsive(found.missing)
     }
 }
 

@@ -6,12 +6,12 @@ enum BrokenPipes {
     static func watch() {
         signal(SIGPIPE) { _ in
             // Shells report death by a signal as 128 plus the signal's number.
-            if BrokenPipes.isUnheard(STDOUT_FILENO) { _exit(128 + SIGPIPE) }
+            if BrokenPipes.isReaderClosed(STDOUT_FILENO) { _exit(128 + SIGPIPE) }
         }
     }
 
     /// Whether the other end of a pipe is closed. Safe in a signal handler.
-    static func isUnheard(_ descriptor: Int32) -> Bool {
+    static func isReaderClosed(_ descriptor: Int32) -> Bool {
         var look = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
         return unsafe poll(&look, 1, 0) == 1 && look.revents & Int16(POLLERR) != 0
     }

@@ -34,7 +34,7 @@ enum ExitCode: Int32 {
             let count = invalid.faults.count
             Terminal.say("\ntrivet: \(count) error\(count == 1 ? "" : "s"); nothing was changed")
             return ExitCode.usage.rawValue
-        case let end as EndedWith:
+        case let end as SilentExit:
             return end.status
         default:
             return nil
@@ -51,6 +51,6 @@ enum ExitCode: Int32 {
 }
 
 /// An error that makes Trivet exit with the given status without printing a message.
-struct EndedWith: Error {
+struct SilentExit: Error {
     var status: Int32
 }

@@ -4,12 +4,12 @@ import FoundationEssentials
 protocol Listable: Encodable {
     static var columns: [String] { get }
     /// The columns to drop, in this order, if the terminal is too narrow.
-    static var spare: [String] { get }
+    static var droppableColumns: [String] { get }
     var cells: [String] { get }
 }
 
 extension Listable {
-    static var spare: [String] { [] }
+    static var droppableColumns: [String] { [] }
 }
 
 /// Prints lists as a table or as JSON.
@@ -39,7 +39,7 @@ enum Listing {
     ) -> String {
         var cells = [Row.columns] + rows.map(\.cells)
         guard let width else { return table(cells) }
-        for name in Row.spare where total(widths(cells)) > width {
+        for name in Row.droppableColumns where total(widths(cells)) > width {
             guard let column = cells[0].firstIndex(of: name) else { continue }
             for row in cells.indices { cells[row].remove(at: column) }
         }

@@ -6,17 +6,19 @@ import Synchronization
 /// seconds.
 final class LiveLine: ProgressLine {
     private struct State {
-        var said = ContinuousClock.now
-        var isThere = false
+        var lastShown = ContinuousClock.now
+        var isDrawn = false
     }
     private let state = Mutex(State())
 
     func show(_ text: @autoclosure () -> String) {
         let isDue = state.withLock { state in
             let now = ContinuousClock.now
-            guard now - state.said >= (Terminal.isTerminal ? .milliseconds(200) : .seconds(10)) else { return false }
-            state.said = now
-            state.isThere = Terminal.isTerminal
+            guard now - state.lastShown >= (Terminal.isTerminal ? .milliseconds(200) : .seconds(10)) else {
+                return false
+            }
+            state.lastShown = now
+            state.isDrawn = Terminal.isTerminal
             return true
         }
         if isDue { Terminal.write(Terminal.isTerminal ? "\r\u{1b}[K\(text().visible)" : "\(text())\n") }
@@ -25,8 +27,8 @@ final class LiveLine: ProgressLine {
     /// Erases the progress line from the terminal.
     func finish() {
         let wasThere = state.withLock { state in
-            defer { state.isThere = false }
-            return state.isThere
+            defer { state.isDrawn = false }
+            return state.isDrawn
         }
         if wasThere { Terminal.write("\r\u{1b}[K") }
     }

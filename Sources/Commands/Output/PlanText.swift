@@ -21,7 +21,7 @@ enum PlanText {
     }
 
     private static func line(_ step: Plan.Step, full: Bool) -> String {
-        let subject = step.isOfCluster ? "" : "\(step.resource): "
+        let subject = step.isClusterAction ? "" : "\(step.resource): "
         var text = "    \(mark(step.change.action)) \(subject)\(step.change.summary)\n"
         for detail in step.change.details { text += "        \(detail)\n" }
         for privilege in step.change.privileges ?? [] { text += "        \(Paint.yellow("! \(privilege)"))\n" }

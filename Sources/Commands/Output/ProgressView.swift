@@ -53,7 +53,7 @@ actor ProgressView {
 
     private func redraw(adding line: String?) {
         var text = Terminal.isTerminal && drawn > 0 ? "\u{1b}[\(drawn)A\u{1b}[J" : ""
-        if let line { text += (Terminal.isTerminal ? Terminal.harmless(line) : line) + "\n" }
+        if let line { text += (Terminal.isTerminal ? Terminal.sanitized(line) : line) + "\n" }
         drawn = 0
         if Terminal.isTerminal {
             for (host, state) in live.sorted(by: { $0.key < $1.key }) {
@@ -67,7 +67,7 @@ actor ProgressView {
 
     /// Describes a step. Cluster-wide steps omit the resource's name, because their summary is enough.
     private func words(_ step: Plan.Step) -> String {
-        step.isOfCluster ? step.change.summary : "\(step.resource): \(step.change.summary)"
+        step.isClusterAction ? step.change.summary : "\(step.resource): \(step.change.summary)"
     }
 
     private func place(_ host: String?) -> String { host ?? "estate" }

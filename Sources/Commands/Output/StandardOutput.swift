@@ -5,7 +5,7 @@ import Planning
 /// the command reports success.
 func print(_ items: Any..., separator: String = " ", terminator: String = "\n") {
     let text = items.map { "\($0)" }.joined(separator: separator) + terminator
-    StandardOutput.write(StandardOutput.isTerminal ? Terminal.harmless(text) : text)
+    StandardOutput.write(StandardOutput.isTerminal ? Terminal.sanitized(text) : text)
 }
 
 enum StandardOutput {
@@ -34,7 +34,7 @@ enum StandardOutput {
     /// - Parameter code: the `errno` of the failed write.
     static func failure(_ code: Int32) -> any Error {
         // A closed socket ends the process with the same status that `BrokenPipes` uses for a closed pipe.
-        guard code != EPIPE else { return EndedWith(status: 128 + SIGPIPE) }
+        guard code != EPIPE else { return SilentExit(status: 128 + SIGPIPE) }
         let next = code == ENOSPC ? "free up disk space (`df -h`), then run the same command again" : nil
         return Failure(.failed, "writing the output failed", words: unsafe String(cString: strerror(code)), next: next)
     }

@@ -6,7 +6,7 @@ enum Terminal {
     static let isTerminal = isatty(2) == 1
     static let isInteractive = isatty(0) == 1 && isTerminal
 
-    static func say(_ text: String) { write((isTerminal ? harmless(text) : text) + "\n") }
+    static func say(_ text: String) { write((isTerminal ? sanitized(text) : text) + "\n") }
 
     /// Writes text without escaping it, so a terminal interprets any control sequences.
     ///
@@ -35,7 +35,7 @@ enum Terminal {
     }
 
     /// Escapes all control sequences except Trivet's own colours, because messages may quote untrusted text.
-    static func harmless(_ text: String) -> String {
+    static func sanitized(_ text: String) -> String {
         let parts = text.split(separator: "\u{1b}", omittingEmptySubsequences: false)
         return parts.dropFirst().reduce(into: parts.first?.visibleLines ?? "") { shown, part in
             shown += (Paint.codes.contains { part.hasPrefix("[\($0)m") } ? "\u{1b}" : "^[") + part.visibleLines
@@ -74,7 +74,7 @@ enum Terminal {
     static func ask(_ question: String) -> String { reply(to: question) ?? "" }
 
     private static func reply(to question: String) -> String? {
-        write("\(isTerminal ? harmless(question) : question) ")
+        write("\(isTerminal ? sanitized(question) : question) ")
         return readLine()
     }
 }

@@ -24,7 +24,7 @@ struct DatabaseChangesCommand: ParsableCommand {
             }
             span.add(log, named: name)
         }
-        if span.hasGap { throw EndedWith(status: Int32(BackupCommands.Status.noChanges)) }
+        if span.hasGap { throw SilentExit(status: Int32(BackupCommands.Status.noChanges)) }
         if let first = span.first, let end = span.end {
             print(first.log, first.position, end.log, end.position)
         }

@@ -11,13 +11,13 @@ struct HostSessionCommand: AsyncParsableCommand {
         discussion: "trivet starts it over SSH; there is no need to start it by hand."
     )
 
-    func run() async throws { try await HostEnd(agent: AgentBridge()).run() }
+    func run() async throws { try await SessionServer(agent: AgentBridge()).run() }
 }
 
 /// Forwards requests to this host's agent.
 private struct AgentBridge: AgentGateway {
     func send(_ request: AgentRequest, onChunk: @Sendable (String) async throws -> Void) async throws {
-        if let answer = try await HostLooks.answer(request) { return try await onChunk(answer) }
+        if let answer = try await HostProbes.answer(request) { return try await onChunk(answer) }
         // Fail early if no agent is installed. The client would wait for its socket beyond the caller's timeout.
         guard HostFile.exists("/etc/trivet/agent.json") else {
             throw Failure(.refused, "the host has not been set up yet", next: "run `trivet plan`, then `trivet apply`")

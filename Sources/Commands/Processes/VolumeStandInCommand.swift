@@ -10,5 +10,5 @@ struct VolumeStandInCommand: AsyncParsableCommand {
             "systemd starts it as trivet-volume-stand-in.service before Docker; there is no need to start it by hand."
     )
 
-    func run() async throws { try await VolumeStandIn.run() }
+    func run() async throws { try await FallbackVolumeDriver.run() }
 }

@@ -58,7 +58,7 @@ package struct TrivetCommand: AsyncParsableCommand {
     package static func enter() async {
         BrokenPipes.watch()
         do {
-            let command = try read(CommandWords.ordered(Array(CommandLine.arguments.dropFirst())))
+            let command = try read(CommandLineArguments.ordered(Array(CommandLine.arguments.dropFirst())))
             if var command = command as? any AsyncParsableCommand {
                 try await command.run()
             } else {
@@ -88,9 +88,9 @@ package struct TrivetCommand: AsyncParsableCommand {
 
     /// - Throws: a ``Failure`` with suggestions if a command is misspelt.
     private static func read(_ words: [String]) throws -> any ParsableCommand {
-        if words.first == "help", let failure = CommandWords.misspelt(in: words) { throw failure }
+        if words.first == "help", let failure = CommandLineArguments.misspelt(in: words) { throw failure }
         do { return try parseAsRoot(words) } catch {
-            if let failure = CommandWords.misspelt(in: words) { throw failure }
+            if let failure = CommandLineArguments.misspelt(in: words) { throw failure }
             throw error
         }
     }

@@ -68,6 +68,8 @@ struct ExecCommand: AsyncParsableCommand {
         )
         let isInteractive = Terminal.isInteractive
         let script = program.command(isInteractive: isInteractive).description
-        try Successor.become(workspace.connector.command(for: host, script: "exec \(script)", terminal: isInteractive))
+        try ProcessReplacement.become(
+            workspace.connector.command(for: host, script: "exec \(script)", terminal: isInteractive)
+        )
     }
 }

@@ -39,7 +39,7 @@ struct PsCommand: AsyncParsableCommand {
             (all || row.state == .running) && (names.isEmpty || names.contains(where: row.matches))
         }
         try Listing.print(rows, as: format)
-        TerminalDialogue().reportSilent(found.missing)
+        TerminalDialogue().reportUnresponsive(found.missing)
         let troubles = found.troubles(of: names)
         try troubles.explain(isEmpty: rows.isEmpty, to: TerminalDialogue())
         if rows.isEmpty, troubles.isEmpty, found.missing.isEmpty {

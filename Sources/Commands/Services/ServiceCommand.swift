@@ -24,7 +24,7 @@ struct ServiceCommand: AsyncParsableCommand {
             abstract: "Restart a service's tasks one at a time, as a rolling update does.",
             discussion: "EXAMPLES\n  trivet service restart site_web"
         )
-        @OptionGroup var choice: ServiceChoice
+        @OptionGroup var choice: ServiceArguments
         func run() async throws { try await choice.perform(.restart, "restart") }
     }
 
@@ -39,7 +39,7 @@ struct ServiceCommand: AsyncParsableCommand {
                   trivet service pause site_feeder
                 """
         )
-        @OptionGroup var choice: ServiceChoice
+        @OptionGroup var choice: ServiceArguments
         func run() async throws { try await choice.perform(.pause, "pause") }
     }
 
@@ -54,7 +54,7 @@ struct ServiceCommand: AsyncParsableCommand {
                   trivet service resume site_feeder
                 """
         )
-        @OptionGroup var choice: ServiceChoice
+        @OptionGroup var choice: ServiceArguments
         @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
         func run() async throws { try await choice.perform(.resume, "resume", assumeYes: yes) }
     }
@@ -70,7 +70,7 @@ struct ServiceCommand: AsyncParsableCommand {
                   trivet service scale site_web 4
                 """
         )
-        @OptionGroup var choice: ServiceChoice
+        @OptionGroup var choice: ServiceArguments
         @Argument(help: "The number of replicas, from 1 to 100.") var count: Int
 
         func validate() throws {
@@ -97,7 +97,7 @@ struct ServiceCommand: AsyncParsableCommand {
                   trivet service move site_station merlin
                 """
         )
-        @OptionGroup var choice: ServiceChoice
+        @OptionGroup var choice: ServiceArguments
         @Argument(help: "The host's name in the estate file.", completion: .estate(.hosts)) var host: String
 
         func run() async throws {
@@ -107,7 +107,7 @@ struct ServiceCommand: AsyncParsableCommand {
 }
 
 /// The arguments shared by all `trivet service` subcommands.
-struct ServiceChoice: ParsableArguments {
+struct ServiceArguments: ParsableArguments {
     @OptionGroup var estate: EstateOption
     @Argument(help: "The service, such as site_web.", completion: .estate(.services)) var name: String
     @Option(help: ArgumentHelp("Wait at most this long for the change to finish.", valueName: "seconds")) var timeout =

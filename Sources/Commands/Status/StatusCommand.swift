@@ -34,10 +34,10 @@ struct StatusCommand: AsyncParsableCommand {
         let status = try await EstateClient(context).status()
         switch format {
         case .json: try Listing.json(status)
-        case .text: print(StatusText.render(status, closed: context.workspace.closedDoors()))
+        case .text: print(StatusText.render(status, closed: context.workspace.ingressWarnings()))
         }
         for line in await ServerAccount.advice(on: status, in: context) { Terminal.say("note: \(line)") }
-        if !status.verdict.well { throw EndedWith(status: ExitCode.failed.rawValue) }
+        if !status.verdict.well { throw SilentExit(status: ExitCode.failed.rawValue) }
     }
 }
 
@@ -97,7 +97,7 @@ enum StatusText {
 
 extension HostStatus: Listable {
     static let columns = ["HOST", "ADDRESS", "STATE", "SWARM", "CONTAINERS", "LOAD", "MEMORY", "DISK", "UP"]
-    static let spare = ["ADDRESS"]
+    static let droppableColumns = ["ADDRESS"]
 
     var cells: [String] {
         guard answered else { return [name, address, "no response", problem ?? "", "", "", "", "", ""] }
@@ -112,7 +112,7 @@ extension HostStatus: Listable {
 
 extension ServiceStatus: Listable {
     static let columns = ["SERVICE", "RUNNING", "IMAGE", "UPDATE"]
-    static let spare = ["IMAGE"]
+    static let droppableColumns = ["IMAGE"]
     var cells: [String] {
         let state = paused == nil ? outcome ?? "\(running) of \(desired)" : (hold == nil ? "paused" : "held")
         return ["\(stack)_\(service)", state, ImageReference.short(image), note]

@@ -30,7 +30,7 @@ struct StorageCommand: AsyncParsableCommand {
         case .json: try Listing.json(report)
         case .text: print(StorageText.render(report, estate: try workspace.draft().name))
         }
-        if !report.problems.isEmpty { throw EndedWith(status: ExitCode.failed.rawValue) }
+        if !report.problems.isEmpty { throw SilentExit(status: ExitCode.failed.rawValue) }
     }
 }
 
@@ -61,7 +61,7 @@ enum StorageText {
                 "shared storage is partly unavailable"
             default: "shared storage is unavailable"
             }
-        let tolerance = report.refusal.map { "\(report.status.refusalHead): \($0)" }
+        let tolerance = report.refusal.map { "\(report.status.faultToleranceVerdict): \($0)" }
         return "\(state); \(tolerance ?? "the estate can survive the loss of any one host")"
     }
 
@@ -74,7 +74,7 @@ enum StorageText {
         if let space = report.status.space {
             let left = report.left.map { "; \(ByteCount.text($0)) can still be written" } ?? ""
             let day =
-                report.status.fullAt.map { "; at the current rate Ceph will be full on \(SpaceWords.day($0))" } ?? ""
+                report.status.fullAt.map { "; at the current rate Ceph will be full on \(DayFormat.day($0))" } ?? ""
             parts += ["", "SPACE  \(Sizes.share(space)) of all disks used\(left)\(day)"]
         }
         return parts
@@ -83,7 +83,7 @@ enum StorageText {
 
 extension StorageReport.Place: Listable {
     static let columns = ["HOST", "MOUNT", "MONITOR", "METADATA SERVER", "CLIENT"]
-    static let spare = ["CLIENT"]
+    static let droppableColumns = ["CLIENT"]
 
     var cells: [String] {
         let state = files.map { $0.state.words + ($0.words.map { ": \($0)" } ?? "") } ?? "-"
@@ -93,7 +93,7 @@ extension StorageReport.Place: Listable {
     }
 }
 
-extension FilesStatus.State {
+extension CephMountStatus.State {
     var words: String {
         switch self {
         case .working: "mounted"

@@ -29,7 +29,7 @@ struct VolumeListCommand: AsyncParsableCommand {
             try Listing.print(all.volumes, as: format)
         }
         if format == .text { Self.explain(all) }
-        TerminalDialogue().reportSilent(all.missing)
+        TerminalDialogue().reportUnresponsive(all.missing)
     }
 
     private static func explain(_ all: EstateVolumes) {

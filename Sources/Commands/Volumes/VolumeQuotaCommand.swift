@@ -30,7 +30,7 @@ struct VolumeQuotaCommand: AsyncParsableCommand {
         let volume = try await client.find(name, host: nil)
         try await client.order(
             VolumesAPI.quota,
-            VolumeOrder(volume: name, who: client.dialogue.operatorName, quota: bytes),
+            VolumeRequest(volume: name, who: client.dialogue.operatorName, quota: bytes),
             on: volume.host
         )
         Terminal.say(bytes == 0 ? "\(name) has no quota any more" : "\(name) may grow to \(ByteCount.text(bytes))")

@@ -31,7 +31,7 @@ struct VolumeSnapshotCommand: AsyncParsableCommand {
         }
         let client = try VolumeClient(estate.context())
         let volume = try await client.find(name, host: nil)
-        let order = VolumeOrder(
+        let order = VolumeRequest(
             volume: name,
             who: client.dialogue.operatorName,
             snapshot: remove ?? snapshot,

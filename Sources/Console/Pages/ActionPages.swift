@@ -61,10 +61,10 @@ struct RunPage: Page {
 
     private var state: HTML {
         switch run.status {
-        case nil: Words.warning("running")
-        case 0: Words.good("done")
+        case nil: PageText.warning("running")
+        case 0: PageText.good("done")
         case ActionRun.declined where run.isPlan: "This will happen:"
-        default: Words.bad("failed")
+        default: PageText.bad("failed")
         }
     }
 

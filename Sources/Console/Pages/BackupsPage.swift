@@ -11,13 +11,13 @@ struct BackupsPage: Page {
         guard let backups = snapshot.backups, backups.settings != nil else {
             return """
                 <h1>Backups</h1>
-                <p>\(Words.bad("Off-site backups are not set up."))</p>
+                <p>\(PageText.bad("Off-site backups are not set up."))</p>
                 <p>Add <code>backup: sftp:box@backup.example:/trivet</code> to the estate file, then run <code>trivet backup init</code>.</p>
                 """
         }
         let problems =
-            backups.problems(now: now).map { "<li>\(Words.bad($0))</li>" as HTML }
-            + backups.warnings.map { "<li>\(Words.warning($0))</li>" as HTML }
+            backups.problems(now: now).map { "<li>\(PageText.bad($0))</li>" as HTML }
+            + backups.warnings.map { "<li>\(PageText.warning($0))</li>" as HTML }
         return """
             <h1>Backups</h1>
             \(problems.isEmpty ? "" : "<ul class=\"todo\">\(problems)</ul>" as HTML)
@@ -27,10 +27,10 @@ struct BackupsPage: Page {
     }
 
     private static func row(_ item: BackupItem, _ backups: EstateBackups, _ snapshot: Snapshot, _ now: Date) -> HTML {
-        let saved = backups.saved(item).map { Words.good(Words.ago($0, now)) } ?? Words.warning("never")
-        let state = backups.running(item) == nil ? saved : Words.warning("running")
+        let saved = backups.saved(item).map { PageText.good(PageText.ago($0, now)) } ?? PageText.warning("never")
+        let state = backups.running(item) == nil ? saved : PageText.warning("running")
         let proof = backups.proof(of: item).map {
-            $0.problem == nil ? Words.good(Words.ago($0.began, now)) : Words.bad("failed")
+            $0.problem == nil ? PageText.good(PageText.ago($0.began, now)) : PageText.bad("failed")
         }
         let actions = ((item.kind.isData ? [.restore] : []) + [ConsoleAction.save]).filter {
             $0.isPossible(item.rawValue, "", snapshot)

@@ -16,25 +16,26 @@ struct DataPage: Page {
     private func files(_ storage: StorageStatus?, _ now: Date) -> HTML {
         guard let storage, storage.isCeph else { return "" }
         let room = storage.space.map { "\(ByteCount.text($0.total - $0.used)) of \(ByteCount.text($0.total)) are free" }
-        let end = storage.fullAt.map { ", full in \(Words.age(Int($0.timeIntervalSince(now))))" } ?? ""
+        let end = storage.fullAt.map { ", full in \(PageText.age(Int($0.timeIntervalSince(now))))" } ?? ""
         let state =
-            storage.problems.isEmpty ? [Words.good("All data has three replicas.")] : storage.problems.map(Words.bad)
+            storage.problems.isEmpty
+            ? [PageText.good("All data has three replicas.")] : storage.problems.map(PageText.bad)
         return "<p>\(state) \((room ?? "") + end)</p>"
     }
 
     private func volumes(_ all: EstateVolumes?) -> HTML {
         guard let all else { return "<p>Volume information is unavailable right now.</p>" }
         let rows = all.volumes.map { volume -> HTML in
-            let place = volume.holders.isEmpty ? volume.host ?? "" : Words.list(volume.holders)
+            let place = volume.holders.isEmpty ? volume.host ?? "" : PageText.list(volume.holders)
             // Derive the service name `site_web` from a container name such as `site_web.1.iz6a9y…`.
             let users = Set(volume.users.filter(\.isRunning).map { String($0.container.prefix { $0 != "." }) }).sorted()
             let growth = volume.growth.map { "\(ByteCount.text($0)) a day" } ?? ""
             let quota = volume.quota.map { " of \(ByteCount.text($0))" } ?? ""
             return """
-                <tr><td>\(volume.name)</td><td>\(volume.problem.map(Words.bad))\(place)</td>\
+                <tr><td>\(volume.name)</td><td>\(volume.problem.map(PageText.bad))\(place)</td>\
                 <td class="num" data-n="\(volume.size ?? 0)">\((volume.size.map(ByteCount.text) ?? "") + quota)</td>\
                 <td class="num wide" data-n="\(volume.growth ?? 0)">\(growth)</td>\
-                <td class="wide soft">\(Words.list(users))</td></tr>
+                <td class="wide soft">\(PageText.list(users))</td></tr>
                 """
         }
         let removed = all.removed.map { volume -> HTML in
@@ -55,10 +56,10 @@ struct DataPage: Page {
             let isWell = member.state?.isSynced ?? false
             let role = database.writer == member.host ? "writer" : ""
             return
-                "<tr><td><a href=\"/hosts/\(member.host)\">\(member.host)</a></td><td>\(isWell ? Words.good(words) : Words.bad(words))</td><td>\(role)</td></tr>"
+                "<tr><td><a href=\"/hosts/\(member.host)\">\(member.host)</a></td><td>\(isWell ? PageText.good(words) : PageText.bad(words))</td><td>\(role)</td></tr>"
         }
         return """
-            <h2>Databases</h2>\(database.problems.map { "<p>\(Words.bad($0))</p>" as HTML })
+            <h2>Databases</h2>\(database.problems.map { "<p>\(PageText.bad($0))</p>" as HTML })
             <table><thead><tr><th scope="col">Member</th><th scope="col">State</th><th scope="col">Role</th></tr></thead><tbody>\(rows)</tbody></table>
             """
     }

@@ -18,15 +18,15 @@ struct HostPage: Page {
         let isDrained = snapshot.nodes.contains { $0.name == name && $0.availability == .drain }
         let state =
             !host.answered
-            ? Words.bad(host.problem ?? "does not respond")
-            : isDrained ? "<span class=\"off\">drained: accepts no tasks</span>" : Words.good("online")
+            ? PageText.bad(host.problem ?? "does not respond")
+            : isDrained ? "<span class=\"off\">drained: accepts no tasks</span>" : PageText.good("online")
         let actions = ConsoleAction.allCases.filter { $0.isPossible(name, "", snapshot) }.map { $0.link(name) }
-        let health = host.health.values.flatMap { $0.problems.map(Words.bad) + $0.notes.map(Words.warning) }
+        let health = host.health.values.flatMap { $0.problems.map(PageText.bad) + $0.notes.map(PageText.warning) }
         let events = snapshot.events.filter { $0.host == name || $0.subject == name }.prefix(12).map(EventsPage.row)
         return """
             <div class="title"><div><h1>\(name)</h1><p>\(state)</p></div>\(host.answered ? TerminalsPage.button("host/\(name)", snapshot) : "")\(actions)</div>
             \(health.isEmpty ? "" : "<ul class=\"todo\">\(health.map { "<li>\($0)</li>" as HTML })</ul>" as HTML)
-            \(HostDay.section(name, snapshot, now))
+            \(HostCharts.section(name, snapshot, now))
             <div class="two"><section><h2>Containers</h2>\(containers(snapshot, now))</section>
             <aside><section><h2>Machine</h2>\(machine(host))</section>
             <section><h2>Events</h2><ol class="news">\(events)</ol></section></aside></div>
@@ -41,7 +41,7 @@ struct HostPage: Page {
             let seconds = container.since.map { Int(now.timeIntervalSince($0)) }
             return """
                 <tr><td><a href="/services/\(service.isEmpty ? container.id : service)">\(container.title)</a></td>\
-                <td>\(container.health?.name ?? container.state.name)</td><td class="num" data-n="\(seconds ?? 0)">\(seconds.map(Words.age) ?? "")</td></tr>
+                <td>\(container.health?.name ?? container.state.name)</td><td class="num" data-n="\(seconds ?? 0)">\(seconds.map(PageText.age) ?? "")</td></tr>
                 """
         }
         return """
@@ -53,10 +53,10 @@ struct HostPage: Page {
         let waiting = host.updates.map { updates in
             updates.isComplete
                 ? "all installed"
-                : Words.count(updates.packages.count, "package") + (updates.needsReboot ? ", and a reboot" : "")
+                : PageText.count(updates.packages.count, "package") + (updates.needsReboot ? ", and a reboot" : "")
         }
         let rows = [
-            ("Address", host.address), ("Up", host.uptime.map(Words.age)),
+            ("Address", host.address), ("Up", host.uptime.map(PageText.age)),
             ("Load", host.load.first.map { "\(Double(Int($0 * 10)) / 10)" }),
             ("Memory", host.memory.map { "\(ByteCount.text($0.used)) of \(ByteCount.text($0.total))" }),
             ("Disk", host.disk.map { "\(ByteCount.text($0.used)) of \(ByteCount.text($0.total))" }),

@@ -12,8 +12,8 @@ struct HostsPage: Page {
 
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
         let rows = snapshot.status.hosts.map { host -> HTML in
-            let state = host.answered ? Words.good(host.problem ?? "online") : Words.bad("does not respond")
-            let up = host.uptime.map(Words.age) ?? ""
+            let state = host.answered ? PageText.good(host.problem ?? "online") : PageText.bad("does not respond")
+            let up = host.uptime.map(PageText.age) ?? ""
             let load = host.load.first.map { "\(Double(Int($0 * 10)) / 10)" } ?? ""
             return """
                 <tr><td><a href="/hosts/\(host.name)">\(host.name)</a></td><td>\(state)</td><td class="wide">\(host.address)</td><td class="num">\(host.containersRunning ?? 0)</td>\
@@ -56,7 +56,7 @@ struct RoutesPage: Page {
     }
 
     static func row(_ route: RouteStatus, _ snapshot: Snapshot, _ more: HTML = "") -> HTML {
-        let state = route.problem.map(Words.bad) ?? Words.good("\(route.upstreams)")
+        let state = route.problem.map(PageText.bad) ?? PageText.good("\(route.upstreams)")
         return "<tr><td>\(link(route.host, snapshot))</td>\(more)<td>\(state)</td></tr>"
     }
 
@@ -74,10 +74,10 @@ struct AlertsPage: Page {
             return "<h1>Alerts</h1><p>Alert information is unavailable right now.</p>"
         }
         let alerts = report.alerts.map { alert -> HTML in
-            let text = alert.severity == "critical" ? Words.bad(alert.summary) : Words.warning(alert.summary)
+            let text = alert.severity == "critical" ? PageText.bad(alert.summary) : PageText.warning(alert.summary)
             return """
-                <li>\(text) <span class="soft">for \(Words.age(Int(now.timeIntervalSince(alert.since))))\(alert.quiet.map { ", \($0)" } ?? "")</span> \
-                \(alert.next == command ? "" : Words.command(alert.next))</li>
+                <li>\(text) <span class="soft">for \(PageText.age(Int(now.timeIntervalSince(alert.since))))\(alert.quiet.map { ", \($0)" } ?? "")</span> \
+                \(alert.next == command ? "" : PageText.command(alert.next))</li>
                 """
         }
         let silences = report.silences.map { silence -> HTML in
@@ -85,16 +85,16 @@ struct AlertsPage: Page {
         }
         return """
             <h1>Alerts</h1>
-            \(alerts.isEmpty ? "<p>\(Words.good("No alerts are firing."))</p>" : "<ul class=\"todo\">\(alerts)</ul>" as HTML)
+            \(alerts.isEmpty ? "<p>\(PageText.good("No alerts are firing."))</p>" : "<ul class=\"todo\">\(alerts)</ul>" as HTML)
             \(report.watches.isEmpty ? "" : "<h2>Watches</h2><table><tbody>\(report.watches.map { Self.row($0, now) })</tbody></table>" as HTML)
             \(silences.isEmpty ? "" : "<h2>Silenced</h2><table><tbody>\(silences)</tbody></table>" as HTML)
             """
     }
 
     static func row(_ watch: AlertsReport.Watch, _ now: Date) -> HTML {
-        let text = watch.now + (watch.last.map { ", \(Words.ago($0, now))" } ?? "")
+        let text = watch.now + (watch.last.map { ", \(PageText.ago($0, now))" } ?? "")
         return
-            "<tr><td>\(watch.name)</td><td class=\"num\">\(watch.isWell ? Words.good(text) : Words.bad(text))</td></tr>"
+            "<tr><td>\(watch.name)</td><td class=\"num\">\(watch.isWell ? PageText.good(text) : PageText.bad(text))</td></tr>"
     }
 }
 

@@ -47,13 +47,13 @@ enum Frame {
             </header>
             <main>
             \(page.body(snapshot, now))
-            <footer>On the command line: <code>\(page.command)</code>\(visitor.name.isEmpty ? "" : leaving(visitor))</footer>
+            <footer>On the command line: <code>\(page.command)</code>\(visitor.name.isEmpty ? "" : logoutForm(visitor))</footer>
             </main>
             </html>
             """
     }
 
-    private static func leaving(_ visitor: Visitor) -> HTML {
+    private static func logoutForm(_ visitor: Visitor) -> HTML {
         """
         <form method="post" action="/leave">\(visitor.name) is logged in: <button class="button">Log out</button> \
         <button class="button" name="where" value="everywhere">Log out everywhere</button></form>
@@ -65,7 +65,7 @@ enum Frame {
         let seconds = Int(now.timeIntervalSince(snapshot.at))
         return snapshot.isLive(now)
             ? "<span class=\"live\">live</span>"
-            : "<span class=\"warn\">last updated \(Words.age(seconds)) ago: no host responds</span>"
+            : "<span class=\"warn\">last updated \(PageText.age(seconds)) ago: no host responds</span>"
     }
 
     private static let legs: HTML = """

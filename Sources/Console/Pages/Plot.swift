@@ -24,7 +24,7 @@ enum Plot {
         let missing = isMissing.count { $0 == true }
         let words =
             missing == 0
-            ? "no task was missing all day" : "a task was missing in \(Words.count(missing, "half hour")) of the day"
+            ? "no task was missing all day" : "a task was missing in \(PageText.count(missing, "half hour")) of the day"
         return """
             <svg class="day" viewBox="0 0 \(ran.count * 3) 12" role="img" aria-label="\(words)"><title>\(words)</title>\
             <path d="\(path(false))"/><path class="ill" d="\(path(true))"/></svg>
@@ -50,9 +50,9 @@ enum Plot {
         guard let begin = lines.compactMap({ $0.values.firstIndex { $0 != nil } }).min() else { return "" }
         // Show at least seven samples, since fewer would look like scattered dots.
         let first = max(0, min(begin, count - 7))
-        let span = Words.age((count - first) * step)
+        let span = PageText.age((count - first) * step)
         let age = Int(now.timeIntervalSince1970) - end
-        let old = age > 1200 ? ", last updated \(Words.age(age)) ago" : ""
+        let old = age > 1200 ? ", last updated \(PageText.age(age)) ago" : ""
         let plots = lines.map { line in
             var line = line
             line.values = Array(line.values.dropFirst(first))
@@ -70,7 +70,7 @@ enum Plot {
         guard let newest = known.last, let most = known.max(by: { $0.value < $1.value }) else { return "" }
         func time(_ index: Int) -> String {
             let ago = (values.count - 1 - index) * step
-            return ago == 0 ? "now" : "\(Words.age(ago)) ago"
+            return ago == 0 ? "now" : "\(PageText.age(ago)) ago"
         }
         let peak = text(most.value) == text(newest.value) ? "" : ", \(time(most.index))"
         let words = "\(text(newest.value)) \(time(newest.index)), at most \(text(most.value))\(peak)"

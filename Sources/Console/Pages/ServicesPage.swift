@@ -56,7 +56,7 @@ struct ServicesPage: Page {
         let hasDay = snapshot.day != nil
         let heads = hosts.map { "<th class=\"at\" scope=\"col\"><span class=\"wide\">\($0)</span></th>" as HTML }
         let note = snapshot.servicesAt.map { then in
-            "<p class=\"warn\">Too few hosts respond to list the services. This was their state \(Words.age(Int(snapshot.at.timeIntervalSince(then)))) ago:</p>"
+            "<p class=\"warn\">Too few hosts respond to list the services. This was their state \(PageText.age(Int(snapshot.at.timeIntervalSince(then)))) ago:</p>"
                 as HTML
         }
         return """
@@ -73,15 +73,15 @@ struct ServicesPage: Page {
     ) -> HTML {
         let dots = hosts.map { host -> HTML in
             let count = running.count { $0.host == host }
-            let dot: HTML = count == 0 ? "" : "<span title=\"\(Words.count(count, "task")) on \(host)\">●</span>"
+            let dot: HTML = count == 0 ? "" : "<span title=\"\(PageText.count(count, "task")) on \(host)\">●</span>"
             return "<td class=\"at\">\(dot)</td>"
         }
         let day = snapshot.day.map {
             "<td class=\"wide\">\($0.services[service.name].map { Plot.bars($0.ran) })</td>" as HTML
         }
         return """
-            <tr><td><a href="/services/\(service.name)">\(service.service)</a></td><td>\(Words.runs(service))</td>\(dots)\(day)\
-            <td class="wide soft">\(service.image)\(service.images?.words.map { " \(Words.warning($0))" as HTML })</td></tr>
+            <tr><td><a href="/services/\(service.name)">\(service.service)</a></td><td>\(PageText.runs(service))</td>\(dots)\(day)\
+            <td class="wide soft">\(service.image)\(service.images?.words.map { " \(PageText.warning($0))" as HTML })</td></tr>
             """
     }
 }
@@ -117,11 +117,11 @@ struct ServicePage: Page {
         let events = snapshot.events.filter { $0.subject == name }.prefix(8).map(EventsPage.row)
         let routes = snapshot.status.routes.filter { $0.service == name }.map { RoutesPage.row($0, snapshot) }
         let rows = containers.sorted { ($0.host, $0.name) < ($1.host, $1.name) }.map { container -> HTML in
-            let since = container.since.map { ", \(Words.age(Int(now.timeIntervalSince($0))))" } ?? ""
+            let since = container.since.map { ", \(PageText.age(Int(now.timeIntervalSince($0))))" } ?? ""
             let state = "\(container.health?.name ?? container.state.name)\(since)"
             return """
                 <tr><td>\(container.title)</td><td>\(container.host)</td>\
-                <td>\(container.health == .unhealthy ? Words.bad(state) : Words.good(state))</td>\
+                <td>\(container.health == .unhealthy ? PageText.bad(state) : PageText.good(state))</td>\
                 <td class="num wide" data-n="\(Int((snapshot.shares[container.id] ?? 0) * 1000))">\(snapshot.shares[container.id].map(Plot.percent) ?? "")</td>\
                 <td class="num" data-n="\(container.memory ?? 0)">\(container.memory.map(ByteCount.text) ?? "")</td></tr>
                 """
@@ -147,16 +147,16 @@ struct ServicePage: Page {
             $0.hasBytePrefix("https://") ? " <a href=\"\($0)\" rel=\"noreferrer\">What changed</a>" as HTML : nil
         }
         return
-            "<p>\(Words.warning(images.refusal.map { "The image \(new) was refused: \($0)." } ?? "New image: \(new)."))\(link)</p>"
+            "<p>\(PageText.warning(images.refusal.map { "The image \(new) was refused: \($0)." } ?? "New image: \(new)."))\(link)</p>"
     }
 
-    private func plots(_ day: EstateDay?, _ service: String, _ now: Date) -> HTML {
+    private func plots(_ day: DailyMetrics?, _ service: String, _ now: Date) -> HTML {
         guard let day, let own = day.services[service] else { return "" }
         let lines = [
             Plot.Line(title: "Processor", values: own.processor, text: Plot.percent),
             Plot.Line(title: "Memory", values: own.memory) { ByteCount.text(Int(clamping: $0)) },
         ]
-        return Plot.section(lines, step: EstateDay.step, until: day.end, now)
+        return Plot.section(lines, step: DailyMetrics.step, until: day.end, now)
     }
 
     private func buttons(_ snapshot: Snapshot, isRunning: Bool) -> [HTML] {
@@ -172,9 +172,9 @@ struct ServicePage: Page {
             return "<span class=\"off\">Paused. <code>trivet service resume \(service.name)</code> starts it</span>"
         }
         let hosts = Set(containers.map(\.host)).sorted()
-        let place = hosts.isEmpty ? "" : ", on \(Words.list(hosts))"
+        let place = hosts.isEmpty ? "" : ", on \(PageText.list(hosts))"
         let problem = service.problem.map { ". \($0)" } ?? ""
         let text = "Runs \(service.running) of \(service.desired)\(place)\(problem)"
-        return service.running >= service.desired ? Words.good(text) : Words.bad(text)
+        return service.running >= service.desired ? PageText.good(text) : PageText.bad(text)
     }
 }

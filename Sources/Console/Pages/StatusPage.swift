@@ -10,7 +10,7 @@ struct StatusPage: Page {
     let command = "trivet status"
 
     /// A problem, alert or warning, with the suggested command.
-    private struct News {
+    private struct Notice {
         var text: String
         var isBad: Bool
         var next = ""
@@ -25,11 +25,11 @@ struct StatusPage: Page {
         let status = snapshot.status
         let news = news(snapshot)
         // The banner already shows the first problem, so the list omits it.
-        let isSaid = snapshot.isLive(now) && !status.verdict.well
+        let isInBanner = snapshot.isLive(now) && !status.verdict.well
         return """
-            \(plate(snapshot, now, next: news.first?.next ?? ""))
-            <div class="legs">\(status.hosts.map { leg($0, snapshot) })</div>
-            \(todo(Array(news.dropFirst(isSaid ? 1 : 0))))
+            \(banner(snapshot, now, next: news.first?.next ?? ""))
+            <div class="legs">\(status.hosts.map { hostCard($0, snapshot) })</div>
+            \(todo(Array(news.dropFirst(isInBanner ? 1 : 0))))
             <div class="two">
             <section><div class="head"><h2>Services</h2><a href="/services">all \(status.services.count)</a></div>\
             \(ServicesPage.table(snapshot, atMost: 100))</section>
@@ -38,7 +38,7 @@ struct StatusPage: Page {
             """
     }
 
-    private func plate(_ snapshot: Snapshot, _ now: Date, next: String) -> HTML {
+    private func banner(_ snapshot: Snapshot, _ now: Date, next: String) -> HTML {
         let verdict = snapshot.status.verdict
         let more = verdict.problems.count - 1
         // The problem is not capitalised, because it may start with a host name.
@@ -51,7 +51,7 @@ struct StatusPage: Page {
             : verdict.mayLoseAHost ? "the estate can survive the loss of any one host" : "not fault-tolerant"
         let running = snapshot.containers.count { $0.state == .running }
         guard snapshot.isLive(now) else {
-            let before = Words.age(Int(now.timeIntervalSince(snapshot.at)))
+            let before = PageText.age(Int(now.timeIntervalSince(snapshot.at)))
             return """
                 <div class="plate ill"><h1><em>✕</em> No host responds.<span>This page shows the state from \(before) ago.</span></h1></div>
                 """
@@ -59,16 +59,16 @@ struct StatusPage: Page {
         let look = "plate" + (verdict.well ? "" : " ill") + (first.count > 45 ? " long" : "")
         return """
             <div class="\(look)">
-            <h1><em>\(verdict.well ? "✓" : "✕")</em> \(first)\(others).<span>\(Words.sentence(second))</span></h1>
-            <p>\(verdict.well || next.isEmpty ? "" : "\(Words.command(next))<br>" as HTML)\
-            \(Words.count(running, "container"))<br>\(Words.count(snapshot.status.routes.count, "route"))</p></div>
+            <h1><em>\(verdict.well ? "✓" : "✕")</em> \(first)\(others).<span>\(PageText.sentence(second))</span></h1>
+            <p>\(verdict.well || next.isEmpty ? "" : "\(PageText.command(next))<br>" as HTML)\
+            \(PageText.count(running, "container"))<br>\(PageText.count(snapshot.status.routes.count, "route"))</p></div>
             """
     }
 
-    private func leg(_ host: HostStatus, _ snapshot: Snapshot) -> HTML {
+    private func hostCard(_ host: HostStatus, _ snapshot: Snapshot) -> HTML {
         guard host.answered else {
             return """
-                <section class="leg lost"><h2><a href="/hosts/\(host.name)">\(host.name)</a> \(Words.bad("does not respond"))</h2>
+                <section class="leg lost"><h2><a href="/hosts/\(host.name)">\(host.name)</a> \(PageText.bad("does not respond"))</h2>
                 <p>\(host.problem ?? "")</p></section>
                 """
         }
@@ -81,10 +81,10 @@ struct StatusPage: Page {
             : snapshot.status.verdict.mayLoseAHost && count == 0
                 ? "If \(host.name) fails, no service is affected."
                 : snapshot.status.verdict.mayLoseAHost
-                    ? "If \(host.name) fails, its \(Words.count(count, "container")) start elsewhere within seconds."
+                    ? "If \(host.name) fails, its \(PageText.count(count, "container")) start elsewhere within seconds."
                     : "If \(host.name) fails now, it may cause an outage."
         return """
-            <section class="leg"><h2><a href="/hosts/\(host.name)">\(host.name)</a> <small>\(Words.list(roles))</small></h2>
+            <section class="leg"><h2><a href="/hosts/\(host.name)">\(host.name)</a> <small>\(PageText.list(roles))</small></h2>
             <dl>\(meter("Memory", host.memory))\(meter("Disk", host.disk))</dl>
             <p>\(consequence)</p></section>
             """
@@ -95,25 +95,25 @@ struct StatusPage: Page {
         let percent = share.used * 100 / share.total
         return """
             <dt>\(name)</dt><dd><meter min="0" max="100" high="85" value="\(percent)">\(percent) %</meter></dd>\
-            <dd class="num">\(Words.gibibytes(share.used)) of \(Words.gibibytes(share.total)) G</dd>
+            <dd class="num">\(PageText.gibibytes(share.used)) of \(PageText.gibibytes(share.total)) G</dd>
             """
     }
 
     /// Merges problems, alerts and warnings. An alert that repeats a problem is listed only once.
-    private func news(_ snapshot: Snapshot) -> [News] {
+    private func news(_ snapshot: Snapshot) -> [Notice] {
         let alerts = (snapshot.alerts?.alerts ?? []).filter { $0.quiet == nil }
         let problems = snapshot.status.verdict.problems
         return problems.map { problem in
-            News(text: problem, isBad: true, next: alerts.first { $0.summary == problem }?.next ?? "")
+            Notice(text: problem, isBad: true, next: alerts.first { $0.summary == problem }?.next ?? "")
         }
             + alerts.filter { !problems.contains($0.summary) }.map {
-                News(text: $0.summary, isBad: $0.severity == "critical", next: $0.next)
-            } + snapshot.status.notes.map { News(text: $0, isBad: false) }
+                Notice(text: $0.summary, isBad: $0.severity == "critical", next: $0.next)
+            } + snapshot.status.notes.map { Notice(text: $0, isBad: false) }
     }
 
-    private func todo(_ news: [News]) -> HTML {
+    private func todo(_ news: [Notice]) -> HTML {
         let rows = news.map { one -> HTML in
-            "<li>\(one.isBad ? Words.bad(one.text) : Words.warning(one.text)) <span class=\"soft\">\(Words.command(one.next))</span></li>"
+            "<li>\(one.isBad ? PageText.bad(one.text) : PageText.warning(one.text)) <span class=\"soft\">\(PageText.command(one.next))</span></li>"
         }
         return rows.isEmpty ? "" : "<ul class=\"todo\" aria-label=\"Needs attention\">\(rows)</ul>"
     }
@@ -131,20 +131,20 @@ struct StatusPage: Page {
         var rows: [HTML] = []
         if let storage = status.storage, storage.isCeph {
             let share = storage.space.map { $0.total > 0 ? ", \($0.used * 100 / $0.total) % full" : "" } ?? ""
-            let state = storage.problems.isEmpty ? Words.good("3 copies\(share)") : Words.bad(storage.problems[0])
+            let state = storage.problems.isEmpty ? PageText.good("3 copies\(share)") : PageText.bad(storage.problems[0])
             rows.append("<div class=\"pair\"><span>Storage</span>\(state)</div>")
         }
         if let database = status.database {
             let state =
                 database.problems.isEmpty
-                ? Words.good(Words.count(database.members.count, "member")) : Words.bad(database.problems[0])
+                ? PageText.good(PageText.count(database.members.count, "member")) : PageText.bad(database.problems[0])
             rows.append("<div class=\"pair\"><span>Databases</span>\(state)</div>")
         }
         return rows.isEmpty ? "" : "<section><div class=\"head\"><h2>Data</h2></div>\(rows)</section>"
     }
 
     /// Lists the watches, except failing ones that already appear among the problems.
-    private func watches(_ snapshot: Snapshot, _ news: [News], _ now: Date) -> HTML {
+    private func watches(_ snapshot: Snapshot, _ news: [Notice], _ now: Date) -> HTML {
         let all = snapshot.alerts?.watches ?? []
         let rest = all.filter { watch in
             watch.isWell || !news.contains { $0.isAbout(watch) }

@@ -9,13 +9,13 @@ protocol ConsoleLogin: Sendable {
     /// Returns the logged-in user, or nil if there is none. Throws if the session cannot be checked now.
     func visitor(_ request: Request) async throws -> Visitor?
     /// Returns the response for a user who is not logged in.
-    func stranger(_ request: Request) async -> Response
-    func addRoutes(to router: Router<Visit>)
+    func loginResponse(_ request: Request) async -> Response
+    func addRoutes(to router: Router<ConsoleRequestContext>)
 }
 
 extension ConsoleLogin {
     /// Whether the request comes from the console's own origin. This check prevents cross-site request forgery.
-    func isOwnSite(_ request: Request) -> Bool {
+    func isSameOrigin(_ request: Request) -> Bool {
         guard isOwn(request.head.authority) else { return false }
         if let site = HTTPField.Name("Sec-Fetch-Site").flatMap({ request.headers[$0] }) { return site == "same-origin" }
         let origin = request.headers[.origin]?.splitBytes(at: "/").last

@@ -5,13 +5,13 @@ import NIOCore
 import Planning
 
 extension ConsoleServer {
-    func addRoutes(of terminals: Terminals, to router: Router<Visit>) {
+    func addRoutes(of terminals: Terminals, to router: Router<ConsoleRequestContext>) {
         router.post("terminals") { request, _ in
-            guard login.isOwnSite(request), try await login.visitor(request) != nil else { return Self.refusal }
+            guard login.isSameOrigin(request), try await login.visitor(request) != nil else { return Self.refusal }
             let body = try await request.body.collect(upTo: 4096)
             return await open(
                 in: terminals,
-                try URLEncodedFormDecoder().decode(Order.self, from: String(buffer: body)).on
+                try URLEncodedFormDecoder().decode(ActionForm.self, from: String(buffer: body)).on
             )
         }
         router.get("terminals/:id") { request, context in
@@ -22,7 +22,7 @@ extension ConsoleServer {
         }
         // A JSON body carries terminal input. An empty body comes from the Close button.
         router.post("terminals/:id") { request, context in
-            guard login.isOwnSite(request), try await login.visitor(request) != nil else { return Self.refusal }
+            guard login.isSameOrigin(request), try await login.visitor(request) != nil else { return Self.refusal }
             let id = try context.parameters.require("id")
             let body = try await request.body.collect(upTo: 1 << 20)
             guard body.readableBytes > 0 else {

@@ -28,7 +28,7 @@ package protocol ConsoleSource: Sendable {
 /// Serves the console's pages, actions and event streams to authenticated users.
 struct ConsoleServer: Sendable {
     /// The form fields that an action's button submits.
-    struct Order: Decodable {
+    struct ActionForm: Decodable {
         var on: String
         var answer: String?
         var sure: String?
@@ -44,7 +44,7 @@ struct ConsoleServer: Sendable {
         /// The number of open event streams, by session.
         var streams: [String: Int] = [:]
         /// When a user last had a page open.
-        var looked = ContinuousClock.now
+        var lastViewed = ContinuousClock.now
     }
 
     let source: any ConsoleSource
@@ -54,7 +54,7 @@ struct ConsoleServer: Sendable {
     let state = Shared(State())
     /// The queue of actions to start, as indices into `State.runs`.
     private let orders = AsyncStream.makeStream(of: Int.self)
-    private let looks = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+    private let pageViews = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
     init(source: any ConsoleSource, login: any ConsoleLogin, terminals: Terminals? = nil) {
         self.source = source
@@ -65,7 +65,7 @@ struct ConsoleServer: Sendable {
     /// Refreshes the snapshot and runs actions in the background, until the task is cancelled.
     func work() async {
         // Start fetching now, so that the first page does not wait for the connection to a host.
-        looks.continuation.yield()
+        pageViews.continuation.yield()
         await listTerminals()
         await withDiscardingTaskGroup { group in
             group.addTask { await follow() }
@@ -75,12 +75,12 @@ struct ConsoleServer: Sendable {
 
     /// Keeps the snapshot current while a page is open. If the host is lost, it reconnects to another one.
     private func follow() async {
-        for await _ in looks.stream {
+        for await _ in pageViews.stream {
             try? await source.follow { snapshot in
                 state.change { state in
                     state.snapshot = snapshot.completed(by: state.snapshot)
                     state.revision += 1
-                    return .now - state.looked < .seconds(60)
+                    return .now - state.lastViewed < .seconds(60)
                 }
             }
             guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
@@ -90,10 +90,10 @@ struct ConsoleServer: Sendable {
     /// Returns the latest snapshot. After an idle period it first waits up to three seconds for a fresh one.
     private func current() async -> Snapshot? {
         let (revision, hasRested) = state.change { state in
-            defer { state.looked = .now }
-            return (state.revision, state.snapshot == nil || .now - state.looked > .seconds(60))
+            defer { state.lastViewed = .now }
+            return (state.revision, state.snapshot == nil || .now - state.lastViewed > .seconds(60))
         }
-        looks.continuation.yield()
+        pageViews.continuation.yield()
         var rounds = hasRested ? 60 : 0
         while rounds > 0, state.value.revision == revision, (try? await Task.sleep(for: .milliseconds(50))) != nil {
             rounds -= 1
@@ -136,7 +136,7 @@ struct ConsoleServer: Sendable {
 
     // MARK: Routes
 
-    func addRoutes(to router: Router<Visit>) {
+    func addRoutes(to router: Router<ConsoleRequestContext>) {
         // The login goes first, because its middleware must apply to all routes.
         login.addRoutes(to: router)
         router.get("trivet.css") { _, _ in Self.answer(Assets.style, type: "text/css; charset=utf-8") }
@@ -161,12 +161,12 @@ struct ConsoleServer: Sendable {
             return try await show(ActionPage(action: action, subject: subject), to: request)
         }
         router.post("do/:action") { request, context in
-            guard login.isOwnSite(request),
+            guard login.isSameOrigin(request),
                 let action = ConsoleAction(rawValue: try context.parameters.require("action"))
             else { return Self.refusal }
-            guard let visitor = try await login.visitor(request) else { return await login.stranger(request) }
+            guard let visitor = try await login.visitor(request) else { return await login.loginResponse(request) }
             let body = try await request.body.collect(upTo: 4096)
-            guard let order = try? URLEncodedFormDecoder().decode(Order.self, from: String(buffer: body)) else {
+            guard let order = try? URLEncodedFormDecoder().decode(ActionForm.self, from: String(buffer: body)) else {
                 return Self.refusal
             }
             return try await act(action, order, visitor, request)
@@ -174,7 +174,7 @@ struct ConsoleServer: Sendable {
         router.get("done/:number") { request, context in
             let runs = state.value.runs
             let number = Int(try context.parameters.require("number")) ?? -1
-            guard let visitor = try await login.visitor(request) else { return await login.stranger(request) }
+            guard let visitor = try await login.visitor(request) else { return await login.loginResponse(request) }
             guard runs.indices.contains(number), runs[number].visitor.name == visitor.name else { return Self.refusal }
             return try await show(RunPage(run: runs[number]), to: request)
         }
@@ -184,7 +184,7 @@ struct ConsoleServer: Sendable {
 
     func show(_ page: some Page, to request: Request) async throws -> Response {
         guard login.isOwn(request.head.authority) else { return Self.refusal }
-        guard let visitor = try await login.visitor(request) else { return await login.stranger(request) }
+        guard let visitor = try await login.visitor(request) else { return await login.loginResponse(request) }
         guard var snapshot = await current() else {
             let text: HTML = "<p>No host has responded yet. This page reloads automatically.</p>"
             var response = Self.page(Frame.plain("One moment", text), status: .serviceUnavailable)
@@ -203,7 +203,7 @@ struct ConsoleServer: Sendable {
         return response
     }
 
-    private func act(_ action: ConsoleAction, _ order: Order, _ visitor: Visitor, _ request: Request) async throws
+    private func act(_ action: ConsoleAction, _ order: ActionForm, _ visitor: Visitor, _ request: Request) async throws
         -> Response
     {
         let answer = order.answer ?? ""
@@ -250,11 +250,11 @@ struct ConsoleServer: Sendable {
                 let (stream, events) = AsyncStream.makeStream(of: String.self, bufferingPolicy: .bufferingNewest(20))
                 // The stream runs until a write fails because the tab was closed.
                 try await withThrowingTaskGroup(of: Void.self) { group in
-                    group.addTask { await tellChanges(request, to: events) }
+                    group.addTask { await streamChanges(request, to: events) }
                     if let terminal, let terminals {
-                        group.addTask { await Self.tellScreen(terminal, terminals, to: events) }
+                        group.addTask { await Self.streamScreen(terminal, terminals, to: events) }
                     }
-                    if let log { group.addTask { await tellLines(of: log, to: events) } }
+                    if let log { group.addTask { await streamLogLines(of: log, to: events) } }
                     for await event in stream { try await writer.write(ByteBuffer(string: event)) }
                     group.cancelAll()
                 }
@@ -264,15 +264,15 @@ struct ConsoleServer: Sendable {
     }
 
     /// Sends an event after each change, and a heartbeat every ten seconds. It ends the stream when the session ends.
-    private func tellChanges(_ request: Request, to events: AsyncStream<String>.Continuation) async {
+    private func streamChanges(_ request: Request, to events: AsyncStream<String>.Continuation) async {
         var seen = 0
         var told = ContinuousClock.now - .seconds(60)
         while !Task.isCancelled {
             let revision = state.change { state in
-                state.looked = .now
+                state.lastViewed = .now
                 return state.revision
             }
-            looks.continuation.yield()
+            pageViews.continuation.yield()
             if revision != seen || .now - told > .seconds(10) {
                 // A failed session check, as during an agent restart, does not log the user out.
                 let isOver = (try? await login.visitor(request) == nil) ?? false
@@ -287,7 +287,7 @@ struct ConsoleServer: Sendable {
     }
 
     /// Polls a terminal's screen, and sends an event when it changes. It polls faster after recent activity.
-    private static func tellScreen(
+    private static func streamScreen(
         _ id: String,
         _ terminals: Terminals,
         to events: AsyncStream<String>.Continuation
@@ -305,12 +305,12 @@ struct ConsoleServer: Sendable {
         }
     }
 
-    private func tellLines(of name: String, to events: AsyncStream<String>.Continuation) async {
+    private func streamLogLines(of name: String, to events: AsyncStream<String>.Continuation) async {
         while !Task.isCancelled {
             let isContainer = await current()?.containers.contains { $0.id == name } ?? false
             let target = "\(isContainer ? "container" : "service")=\(Escape.url(name))"
             let (fresh, signals) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
-            let lines = Shared(FreshLines())
+            let lines = Shared(LogLineBuffer())
             async let telling: Void = {
                 for await _ in fresh {
                     if let data = try? StatusCoding.encoder().encode(lines.change { $0.take() }) {

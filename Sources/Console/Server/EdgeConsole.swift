@@ -28,7 +28,7 @@ package enum EdgeConsole {
         logger.logLevel = .critical
         let http = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
         defer { http.shutdown { _ in } }
-        let router = Router(context: Visit.self)
+        let router = Router(context: ConsoleRequestContext.self)
         Relay(agent: Wire(http: http, socket: agent, deadline: .seconds(30))).addRoutes(to: router)
         let console = name.map { name in
             let quick = Wire(http: http, socket: agent, deadline: .seconds(6))
@@ -68,7 +68,7 @@ package enum EdgeConsole {
 struct Relay: Sendable {
     let agent: Wire
 
-    func addRoutes(to router: Router<Visit>) {
+    func addRoutes(to router: Router<ConsoleRequestContext>) {
         router.get("prometheus/**") { request, _ in
             let question =
                 MonitoringAPI.prometheus.path + request.uri.path.trimmingBytePrefix("/prometheus")

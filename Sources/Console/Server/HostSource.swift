@@ -21,7 +21,7 @@ struct HostSource: ConsoleSource {
         try await LogReader.live(target, lines, hear)
     }
 
-    private func lines(_ path: String, _ hear: @escaping LogReader.Hear) async throws {
+    private func lines(_ path: String, _ hear: @escaping LogReader.LineHandler) async throws {
         var rest: [UInt8] = []
         for try await chunk in try await agent.open(path).body {
             rest += chunk.readableBytesView
@@ -36,7 +36,7 @@ struct HostSource: ConsoleSource {
     func perform(_ words: [String], for visitor: Visitor, _ hear: @escaping @Sendable (String) -> Void) async throws
         -> Int32
     {
-        let order = ConsoleOrder(session: visitor.session, words: words)
+        let order = ConsoleCommandRequest(session: visitor.session, words: words)
         let answer = try await orders.send(.post, ConsoleAPI.order.target, body: Array(try JSONEncoder().encode(order)))
         guard answer.status == 200 else {
             hear(answer.text)

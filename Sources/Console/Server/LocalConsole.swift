@@ -23,7 +23,7 @@ package enum LocalConsole {
         let login = LinkLogin(port: port, say: say)
         let terminals = Terminals(server: port == Self.port ? Self.terminals : "trivet-\(port)")
         let server = ConsoleServer(source: source, login: login, terminals: terminals)
-        let router = Router(context: Visit.self)
+        let router = Router(context: ConsoleRequestContext.self)
         server.addRoutes(to: router)
         let application = Application(
             router: router,
@@ -45,21 +45,21 @@ package enum LocalConsole {
 struct LinkLogin: ConsoleLogin {
     let port: Int
     let say: @Sendable (String) -> Void
-    private let login = Shared(LocalVisitors())
+    private let login = Shared(LocalSessions())
 
     init(port: Int, say: @escaping @Sendable (String) -> Void) {
         self.port = port
         self.say = say
     }
 
-    func isOwn(_ authority: String?) -> Bool { LocalVisitors.isOwn(authority, port: port) }
+    func isOwn(_ authority: String?) -> Bool { LocalSessions.isOwn(authority, port: port) }
 
     func visitor(_ request: Request) async -> Visitor? {
-        isOwn(request.head.authority) && login.value.knows(LocalVisitors.cookie("trivet", in: request.headers[.cookie]))
+        isOwn(request.head.authority) && login.value.knows(LocalSessions.cookie("trivet", in: request.headers[.cookie]))
             ? Visitor() : nil
     }
 
-    func stranger(_ request: Request) async -> Response {
+    func loginResponse(_ request: Request) async -> Response {
         printLink()
         let text: HTML = """
             <p>This console belongs to the person who started it. The terminal where <code>trivet console</code> runs has just printed a login link.</p>
@@ -69,18 +69,18 @@ struct LinkLogin: ConsoleLogin {
 
     func printLink() {
         let now = Date().timeIntervalSince1970
-        guard let code = login.change({ $0.open(LocalVisitors.word(), now: now) }) else { return }
+        guard let code = login.change({ $0.open(LocalSessions.word(), now: now) }) else { return }
         say("http://127.0.0.1:\(port)/enter#\(code)")
     }
 
-    func addRoutes(to router: Router<Visit>) {
-        router.add(middleware: OwnPeople(port: port))
+    func addRoutes(to router: Router<ConsoleRequestContext>) {
+        router.add(middleware: SameUserMiddleware(port: port))
         router.get("enter") { request, _ in
             isOwn(request.head.authority)
                 ? ConsoleServer.page(Frame.plain("Log in", Self.form)) : ConsoleServer.refusal
         }
         router.post("enter") { request, _ in
-            guard isOwnSite(request) else { return ConsoleServer.refusal }
+            guard isSameOrigin(request) else { return ConsoleServer.refusal }
             let body = try await request.body.collect(upTo: 1024)
             return enter(String(buffer: body))
         }
@@ -88,7 +88,7 @@ struct LinkLogin: ConsoleLogin {
 
     private func enter(_ form: String) -> Response {
         let word = form.hasPrefix("code=") ? String(form.dropFirst(5)) : ""
-        let visitor = LocalVisitors.word()
+        let visitor = LocalSessions.word()
         guard login.change({ $0.enter(word, as: visitor, now: Date().timeIntervalSince1970) }) else {
             printLink()
             let text: HTML =

@@ -26,11 +26,11 @@ struct PasskeyLogin: ConsoleLogin {
             name: known.person,
             rights: known.role == .operate ? .services : .reading,
             session: session,
-            cookie: known.fresh.map(Self.keep)
+            cookie: known.fresh.map(Self.sessionCookie)
         )
     }
 
-    func stranger(_ request: Request) async -> Response {
+    func loginResponse(_ request: Request) async -> Response {
         let challenge = try? await agent.send(.get, ConsoleAPI.challenge.target).text
         let text: HTML = """
             <p data-passkey="\(challenge ?? "")"><button class="button main">Log in with a passkey</button></p><p role="status"></p>
@@ -39,7 +39,7 @@ struct PasskeyLogin: ConsoleLogin {
         return ConsoleServer.page(Frame.plain("Log in", text), status: .unauthorized)
     }
 
-    func addRoutes(to router: Router<Visit>) {
+    func addRoutes(to router: Router<ConsoleRequestContext>) {
         router.get("join") { request, _ in
             let text: HTML = """
                 <p>Create a passkey on this device. You will then log in with your fingerprint, face or PIN.</p>
@@ -51,7 +51,7 @@ struct PasskeyLogin: ConsoleLogin {
         }
         // Checks whether an invitation link is still valid. The link is sent in the body to keep it out of logs.
         router.post("join") { request, _ in
-            guard isOwnSite(request) else { return ConsoleServer.refusal }
+            guard isSameOrigin(request) else { return ConsoleServer.refusal }
             let link = try await request.body.collect(upTo: 1 << 12)
             let answer = try await agent.send(.post, ConsoleAPI.checkLink.target, body: Array(link.readableBytesView))
             return answer.status == 403
@@ -59,16 +59,16 @@ struct PasskeyLogin: ConsoleLogin {
                 : Response(status: .noContent)
         }
         router.post("enter") { request, _ in
-            guard isOwnSite(request) else { return ConsoleServer.refusal }
+            guard isSameOrigin(request) else { return ConsoleServer.refusal }
             let body = try await request.body.collect(upTo: 1 << 16)
             let answer = try await agent.send(.post, ConsoleAPI.logIn.target, body: Array(body.readableBytesView))
             guard answer.status == 200 else {
                 return ConsoleServer.answer(answer.text, type: "text/plain", status: .forbidden)
             }
-            return Response(status: .noContent, headers: [.setCookie: Self.keep(answer.text)])
+            return Response(status: .noContent, headers: [.setCookie: Self.sessionCookie(answer.text)])
         }
         router.post("leave") { request, _ in
-            guard isOwnSite(request) else { return ConsoleServer.refusal }
+            guard isSameOrigin(request) else { return ConsoleServer.refusal }
             let isEverywhere = String(buffer: try await request.body.collect(upTo: 1024)).contains("everywhere")
             if let session = session(request) {
                 _ = try await agent.send(
@@ -84,12 +84,12 @@ struct PasskeyLogin: ConsoleLogin {
     }
 
     private func session(_ request: Request) -> String? {
-        LocalVisitors.cookie(Self.cookie, in: request.headers[.cookie]).flatMap { ConsolePeople.isPlain($0) ? $0 : nil }
+        LocalSessions.cookie(Self.cookie, in: request.headers[.cookie]).flatMap { ConsoleUsers.isPlain($0) ? $0 : nil }
     }
 
     /// Builds the session cookie. It uses `SameSite=Lax`, so that a user who follows a link in an alert stays logged
     /// in.
-    private static func keep(_ session: String) -> String {
+    private static func sessionCookie(_ session: String) -> String {
         "\(cookie)=\(session); Secure; HttpOnly; SameSite=Lax; Path=/; Max-Age=2592000"
     }
 }

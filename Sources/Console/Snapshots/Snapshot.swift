@@ -16,7 +16,7 @@ package struct Snapshot: Sendable, Equatable {
     /// The volumes, or nil if no agent reported them.
     package var volumes: EstateVolumes?
     /// The metrics of the last 24 hours, or nil if there are none.
-    package var day: EstateDay?
+    package var day: DailyMetrics?
     /// Whether the metrics were requested and turned out to be unavailable.
     var dayIsMissing = false
     /// The URL at which a local browser opens each route, by host name. Other routes use `https://NAME/`.

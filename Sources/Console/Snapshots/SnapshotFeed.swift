@@ -27,8 +27,8 @@ struct SnapshotFeed: Sendable {
 
     private func followStatus(adding reports: Shared<Snapshot>, _ hear: (Snapshot) async -> Bool) async throws {
         var usage = Usage()
-        var isHeard = true
-        while isHeard {
+        var shouldContinue = true
+        while shouldContinue {
             async let containers = read(SwarmAPI.estateContainers).containers
             let status = try await whole(try await read(Self.status))
             var snapshot = reports.value
@@ -36,10 +36,10 @@ struct SnapshotFeed: Sendable {
             snapshot.containers = try await containers
             snapshot.at = Date()
             snapshot.shares = usage.next(snapshot.containers, at: snapshot.at)
-            isHeard = await hear(snapshot)
+            shouldContinue = await hear(snapshot)
             try await Task.sleep(for: .milliseconds(500))
             // CPU shares need two readings.
-            if isHeard, !snapshot.shares.isEmpty || snapshot.containers.isEmpty { try await awaitChange() }
+            if shouldContinue, !snapshot.shares.isEmpty || snapshot.containers.isEmpty { try await awaitChange() }
         }
     }
 
@@ -85,7 +85,7 @@ struct SnapshotFeed: Sendable {
     private func awaitChange() async throws {
         do {
             _ = try await read(StatusAPI.nextChange)
-        } catch let failure as Failure where failure.isLostAnswer {
+        } catch let failure as Failure where failure.isLostResponse {
             throw failure
         } catch {}
     }

@@ -100,15 +100,16 @@ extension Screen {
 /// The current ANSI text style, which is rendered as CSS classes.
 private struct Style {
     var draws = false
-    private var ink: Int?
-    private var paper: Int?
+    private var foreground: Int?
+    private var background: Int?
     private var isBold = false
     private var isUnderlined = false
-    private var isTurned = false
+    private var isInverted = false
 
     var classes: String {
         let colours = [
-            (isTurned ? paper ?? 16 : ink).map { "i\($0)" }, (isTurned ? ink ?? 16 : paper).map { "p\($0)" },
+            (isInverted ? background ?? 16 : foreground).map { "i\($0)" },
+            (isInverted ? foreground ?? 16 : background).map { "p\($0)" },
         ]
         return (colours + [isBold ? "bold" : nil, isUnderlined ? "line" : nil]).compactMap(\.self).joined(
             separator: " "
@@ -125,19 +126,19 @@ private struct Style {
                 }()
             case 1: isBold = true
             case 4: isUnderlined = true
-            case 7: isTurned = true
+            case 7: isInverted = true
             case 22: isBold = false
             case 24: isUnderlined = false
-            case 27: isTurned = false
-            case 30...37: ink = code - 30
-            case 38: ink = Self.colour(&rest)
-            case 39: ink = nil
-            case 40...47: paper = code - 40
-            case 48: paper = Self.colour(&rest)
-            case 49: paper = nil
+            case 27: isInverted = false
+            case 30...37: foreground = code - 30
+            case 38: foreground = Self.colour(&rest)
+            case 39: foreground = nil
+            case 40...47: background = code - 40
+            case 48: background = Self.colour(&rest)
+            case 49: background = nil
             case 58: _ = Self.colour(&rest)
-            case 90...97: ink = code - 82
-            case 100...107: paper = code - 92
+            case 90...97: foreground = code - 82
+            case 100...107: background = code - 92
             default: continue
             }
         }

@@ -25,7 +25,7 @@ struct Terminals: Sendable {
 
     /// Starts a command in a new terminal, and returns the terminal's ID.
     func open(_ name: String, _ command: Command) async throws -> String {
-        let id = "t\(LocalVisitors.word().prefix(12))"
+        let id = "t\(LocalSessions.word().prefix(12))"
         // Keep the screen readable after the program exits, and do not let programs write to the clipboard.
         let settings = [
             "start-server", ";", "set", "-g", "remain-on-exit", "on", ";", "set", "-s", "set-clipboard", "off", ";",
@@ -62,7 +62,7 @@ struct Terminals: Sendable {
         for piece in Self.joined(pieces) {
             switch piece[0] {
             case "text":
-                try await ask(
+                try await runIfAlive(
                     ["load-buffer", "-b", id, "-", ";"],
                     "paste-buffer -d -b \(id) -t \(id)",
                     id,
@@ -73,14 +73,14 @@ struct Terminals: Sendable {
                 let text = piece[1].filter {
                     $0.isNewline || $0 == "\t" || !$0.unicodeScalars.contains { $0.value < 32 || $0.value == 127 }
                 }
-                try await ask(
+                try await runIfAlive(
                     ["load-buffer", "-b", id, "-", ";"],
                     "paste-buffer -p -d -b \(id) -t \(id)",
                     id,
                     input: text
                 )
             case "key" where !piece[1].containsBytes("'"):
-                try await ask([], "send-keys -t \(id) -- \(Quote.shellAlways(piece[1]))", id)
+                try await runIfAlive([], "send-keys -t \(id) -- \(Quote.shellAlways(piece[1]))", id)
             case "size":
                 let size = piece[1].split(separator: "x").compactMap { Int($0) }
                 guard size.count == 2, size.allSatisfy((2...1000).contains) else { continue }
@@ -91,7 +91,7 @@ struct Terminals: Sendable {
     }
 
     /// Runs a tmux command only if the pane is alive. Input to a dead pane crashes tmux 3.3, with all its terminals.
-    private func ask(_ before: [String], _ order: String, _ id: String, input: String? = nil) async throws {
+    private func runIfAlive(_ before: [String], _ order: String, _ id: String, input: String? = nil) async throws {
         _ = try await tmux(before + ["if-shell", "-F", "-t", id, "#{?pane_dead,,1}", order], input: input)
     }
 

@@ -61,7 +61,7 @@ package struct DatabaseReplacer: Sendable {
     /// Swaps the tables. If the response is lost, it polls the members to learn whether the swap happened.
     private func exchange() async throws -> CommandResult {
         do { return try await hosts.run(replacement.command, on: members.first ?? "") } catch var failure as Failure
-            where failure.isLostAnswer
+            where failure.isLostResponse
         {
             await report("\(failure.what): checking whether the tables were swapped")
             // The swap can wait up to a minute for statements that use the tables.

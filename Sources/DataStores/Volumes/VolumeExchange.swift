@@ -99,7 +99,7 @@ struct VolumeExchange: DataExchange {
     /// Keeps the services stopped if the volume may be missing, because they would start with a new, empty one.
     func obstacleToRestart(after failure: Failure) async -> Failure? {
         let mayBeGone = existed ? failure.kind != .interrupted : continuesEarlierRun
-        guard mayBeGone, !has(name, await volumesSoon()) else { return nil }
+        guard mayBeGone, !has(name, await listVolumesWithRetry()) else { return nil }
         return Failure(
             .failed,
             existed
@@ -112,7 +112,7 @@ struct VolumeExchange: DataExchange {
     /// Requests the rename from an agent. It retries for a minute, because the agent refuses while containers are
     /// exiting.
     private func rename() async throws {
-        let order = VolumeOrder(
+        let order = VolumeRequest(
             volume: name,
             who: access.operatorName,
             other: replacement.other,
@@ -130,8 +130,8 @@ struct VolumeExchange: DataExchange {
                 guard failure.kind == .refused, !access.isStopping() else { throw failure }
                 last = failure
                 return .waiting(failure.what)
-            } catch let failure as Failure where failure.isLostAnswer {
-                let now = await volumesSoon()
+            } catch let failure as Failure where failure.isLostResponse {
+                let now = await listVolumesWithRetry()
                 if has(name, now), !has(replacement.other, now) { return .done(()) }
                 last = failure
                 candidates.removeFirst()
@@ -143,7 +143,7 @@ struct VolumeExchange: DataExchange {
     }
 
     /// Lists the volumes, retrying for 30 seconds. Returns nil if no agent responds.
-    private func volumesSoon() async -> EstateVolumes? {
+    private func listVolumesWithRetry() async -> EstateVolumes? {
         try? await access.time.poll(within: .seconds(30), every: .seconds(1)) {
             (try? await access.hosts.ask(VolumesAPI.estate)).map { .done($0) } ?? .waiting(nil)
         } late: { _ in

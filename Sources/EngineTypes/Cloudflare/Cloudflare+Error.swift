@@ -18,7 +18,7 @@ extension Cloudflare {
         }
 
         /// Whether the API token is invalid or lacks the required permission.
-        package var isOfPermission: Bool {
+        package var isPermissionError: Bool {
             guard case .refused(let status, let code, _) = self else { return false }
             return status == 401 || status == 403 || [10000, 9109, 6003].contains(code)
         }

@@ -81,7 +81,7 @@ extension Docker {
         package var isComplete: Bool { status?.state == .complete }
 
         /// The reason why the task failed, or nil if it has succeeded or may still succeed.
-        package var defeat: String? {
+        package var terminalFailure: String? {
             guard !isComplete else { return nil }
             if let code = status?.container?.exitCode, code > 0, status?.state == .failed {
                 return "exit code \(code)"

@@ -86,7 +86,7 @@ extension Cloudflare {
         }
 
         /// Sends a request and checks that it succeeded, but ignores its result.
-        func order(_ method: Wire.Method, _ path: String, _ body: (some Encodable & Sendable)? = String?.none)
+        func perform(_ method: Wire.Method, _ path: String, _ body: (some Encodable & Sendable)? = String?.none)
             async throws
         {
             let bytes = try body.map { Array(try JSONEncoder().encode($0)) }
@@ -124,7 +124,7 @@ extension Cloudflare {
         }
 
         private func answer(_ method: Wire.Method, _ path: String, _ query: [(String, String)], _ body: [UInt8]?)
-            async throws -> Wire.Answer
+            async throws -> Wire.Response
         {
             do {
                 return try await wire.send(

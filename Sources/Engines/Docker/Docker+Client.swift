@@ -8,7 +8,7 @@ extension Docker {
         private(set) var wire: Wire
         let socket: String
         let version = VersionPrefix()
-        let last = LastAnswers()
+        let last = DecodedResponseCache()
 
         package init(
             http: HTTPClient = .shared,

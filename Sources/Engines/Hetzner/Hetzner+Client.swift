@@ -89,7 +89,7 @@ package enum Hetzner {
         private func send(_ method: Wire.Method, _ path: String, _ query: [(String, String)], _ body: JSONValue?)
             async throws -> JSONValue
         {
-            let answer: Wire.Answer
+            let answer: Wire.Response
             do {
                 let headers = [
                     ("Authorization", "Bearer \(token)"), ("User-Agent", "trivet"), ("Accept-Encoding", "identity"),

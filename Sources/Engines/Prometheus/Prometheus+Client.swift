@@ -5,7 +5,7 @@ extension Prometheus {
     package struct Failure: Error, Sendable, CustomStringConvertible { package var description: String }
 
     package struct Client: Sendable {
-        private struct Answer<Found: Decodable>: Decodable {
+        private struct Response<Found: Decodable>: Decodable {
             struct Data: Decodable { var result: [Found] }
             var data: Data
         }
@@ -18,7 +18,7 @@ extension Prometheus {
         /// Forwards a request from another client, such as Grafana, to Prometheus.
         ///
         /// - Parameter path: the path relative to `/api/v1`, including the query string.
-        package func ask(_ path: String) async throws -> Wire.Answer {
+        package func ask(_ path: String) async throws -> Wire.Response {
             try await wire.send(.get, path)
         }
 
@@ -42,7 +42,7 @@ extension Prometheus {
         private func find<Found: Decodable>(_ path: String, _ query: [(String, String)]) async throws -> [Found] {
             let answer = try await wire.send(.get, path, query: query)
             guard answer.status == 200 else { throw Failure(description: "\(answer.status) \(answer.text)") }
-            return try JSONDecoder().decode(Answer<Found>.self, from: Data(answer.body)).data.result
+            return try JSONDecoder().decode(Response<Found>.self, from: Data(answer.body)).data.result
         }
     }
 }

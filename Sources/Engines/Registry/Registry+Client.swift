@@ -99,7 +99,7 @@ extension Registry {
         }
 
         private mutating func ask(_ method: Wire.Method, _ repository: String, _ path: String) async throws
-            -> Wire.Answer
+            -> Wire.Response
         {
             let address = "\(base)/v2/\(repository)/\(path)"
             var answer = try await send(method, address, authorizations[repository])
@@ -154,7 +154,7 @@ extension Registry {
         }
 
         private func send(_ method: Wire.Method, _ address: String, _ authorization: String?) async throws
-            -> Wire.Answer
+            -> Wire.Response
         {
             guard address.hasBytePrefix("https://") || address.hasBytePrefix("\(base)/") else {
                 throw Failure.unreachable("the registry redirects to a server without HTTPS")
@@ -162,7 +162,7 @@ extension Registry {
             guard .now < end else { throw Failure.unreachable("the registry's responses took too long in total") }
             var wire = Wire(http: http, base: address, deadline: deadline)
             wire.limit = 4 << 20
-            let answer: Wire.Answer
+            let answer: Wire.Response
             do {
                 let headers = [("Accept", "\(Self.kinds), application/json"), ("User-Agent", "trivet")]
                 answer = try await wire.send(
@@ -175,7 +175,7 @@ extension Registry {
             } catch Wire.Failure.unreachable(let words) {
                 throw Failure.unreachable(words)
             } catch {
-                throw Failure.unreachable(WireWords.of(error))
+                throw Failure.unreachable(HTTPErrorMessage.of(error))
             }
             guard answer.status == 429 else { return answer }
             // The header looks like `100;w=21600`, where `w` is the rate limit's window in seconds.
@@ -190,7 +190,7 @@ extension Registry {
             return digest
         }
 
-        private static func read<Value: Decodable>(_ type: Value.Type, _ answer: Wire.Answer) throws -> Value {
+        private static func read<Value: Decodable>(_ type: Value.Type, _ answer: Wire.Response) throws -> Value {
             guard let value = try? JSONDecoder().decode(type, from: Data(answer.body)) else {
                 throw Failure.unreachable("the server did not send a valid registry response")
             }

@@ -29,7 +29,7 @@ package enum Telegram {
     }
 
     package struct Client: Sendable {
-        private struct Answer<Value: Decodable>: Decodable {
+        private struct Response<Value: Decodable>: Decodable {
             struct Parameters: Decodable { var migrateToChatId: Int? }
             var description: String?
             var parameters: Parameters?
@@ -55,10 +55,10 @@ package enum Telegram {
             configuration.connectionPool.retryConnectionEstablishment = false
             return configuration
         }()
-        private static let impatient = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
+        private static let failFastClient = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
 
         package init(http: HTTPClient? = nil, token: String, address: String = Telegram.address) {
-            self.http = http ?? Self.impatient
+            self.http = http ?? Self.failFastClient
             base = "\(address)/bot\(token)"
         }
 
@@ -88,7 +88,7 @@ package enum Telegram {
             _ query: [(String, String)],
             patience: Int
         ) async throws -> Value {
-            let answer: Wire.Answer
+            let answer: Wire.Response
             do {
                 let wire = Wire(http: http, base: base, deadline: .seconds(patience + 10))
                 answer = try await wire.send(.get, "/\(method)", query: query)
@@ -99,7 +99,7 @@ package enum Telegram {
             }
             let decoder = JSONDecoder()
             decoder.keyDecodingStrategy = .convertFromSnakeCase
-            let read = try? decoder.decode(Answer<Value>.self, from: Data(answer.body))
+            let read = try? decoder.decode(Response<Value>.self, from: Data(answer.body))
             if let result = read?.result { return result }
             let words = read?.description ?? "\(answer.status)"
             throw read?.parameters?.migrateToChatId.map { Failure.moved(to: $0, words) } ?? .refused(words)

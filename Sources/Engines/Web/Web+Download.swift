@@ -32,7 +32,7 @@ extension Web {
         } catch NIOHTTPDecompression.DecompressionError.limit {
             throw TooLarge()
         } catch {
-            throw Failure(description: WireWords.of(error))
+            throw Failure(description: HTTPErrorMessage.of(error))
         }
     }
 }

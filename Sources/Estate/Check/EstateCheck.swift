@@ -39,14 +39,15 @@ package enum EstateCheck {
         // Fall back to the partly parsed estate, so that errors in its Compose files are reported in the same run.
         guard let estate = reading.value ?? parsed.draft else { return result }
         result.faults += missingRootCertificate(of: estate, files: files, places: reading.places)
-        let standIns = Dictionary(reading.secretUses.map { ($0.name, Secret("secret-\($0.name)")) }) { first, _ in first
+        let placeholders = Dictionary(reading.secretUses.map { ($0.name, Secret("secret-\($0.name)")) }) { first, _ in
+            first
         }
         for stack in estate.stacks where !stack.compose.isEmpty {
             let compose = ComposeReader.read(
                 stack: stack,
                 of: estate,
                 files: files,
-                secrets: standIns.merging(values) { $1 },
+                secrets: placeholders.merging(values) { $1 },
                 places: reading.places
             )
             result.stacks += compose.stack.map { [$0] } ?? []
@@ -55,20 +56,20 @@ package enum EstateCheck {
         }
         let made = Set(result.stacks.flatMap(\.networks))
         for index in result.stacks.indices { result.stacks[index].proxyNetworks.removeAll(where: made.contains) }
-        result.faults += doubled(result.stacks, places: reading.places)
+        result.faults += duplicateVolumes(result.stacks, places: reading.places)
         result.faults += jobs(of: estate, result.stacks, places: reading.places)
-        result.faults += unused(of: estate, result.stacks, places: reading.places)
-        if estate.storage.engine == .ceph { result.faults += borrowed(result.stacks) }
+        result.faults += unusedOpenPorts(of: estate, result.stacks, places: reading.places)
+        if estate.storage.engine == .ceph { result.faults += foreignExclusiveMounts(result.stacks) }
         return result
     }
 
-    private static func missingRootCertificate(of estate: Estate, files: FileSource, places: Places) -> [Fault] {
+    private static func missingRootCertificate(of estate: Estate, files: FileSource, places: KeyPositions) -> [Fault] {
         guard let root = estate.edge.acme?.root, (try? files.read(root)) ?? nil == nil else { return [] }
         let remedy = "use the path of a PEM file, either absolute or relative to the estate file"
         return [places.fault(at: "edge.acme.root", "there is no file `\(root)`", remedy)]
     }
 
-    private static func jobs(of estate: Estate, _ stacks: [Stack], places: Places) -> [Fault] {
+    private static func jobs(of estate: Estate, _ stacks: [Stack], places: KeyPositions) -> [Fault] {
         let known = stacks.flatMap { stack in stack.services.map { "\(stack.name)/\($0.name)" } }
         // If a stack failed to parse, its services are unknown and cannot be reported as missing.
         let unread = Set(estate.stacks.map(\.name)).subtracting(stacks.map(\.name))
@@ -85,7 +86,7 @@ package enum EstateCheck {
 
     /// Reports volumes of different stacks that get the same Docker name, through `name:` or through underscores in
     /// their names.
-    private static func doubled(_ stacks: [Stack], places: Places) -> [Fault] {
+    private static func duplicateVolumes(_ stacks: [Stack], places: KeyPositions) -> [Fault] {
         var owners: [String: String] = [:]
         return stacks.flatMap { stack in
             stack.volumes.compactMap { volume in
@@ -103,7 +104,7 @@ package enum EstateCheck {
     }
 
     /// Reports ports in `network.open` that no service publishes. They are typos or leftovers from a removed stack.
-    private static func unused(of estate: Estate, _ stacks: [Stack], places: Places) -> [Fault] {
+    private static func unusedOpenPorts(of estate: Estate, _ stacks: [Stack], places: KeyPositions) -> [Fault] {
         let services = stacks.flatMap(\.services)
         // Skip the check if a stack failed to parse, because that stack might publish the port.
         guard stacks.count == estate.stacks.count, !services.contains(where: \.hasHostNetwork) else { return [] }
@@ -120,7 +121,7 @@ package enum EstateCheck {
 
     /// Reports stacks that mount another stack's exclusive CephFS volume, since two hosts could then need it at once.
     /// Read-only mounts count too, because Docker does not tell the volume driver about the mount mode.
-    private static func borrowed(_ stacks: [Stack]) -> [Fault] {
+    private static func foreignExclusiveMounts(_ stacks: [Stack]) -> [Fault] {
         let exclusive = stacks.flatMap { stack in
             stack.volumes.filter(\.exclusive).map { ($0.name, stack.name) }
         }

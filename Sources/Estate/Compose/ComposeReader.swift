@@ -8,8 +8,8 @@ package enum ComposeReader {
         of estate: Estate,
         files: FileSource,
         secrets: [String: Secret],
-        places: Places = Places(file: "trivet.yaml")
-    ) -> ComposeReading {
+        places: KeyPositions = KeyPositions(file: "trivet.yaml")
+    ) -> ComposeResult {
         let conversion = StackConversion(spec: stack, estate: estate, files: files, secrets: secrets, places: places)
         let deployable = conversion.run()
         let faults = conversion.allFaults
@@ -18,7 +18,7 @@ package enum ComposeReader {
             note.text = conversion.secrets.shown(note.text)
             return note
         }
-        var reading = ComposeReading(stack: faults.isEmpty ? deployable : nil, faults: faults, notes: notes)
+        var reading = ComposeResult(stack: faults.isEmpty ? deployable : nil, faults: faults, notes: notes)
         reading.parsedFiles = conversion.files.parsed
         return reading
     }

@@ -48,13 +48,13 @@ package struct EnvironmentFile {
                 take(1)
             } else {
                 guard faults.spend(2, of: .values, at: position) else { return }
-                readValue(isBehindAnother: position.line == lineOfValue)
+                readValue(followsClosingQuote: position.line == lineOfValue)
                 lineOfValue = position.line
             }
         }
     }
 
-    private mutating func readValue(isBehindAnother: Bool) {
+    private mutating func readValue(followsClosingQuote: Bool) {
         let start = position
         var name = Self.trim(take(rest.prefix { !["=", ":", "\n"].contains($0) }.count))
         if let word = name.firstIndex(where: \.properties.isWhitespace),
@@ -66,7 +66,7 @@ package struct EnvironmentFile {
         // `export` alone sets nothing.
         if !hasValue, name.elementsEqual("export".unicodeScalars) { return }
         guard Self.isName(name) else {
-            if isBehindAnother {
+            if followsClosingQuote {
                 let remedy = "escape quotes inside the value with `\\`"
                 faults.add("unexpected text after the closing quote", remedy, at: start)
             } else {
@@ -79,17 +79,17 @@ package struct EnvironmentFile {
             takeLine()
             return
         }
-        guard hasValue else { return inherit(String(name), isBehindAnother: isBehindAnother, at: start) }
+        guard hasValue else { return inherit(String(name), followsClosingQuote: followsClosingQuote, at: start) }
         take(1)
         values[String(name)] = value(of: String(name), at: start)
     }
 
     /// Handles a line without `=` by looking the name up in `variables`. Messages never quote the line, because it may
     /// be part of a secret.
-    private mutating func inherit(_ name: String, isBehindAnother: Bool, at start: Position) {
+    private mutating func inherit(_ name: String, followsClosingQuote: Bool, at start: Position) {
         if let value = variables(name) {
             if faults.spend(value.utf8.count, of: .bytes, at: start) { values[name] = value }
-        } else if isBehindAnother {
+        } else if followsClosingQuote {
             faults.warn("the text after the closing quote is not part of the value", path: "", at: start)
         } else if values[name] == nil {
             faults.warn(

@@ -11,7 +11,7 @@ package struct Interpolation {
     }
 
     /// The maximum nesting depth of defaults such as `${A:-${B}}`. Real files stay far below it.
-    private static let deepest = 20
+    private static let maximumDepth = 20
     /// The bytes that each variable reference counts towards the input size limit, since even an empty variable takes
     /// time to expand.
     private static let costOfVariable = 32
@@ -48,7 +48,7 @@ package struct Interpolation {
                 rest = rest.dropFirst()
             case "{":
                 let inside = rest.dropFirst()
-                guard depth < Self.deepest,
+                guard depth < Self.maximumDepth,
                     let end = closing(inside, countingAll: true) ?? closing(inside, countingAll: false)
                 else {
                     report(.malformed("$" + String(rest.prefix(40))))

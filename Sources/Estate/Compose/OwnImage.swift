@@ -2,11 +2,11 @@ import Escaping
 
 /// An image in the estate's own registry.
 package struct OwnImage: Sendable, Equatable {
-    package struct Trouble: Error, Equatable {
+    package struct InvalidName: Error, Equatable {
         package var problem: String
         package var remedy: String
 
-        package static let noRegistry = Trouble(
+        package static let noRegistry = InvalidName(
             problem: "the estate has no registry of its own (`registry: off`)",
             remedy: "remove `registry: off` from the estate file, then run `trivet apply`"
         )
@@ -16,21 +16,21 @@ package struct OwnImage: Sendable, Equatable {
     package let name: String
 
     /// - Parameter text: the image name, with or without the registry prefix.
-    package init(_ text: String, in estate: Estate) throws(Trouble) {
+    package init(_ text: String, in estate: Estate) throws(InvalidName) {
         guard let own = estate.registry else { throw .noRegistry }
         guard !text.contains("@") else {
-            throw Trouble(
+            throw InvalidName(
                 problem: "`\(text)` is pinned to a digest, so you cannot push to it",
                 remedy: "use `name:tag`"
             )
         }
         let given = ImageReference.parts(of: text)
         let full = given != nil && given?.server == nil ? "\(own.server)/\(text)" : text
-        if let trouble = ImageReference.trouble(with: full, in: estate) {
-            throw Trouble(problem: trouble.problem, remedy: trouble.remedy)
+        if let diagnosis = ImageReference.diagnosis(with: full, in: estate) {
+            throw InvalidName(problem: diagnosis.problem, remedy: diagnosis.remedy)
         }
         guard let given, (given.server ?? own.server).lowercased() == own.server.lowercased() else {
-            throw Trouble(
+            throw InvalidName(
                 problem: "`\(text)` is not in the estate's registry, `\(own.server)`",
                 remedy: "leave the registry out: `\(given?.path ?? "name:tag")`"
             )
@@ -67,10 +67,10 @@ extension ServiceConversion {
         let parts = build.isMapping ? build.mapping("") : nil
         let context = parts == nil ? build.text("") : parts?["context"]?.text("") ?? "."
         guard let context, !context.contains(":") else { return nil }
-        let directory = stack.beside(context, at: build)
+        let directory = stack.resolvePath(context, at: build)
         var words = [directory.isEmpty ? "." : directory]
         if let file = parts?["dockerfile"]?.text("") {
-            words += ["--file", stack.beside("\(context)/\(file)", at: build)]
+            words += ["--file", stack.resolvePath("\(context)/\(file)", at: build)]
         }
         if let target = parts?["target"]?.text("") { words += ["--target", target] }
         for (key, value) in (parts?["args"]?.pairs() ?? [:]).sorted(by: { $0.key < $1.key }) {

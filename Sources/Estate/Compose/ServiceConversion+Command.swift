@@ -4,7 +4,7 @@ extension ServiceConversion {
     func invocation(_ mapping: MappingCursor) {
         for key in ["command", "entrypoint"] {
             guard let cursor = mapping[key], !cursor.isList, let text = output[key]?.text else { continue }
-            guard ShellWords.escapingHashes(in: stack.secrets.seal(text).reveal()) != nil else {
+            guard CommandString.escapingHashes(in: stack.secrets.seal(text).reveal()) != nil else {
                 cursor.fault(
                     "the command has an unclosed quote or ends with a backslash",
                     "close the quote, or use a list of arguments"
@@ -12,7 +12,7 @@ extension ServiceConversion {
                 continue
             }
             // A secret's value may also start with `#`.
-            let escaped = ShellWords.escapingHashes(in: text) { [secrets = stack.secrets] in
+            let escaped = CommandString.escapingHashes(in: text) { [secrets = stack.secrets] in
                 $0.first == "#"
                     || !($0.first?.isASCII ?? true) && secrets.seal(String($0.prefix(12))).reveal().first == "#"
             }
@@ -40,7 +40,7 @@ extension ServiceConversion {
 }
 
 /// Escapes a Compose command that is given as a string instead of a list.
-enum ShellWords {
+enum CommandString {
     /// Escapes each `#` at the start of a word, because Docker, unlike Compose, would treat it as a comment. Returns
     /// nil if a quote is unclosed or the string ends with a backslash.
     static func escapingHashes(

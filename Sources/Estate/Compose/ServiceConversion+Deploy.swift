@@ -32,7 +32,7 @@ extension ServiceConversion {
     ]
 
     /// Whether a key is valid only under `deploy`. Users often put such keys directly under the service by mistake.
-    static func isOfDeploy(_ key: String) -> Bool { shapes[key] != nil && !ServiceKeys.known.contains(key) }
+    static func isDeployKey(_ key: String) -> Bool { shapes[key] != nil && !ServiceKeys.known.contains(key) }
 
     func deployment(_ mapping: MappingCursor) {
         deploy = mapping["deploy"]?.value(.object(Self.shapes)) ?? .mapping([])
@@ -135,8 +135,8 @@ extension ServiceConversion {
 
     /// Fills in defaults for updates, rollbacks and restarts. Call it after ports and volumes are converted, since they
     /// determine the update order.
-    func settleUpdates() {
-        guard !isJob else { return settleJob() }
+    func applyUpdateDefaults() {
+        guard !isJob else { return applyJobDefaults() }
         let chosen = deploy["update_config"]?["order"]?.text
         let order = chosen ?? (stopFirst == nil ? "start-first" : "stop-first")
         if let reason = stopFirst, chosen == nil { cursor.note("updates use `order: stop-first`, because \(reason)") }
@@ -157,12 +157,12 @@ extension ServiceConversion {
         // tasks would keep the broken version until an operator intervenes.
         rollback.setDefault("failure_action", .text("continue"))
         deploy["rollback_config"] = rollback
-        settleRestarts()
+        applyRestartDefaults()
     }
 
     /// Shortens the default restart delay. Swarm also waits this long before it reschedules a dead host's tasks, so its
     /// default of 5 s would extend the outage. In exchange, a crash-looping task restarts about once a second.
-    private func settleRestarts() {
+    private func applyRestartDefaults() {
         var restart = deploy["restart_policy"] ?? .mapping([])
         guard restart["condition"]?.text != "none" else { return }
         restart.setDefault("delay", .text("500ms"))
@@ -175,7 +175,7 @@ extension ServiceConversion {
     /// can run twice, or if it writes only to volumes that are protected by fencing.
     ///
     /// - Returns: whether the constraint was added.
-    func settleFailover() -> Bool {
+    func enableFastFailover() -> Bool {
         let restart = deploy["restart_policy"]
         guard stack.estate.hosts.count > 2, !isJob, replicas != nil, restart?["condition"]?.text != "none",
             restart?["max_attempts"] == nil
@@ -199,7 +199,9 @@ extension ServiceConversion {
     private var stopFirst: String? {
         if !published.isEmpty { return "only one task per host can publish a fixed port" }
         if sharesData { return "two tasks must not write to the same volume" }
-        if let use = held.first { return "only one host at a time can mount the exclusive volume `\(use.volume)`" }
+        if let use = exclusiveMounts.first {
+            return "only one host at a time can mount the exclusive volume `\(use.volume)`"
+        }
         let limit = deploy["placement"]?["max_replicas_per_node"]?.text.flatMap { Int($0) } ?? 0
         guard limit > 0, let replicas, replicas >= limit * stack.estate.hosts.count else { return nil }
         return "every host already runs as many tasks as `max_replicas_per_node` allows"

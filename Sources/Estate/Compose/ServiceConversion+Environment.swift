@@ -12,7 +12,7 @@ extension ServiceConversion {
             }
             stack.read(
                 environment: text,
-                file: stack.beside(file.path, at: file.cursor),
+                file: stack.resolvePath(file.path, at: file.cursor),
                 isRaw: file.isRaw,
                 into: &values
             ) {
@@ -31,7 +31,7 @@ extension ServiceConversion {
 
     /// Parses the `environment` key. A nil value means that the variable must be left unset.
     private func given(_ cursor: Cursor) -> [String: String?] {
-        noteTraps(cursor)
+        warnAboutLiteralQuotes(cursor)
         let pairs = cursor.pairs() ?? [:]
         let values = pairs.reduce(into: [:]) {
             $0.updateValue($1.value ?? stack.copy(of: $1.key, at: cursor), forKey: $1.key)
@@ -47,7 +47,7 @@ extension ServiceConversion {
     }
 
     /// Warns about entries such as `- TZ="Europe/Stockholm"`, where the quotes become part of the value.
-    private func noteTraps(_ cursor: Cursor) {
+    private func warnAboutLiteralQuotes(_ cursor: Cursor) {
         guard case .list(let items) = cursor.node.content else { return }
         for (index, item) in items.enumerated() {
             guard let text = item.text, let cut = text.firstIndex(of: "=") else { continue }

@@ -5,17 +5,17 @@ extension ServiceConversion {
     /// An entry of `depends_on`.
     package struct Dependency: Sendable {
         package var service: String
-        package var mustEnd: Bool
+        package var mustComplete: Bool
     }
 
     package var needs: [Dependency] {
         (cursor.node["depends_on"].map(ComposeMerge.keyed)?.entries ?? []).map {
-            Dependency(service: $0.key, mustEnd: $0.value["condition"]?.text == "service_completed_successfully")
+            Dependency(service: $0.key, mustComplete: $0.value["condition"]?.text == "service_completed_successfully")
         }
     }
 
     /// Sets a job's restart policy. A failed job is retried only with `on-failure`, and then three times by default.
-    func settleJob() {
+    func applyJobDefaults() {
         deploy["update_config"] = nil
         deploy["rollback_config"] = nil
         guard deploy["restart_policy"]?["condition"]?.text == "on-failure" else {
@@ -28,7 +28,7 @@ extension ServiceConversion {
     /// ports and no health check. As in Compose, it then stays stopped after a successful exit.
     ///
     /// - Returns: whether the restart condition is `on-failure`.
-    func settleEnding() -> Bool {
+    func allowSuccessfulExit() -> Bool {
         guard !isJob else { return false }
         let hasCheck = output["healthcheck"].map { $0["disable"] != .flag(true) } ?? false
         if replicas == 1, ports.isEmpty, !hasCheck, cursor.node["deploy"]?["restart_policy"] == nil {
@@ -40,7 +40,7 @@ extension ServiceConversion {
 
 extension StackConversion {
     func findJobs(among services: [ServiceConversion]) {
-        let awaited = Set(services.flatMap(\.needs).filter(\.mustEnd).map(\.service))
+        let awaited = Set(services.flatMap(\.needs).filter(\.mustComplete).map(\.service))
         for service in services where awaited.contains(service.name) && service.replicas != 0 {
             service.deploy["mode"] = .text(service.replicas == nil ? "global-job" : "replicated-job")
         }

@@ -11,7 +11,7 @@ extension ServiceConversion {
     /// Converts a relative bind mount and returns the name of the volume that replaces it. Returns nil on an error, or
     /// if the source is a file, which becomes a config.
     func volume(for source: String, at target: String, _ isReadOnly: Bool, _ cursor: Cursor) -> String? {
-        let path = stack.beside(source, at: cursor)
+        let path = stack.resolvePath(source, at: cursor)
         let isDirectory: Bool
         do { isDirectory = try stack.files.isDirectory(path) } catch {
             cursor.fault(error.problem, error.remedy)
@@ -95,7 +95,8 @@ extension ServiceConversion {
                 "mount its directory instead, which becomes a volume"
             )
         }
-        let key = "\(stack.name(of: stack.beside(source, at: cursor)))_\(stack.secrets.digest(of: content, length: 12))"
+        let key =
+            "\(stack.name(of: stack.resolvePath(source, at: cursor)))_\(stack.secrets.digest(of: content, length: 12))"
         if parts.configs[key] == nil {
             stack.attachments.append(Stack.Attachment(path: "configs/\(key)", content: sealed))
             let name = "\(stack.spec.name)_\(key.suffix(62 - min(40, stack.spec.name.count)))"
@@ -126,7 +127,7 @@ extension StackConversion {
     }
 
     /// Lets several hosts mount a volume at once if it replaces a bind-mounted directory that no service writes to.
-    func settleDirectories(_ parts: StackParts, _ services: [ServiceConversion]) {
+    func shareReadOnlyDirectories(_ parts: StackParts, _ services: [ServiceConversion]) {
         let written = Set(services.flatMap(\.volumeUses).filter { !$0.isReadOnly }.map(\.volume))
         for name in parts.directories.keys where !written.contains(name) { parts.volumes.own[name]?.exclusive = false }
     }

@@ -90,9 +90,9 @@ package final class ServiceConversion {
             if let reason = ServiceKeys.ignored[key] {
                 entry.name.note("ignored: \(reason)", level: ServiceKeys.harmless.contains(key) ? .note : .warning)
             } else if let remedy = ServiceKeys.refused[key] {
-                guard !entry.value.asksForNothing else { continue }
+                guard !entry.value.isEmptyOrFalse else { continue }
                 entry.name.fault("Swarm cannot honour `\(key)`", remedy)
-            } else if Self.isOfDeploy(key) {
+            } else if Self.isDeployKey(key) {
                 entry.name.fault("`\(key)` belongs under `deploy`", "use `deploy: { \(key): … }`")
             } else if !ServiceKeys.known.contains(key) {
                 entry.name.fault("unknown key `\(key)`", Spelling.remedy(for: key, among: ServiceKeys.known))
@@ -112,8 +112,8 @@ package final class ServiceConversion {
             let next = command(for: build.value).map { "; `\($0)` builds and pushes a new one" } ?? ""
             build.name.note("ignored: the image `\(image)` is pulled from its registry\(next)")
         }
-        if let trouble = ImageReference.trouble(with: image, in: stack.estate) {
-            cursor.fault(trouble.problem, trouble.remedy)
+        if let diagnosis = ImageReference.diagnosis(with: image, in: stack.estate) {
+            cursor.fault(diagnosis.problem, diagnosis.remedy)
         }
     }
 
@@ -139,15 +139,15 @@ package final class ServiceConversion {
     }
 
     /// The minimum health check timeout, in seconds.
-    private static let patience = 10.0
+    private static let minimumHealthTimeout = 10.0
 
     /// Raises a short health check timeout to the minimum. Docker treats a timeout as a failed check, so it would kill
     /// healthy containers on a host with a saturated CPU. Checks that fail outright still count immediately.
-    func settleHealth() {
+    func raiseHealthTimeout() {
         guard let seconds = output["healthcheck"]?["timeout"]?.text.flatMap(Durations.seconds), seconds > 0,
-            seconds < Self.patience
+            seconds < Self.minimumHealthTimeout
         else { return }
-        output["healthcheck"]?["timeout"] = .text("\(Int(Self.patience))s")
+        output["healthcheck"]?["timeout"] = .text("\(Int(Self.minimumHealthTimeout))s")
     }
 
     private func hosts(_ cursor: Cursor?) {
@@ -188,7 +188,7 @@ package final class ServiceConversion {
 
 extension Cursor {
     /// Whether the value is `false` or empty, so that its key has no effect.
-    fileprivate var asksForNothing: Bool {
+    fileprivate var isEmptyOrFalse: Bool {
         switch node.content {
         case .scalar(let text, _): text == "false" || text.isEmpty
         case .list(let items): items.isEmpty

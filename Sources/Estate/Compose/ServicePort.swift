@@ -28,10 +28,10 @@ extension ServiceConversion {
         for item in cursor?.list("a list of ports, such as `- \"8080:80\"`") ?? [] {
             let new = item.isMapping ? longPort(item) : shortPorts(item)
             guard item.faults.spend(new.count, of: .ports, at: item.position) else { return }
-            tellWhoReaches(new)
+            reportReachability(new)
             ports += new
         }
-        noteLostPorts()
+        warnAboutDroppedPorts()
         if !ports.isEmpty, usedNetworks.contains("host") {
             cursor?.fault(
                 "a service on the host's network cannot publish ports",
@@ -48,7 +48,7 @@ extension ServiceConversion {
 
     /// Warns if a container port is mapped to several host ports. Swarm keeps one mapping and silently drops the
     /// others.
-    private func noteLostPorts() {
+    private func warnAboutDroppedPorts() {
         var first: [String: ServicePort] = [:]
         for port in ports where port.published != 0 {
             let kept = first["\(port.target)/\(port.transport)", default: port]
@@ -62,7 +62,7 @@ extension ServiceConversion {
 
     /// Reports who can reach the published ports. The firewall silently drops external traffic to ports that are not in
     /// `network.open`.
-    private func tellWhoReaches(_ ports: [ServicePort]) {
+    private func reportReachability(_ ports: [ServicePort]) {
         let fixed = ports.filter { $0.published != 0 && !$0.isLocal && stack.estate.owner(of: $0.onHost) == nil }
         guard let first = fixed.first, let last = fixed.last else { return }
         let written = OpenPorts(first.published...last.published, first.transport)

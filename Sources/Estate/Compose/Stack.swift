@@ -191,7 +191,7 @@ package struct DeployableVolume: Sendable, Equatable, Codable {
 }
 
 /// The result of converting a stack's Compose files, with any errors and notes.
-package struct ComposeReading: Sendable, Equatable {
+package struct ComposeResult: Sendable, Equatable {
     /// The converted stack, or nil if there are errors.
     package var stack: Stack?
     package var faults: [Fault]

@@ -31,7 +31,7 @@ extension StackConversion {
         guard !faults.budget.isExhausted else { return nil }
         converted.sort { $0.name < $1.name }
         checkSpecs(parts.volumes)
-        settleDirectories(parts, converted)
+        shareReadOnlyDirectories(parts, converted)
         findJobs(among: converted)
         addAliases(to: converted)
         checkNamed(services: converted.map(\.name), written: services.entries.map(\.key))

@@ -8,14 +8,14 @@ package struct VolumeUse {
 extension ServiceConversion {
     /// The service's mounts that need exclusive access to a volume. On CephFS this includes read-only mounts, because
     /// Docker does not tell the driver about the mount mode. With local storage, only writers can conflict.
-    package var held: [VolumeUse] {
+    package var exclusiveMounts: [VolumeUse] {
         volumeUses.filter { use in
             guard let volume = parts.volumes.own[use.volume], volume.exclusive else { return false }
             return !use.isReadOnly || stack.estate.storage.engine == .ceph
         }
     }
 
-    fileprivate func mayShare(_ volume: String) -> String {
+    fileprivate func sharingAdvice(_ volume: String) -> String {
         "`volumes: { \(volume): { exclusive: false } }` for `\(stack.spec.name)` in the estate file"
             + " if it holds no database, such as SQLite"
     }
@@ -35,10 +35,10 @@ extension StackConversion {
         let hasVolumePerHost = service.replicas == nil && estate.storage.engine == .directory
         guard let reason = service.reasonToSpread, !hasVolumePerHost else { return }
         var seen: Set<String> = []
-        for use in service.held where seen.insert(use.volume).inserted {
+        for use in service.exclusiveMounts where seen.insert(use.volume).inserted {
             use.cursor.fault(
                 "`\(use.volume)` is exclusive, so only one host can mount it, but \(reason)",
-                "run one replica, or set \(service.mayShare(use.volume))"
+                "run one replica, or set \(service.sharingAdvice(use.volume))"
             )
         }
     }
@@ -46,13 +46,13 @@ extension StackConversion {
     /// Rejects `start-first` for a service with an exclusive volume, because the new task cannot mount it until the old
     /// task releases it.
     private func checkOrder(_ service: ServiceConversion) {
-        guard let use = service.held.first else { return }
+        guard let use = service.exclusiveMounts.first else { return }
         for key in ["update_config", "rollback_config"]
         where service.deploy[key]?["order"]?.text == "start-first" {
             let config = service.cursor.mappingValue("deploy")?.mappingValue(key)
             config?.mappingValue("order")?.fault(
                 "with `start-first`, the new task needs the volume `\(use.volume)` before the old task releases it",
-                "set `order: stop-first`, or \(service.mayShare(use.volume))"
+                "set `order: stop-first`, or \(service.sharingAdvice(use.volume))"
             )
         }
     }

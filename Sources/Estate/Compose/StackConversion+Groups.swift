@@ -22,7 +22,7 @@ extension StackConversion {
         for service in services where !service.isJob {
             for volume in service.usedVolumes { tasks[volume, default: 0] += (service.replicas ?? 1) > 1 ? 2 : 1 }
         }
-        return Set(services.flatMap(\.held).map(\.volume)).filter { tasks[$0, default: 0] > 1 }
+        return Set(services.flatMap(\.exclusiveMounts).map(\.volume)).filter { tasks[$0, default: 0] > 1 }
     }
 
     /// Whether the Compose file deliberately places these services on different hosts. Without CephFS, it may rely on

@@ -95,8 +95,8 @@ extension StackConversion {
             )
         }
         guard let text = options?["quota"]?.text else { return nil }
-        if let trouble = VolumesReader.trouble(withQuota: text) {
-            (cursor.mappingValue("quota") ?? cursor).fault(trouble.problem, trouble.remedy)
+        if let diagnosis = VolumesReader.diagnosis(withQuota: text) {
+            (cursor.mappingValue("quota") ?? cursor).fault(diagnosis.problem, diagnosis.remedy)
         }
         return ByteCount.parse(text)
     }

@@ -12,7 +12,7 @@ package final class StackConversion {
     var otherNotes: [Note] = []
     var attachments: [Stack.Attachment] = []
     private let values: [String: Secret]
-    private let places: Places
+    private let places: KeyPositions
     private(set) var environment: [String: String] = [:]
     /// The base directory and variables of each Compose file, keyed by its path.
     var projects: [String: Project] = [:]
@@ -23,7 +23,13 @@ package final class StackConversion {
     /// A callback that receives the converted services, even if they have errors.
     package var inspect: ([ServiceConversion]) -> Void = { _ in }
 
-    package init(spec: StackSpec, estate: Estate, files: FileSource, secrets values: [String: Secret], places: Places) {
+    package init(
+        spec: StackSpec,
+        estate: Estate,
+        files: FileSource,
+        secrets values: [String: Secret],
+        places: KeyPositions
+    ) {
         self.spec = spec
         self.estate = estate
         self.values = values
@@ -107,19 +113,21 @@ package final class StackConversion {
     }
 
     /// Converts a path that is relative to a Compose file to one that is relative to the estate's directory.
-    func beside(_ path: String, at cursor: Cursor) -> String {
+    func resolvePath(_ path: String, at cursor: Cursor) -> String {
         Paths.join(projects[cursor.position.file ?? ""]?.directory ?? Paths.directory(of: spec.compose), path)
     }
 
     /// Reads a file that the Compose file refers to. If a required file is missing, records an error at the reference.
     func content(of path: String, namedBy cursor: Cursor, isText: Bool = true, isRequired: Bool = true) -> String? {
         do {
-            if let text = try isText ? files.text(beside(path, at: cursor)) : files.read(beside(path, at: cursor)) {
+            if let text = try isText
+                ? files.text(resolvePath(path, at: cursor)) : files.read(resolvePath(path, at: cursor))
+            {
                 return text
             }
             guard isRequired else { return nil }
             let isAbsolute = Paths.isAbsolute(path)
-            let missing = Fault.MissingFile(path: beside(path, at: cursor), mayBeOnHosts: isAbsolute)
+            let missing = Fault.MissingFile(path: resolvePath(path, at: cursor), mayBeOnHosts: isAbsolute)
             let remedy =
                 isAbsolute
                 ? "copy it next to the Compose file, and use a relative path"

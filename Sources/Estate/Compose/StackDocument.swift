@@ -72,7 +72,7 @@ package struct StackDocument: Sendable {
     ///
     /// - Parameter condition: the current restart condition, if the service is otherwise unchanged. Changing the
     ///   condition would replace its tasks.
-    package mutating func keepEnding(of service: String, label: String?, condition: String?, isIdle: Bool) {
+    package mutating func preserveExitState(of service: String, label: String?, condition: String?, isIdle: Bool) {
         guard var deploy = root["services"]?[service]?["deploy"], deploy["labels"]?[Labels.ended] != nil else { return }
         if label != nil || condition != nil { deploy["labels"]?[Labels.ended] = label.map(YAMLValue.text) }
         if let condition { deploy["restart_policy"]?["condition"] = .text(condition) }

@@ -87,7 +87,7 @@ struct StackRendering {
     }
 
     private func describe(_ service: ServiceConversion) -> (rendered: YAMLValue, service: Stack.Service) {
-        service.settleUpdates()
+        service.applyUpdateDefaults()
         var labels: [String: String] = [:]
         for label in service.deploy["labels"]?.entries ?? [] { labels[label.key] = label.value.text }
         labels[Labels.estate] = stack.estate.name
@@ -99,14 +99,14 @@ struct StackRendering {
         service.deploy["labels"] = .texts(labels)
         service.output["deploy"] = sorted(service.deploy)
         let configuration = stack.secrets.digest(
-            of: YAMLWriter.write(whole(service), doublingDollars: false),
+            of: YAMLWriter.write(digestInput(service), doublingDollars: false),
             length: 16
         )
         // These defaults are applied after the digest is computed, so changing them does not trigger a deployment.
-        service.settleHealth()
+        service.raiseHealthTimeout()
         let constraints = service.placementConstraints.filter { Constraint($0)?.volume == nil }
-        let leavesLostHost = service.settleFailover()
-        if service.settleEnding() { labels[Labels.ended] = "" }
+        let leavesLostHost = service.enableFastFailover()
+        if service.allowSuccessfulExit() { labels[Labels.ended] = "" }
         labels[Labels.configuration] = configuration
         service.deploy["labels"] = .texts(labels)
         service.output["deploy"] = sorted(service.deploy)
@@ -131,13 +131,13 @@ struct StackRendering {
     }
 
     /// Combines a service with the networks, volumes, configs and secrets that it uses, as the input for its digest.
-    private func whole(_ service: ServiceConversion) -> YAMLValue {
-        var whole = YAMLValue.mapping([.init(key: "service", value: sorted(service.output))])
-        whole["networks"] = section(networks, only: service.usedNetworks)
-        whole["volumes"] = section(parts.volumes.rendered, only: service.usedVolumes)
-        whole["configs"] = section(parts.configs, only: service.usedConfigs)
-        whole["secrets"] = section(parts.secrets, only: service.usedSecrets)
-        return whole
+    private func digestInput(_ service: ServiceConversion) -> YAMLValue {
+        var digestInput = YAMLValue.mapping([.init(key: "service", value: sorted(service.output))])
+        digestInput["networks"] = section(networks, only: service.usedNetworks)
+        digestInput["volumes"] = section(parts.volumes.rendered, only: service.usedVolumes)
+        digestInput["configs"] = section(parts.configs, only: service.usedConfigs)
+        digestInput["secrets"] = section(parts.secrets, only: service.usedSecrets)
+        return digestInput
     }
 
     /// Sorts keys recursively, with `image` first, so that their order in the Compose file does not affect the output.

@@ -64,7 +64,7 @@ enum CloudReader {
     }
 }
 
-extension Semantics {
+extension EstateValidator {
     /// Catches configuration errors that would otherwise appear only after paid servers have been provisioned.
     func cloud() {
         let ordered = hosts.filter { $0.host.server != nil }

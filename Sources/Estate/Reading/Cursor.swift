@@ -39,10 +39,10 @@ struct Cursor {
         return false
     }
 
-    /// Reads a string and validates it with `isRight`. If it is invalid, records the error that `problem` returns.
-    func text(_ example: String, where isRight: (String) -> Bool, _ problem: (String) -> String) -> String? {
+    /// Reads a string and validates it with `isValid`. If it is invalid, records the error that `problem` returns.
+    func text(_ example: String, where isValid: (String) -> Bool, _ problem: (String) -> String) -> String? {
         guard let text = text(example) else { return nil }
-        guard isRight(text) else {
+        guard isValid(text) else {
             fault(problem(text), "use \(example)")
             return nil
         }

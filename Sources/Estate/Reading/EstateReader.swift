@@ -4,14 +4,14 @@ import Timeouts
 package enum EstateReader {
     package static func read(_ text: String, file: String) -> Reading<Estate> { readDraft(text, file: file).reading }
 
-    struct DraftReading {
+    struct DraftResult {
         var reading: Reading<Estate>
         var draft: Estate?
     }
 
     /// Parses the estate file and also returns a draft: the part of the estate that could be read despite errors. The
     /// draft is nil if any host could not be read.
-    static func readDraft(_ text: String, file: String) -> DraftReading {
+    static func readDraft(_ text: String, file: String) -> DraftResult {
         let faults = FaultList(file: file)
         var draft: Estate?
         if let node = YAMLText.read(text, faults: faults) {
@@ -25,10 +25,10 @@ package enum EstateReader {
             value: faults.faults.isEmpty ? draft : nil,
             faults: faults.sorted,
             secretUses: faults.secretUses,
-            places: Places(file: file, positions: faults.positions),
+            places: KeyPositions(file: file, positions: faults.positions),
             notes: faults.sortedNotes
         )
-        return DraftReading(reading: reading, draft: draft)
+        return DraftResult(reading: reading, draft: draft)
     }
 
     /// Parses as much of the estate file as possible, for commands that need only the hosts. Returns nil if no host can
@@ -36,14 +36,14 @@ package enum EstateReader {
     package static func draft(of text: String) -> Estate? {
         let faults = FaultList(file: "")
         var node = YAMLText.read(text, faults: faults)
-        if node == nil, !faults.budget.isExhausted { node = YAMLNode.read(legible(text)) }
+        if node == nil, !faults.budget.isExhausted { node = YAMLNode.read(removingInvalidSections(text)) }
         let draft = node.flatMap { read(Cursor(node: $0, path: "", faults: FaultList(file: ""))) }
         return draft?.hosts.isEmpty == false ? draft : nil
     }
 
     /// Removes the top-level sections that are not valid YAML on their own, such as one that the operator is still
     /// editing.
-    private static func legible(_ text: String) -> String {
+    private static func removingInvalidSections(_ text: String) -> String {
         let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
         let parts = lines.reduce(into: [String]()) { parts, line in
             let isKey = line.first.map { !$0.isWhitespace && $0 != "#" } ?? false
@@ -93,7 +93,7 @@ package enum EstateReader {
         if let cursor = mapping["rebalance"] { estate.rebalance = UpdateReader.rebalance(cursor) }
         estate.cloud = mapping["cloud"].flatMap(CloudReader.read)
         estate.timeoutFactor = mapping["timeout_factor"].flatMap(timeoutFactor) ?? 1
-        Semantics(estate: estate, hosts: hosts, root: mapping).check()
+        EstateValidator(estate: estate, hosts: hosts, root: mapping).check()
         return estate
     }
 

@@ -1,5 +1,5 @@
 /// A parsed host with the source positions of its keys, so that later validation can report errors at the right line.
-struct WrittenHost {
+struct ParsedHost {
     var host: Host
     var cursor: Cursor
     var ssh: Cursor
@@ -8,7 +8,7 @@ struct WrittenHost {
 }
 
 enum HostsReader {
-    static func read(_ cursor: Cursor) -> [WrittenHost] {
+    static func read(_ cursor: Cursor) -> [ParsedHost] {
         guard let mapping = cursor.mapping("`hosts: { box: local }`") else { return [] }
         if mapping.entries.isEmpty {
             cursor.fault("the estate has no host", "add a host, such as `hosts: { box: local }`")
@@ -18,7 +18,7 @@ enum HostsReader {
 
     private static let example = "{ ssh: root@203.0.113.11, address: 10.0.0.2 }"
 
-    private static func host(_ entry: MappingCursor.Entry) -> WrittenHost? {
+    private static func host(_ entry: MappingCursor.Entry) -> ParsedHost? {
         if !Names.isLabel(entry.key) {
             entry.name.fault(
                 "`\(entry.key)` is not a valid host name",
@@ -27,8 +27,8 @@ enum HostsReader {
         }
         if case .scalar = entry.value.node.content, !entry.value.node.isNull {
             guard let ssh = target(entry.value) else { return nil }
-            let host = Host(name: entry.key, ssh: ssh, address: alone)
-            return WrittenHost(host: host, cursor: entry.value, ssh: entry.value, address: nil)
+            let host = Host(name: entry.key, ssh: ssh, address: singleHostAddress)
+            return ParsedHost(host: host, cursor: entry.value, ssh: entry.value, address: nil)
         }
         guard
             let mapping = mapping(of: entry),
@@ -48,9 +48,9 @@ enum HostsReader {
         let given = address?.address("an address of the private network, such as `address: 10.0.0.2`")
         guard let ssh = server == nil ? target(login) : ServerSpec.nowhere(entry.key), given != nil || address == nil
         else { return nil }
-        var host = Host(name: entry.key, ssh: ssh, address: given ?? alone, disks: disks, labels: labels)
+        var host = Host(name: entry.key, ssh: ssh, address: given ?? singleHostAddress, disks: disks, labels: labels)
         host.server = server
-        return WrittenHost(host: host, cursor: entry.value, ssh: login, address: address)
+        return ParsedHost(host: host, cursor: entry.value, ssh: login, address: address)
     }
 
     private static func mapping(of entry: MappingCursor.Entry) -> MappingCursor? {
@@ -64,7 +64,7 @@ enum HostsReader {
     }
 
     /// The default private address in a single-host estate.
-    private static let alone = "127.0.0.1"
+    private static let singleHostAddress = "127.0.0.1"
 
     private static func target(_ cursor: Cursor) -> SSHTarget? {
         let form = "`local`, or `[user@]host[:port]` such as `root@203.0.113.11` or `\"root@[2001:db8::11]:2222\"`"

@@ -27,7 +27,7 @@ extension ImageReference {
     }
 
     /// Returns the reason why the estate cannot use an image reference, or nil if it can.
-    static func trouble(with text: String, in estate: Estate) -> Diagnosis? {
+    static func diagnosis(with text: String, in estate: Estate) -> Diagnosis? {
         guard let image = parts(of: text) else {
             return Diagnosis(
                 problem: "`\(text)` is not a valid image name",

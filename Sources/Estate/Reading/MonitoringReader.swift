@@ -41,8 +41,8 @@ enum MonitoringReader {
         cursor.faults.note(secret: StackSpec.grafanaSecret.name, path: cursor.path, at: cursor.position)
         let example = "a host name for Grafana, such as `grafana: dashboards.weather.example`"
         func hostName(_ cursor: Cursor) -> String? {
-            let isRight = { (text: String) in Names.isHostName(text.lowercased()) }
-            return cursor.text(example, where: isRight, { "`\($0)` is not a host name" })?.lowercased()
+            let isValid = { (text: String) in Names.isHostName(text.lowercased()) }
+            return cursor.text(example, where: isValid, { "`\($0)` is not a host name" })?.lowercased()
         }
         guard case .mapping = cursor.node.content else { return (hostName(cursor), nil) }
         let mapping = cursor.mapping(example, known: ["name", "image"])

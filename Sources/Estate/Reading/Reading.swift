@@ -7,7 +7,7 @@ package struct Reading<Value: Sendable>: Sendable {
     /// Every `!secret` reference in the file, collected even if the file has errors.
     package var secretUses: [SecretUse]
     /// The source position of each key, for reporting errors that are found later while reading other files.
-    package var places: Places
+    package var places: KeyPositions
     /// Messages about settings that are valid but may be unintended.
     package var notes: [Note]
 
@@ -15,7 +15,7 @@ package struct Reading<Value: Sendable>: Sendable {
         value: Value?,
         faults: [Fault] = [],
         secretUses: [SecretUse] = [],
-        places: Places,
+        places: KeyPositions,
         notes: [Note] = []
     ) {
         self.notes = notes
@@ -27,7 +27,7 @@ package struct Reading<Value: Sendable>: Sendable {
 }
 
 /// Maps key paths such as `stacks.site.routes.weather.example` to their line and column in a file.
-package struct Places: Sendable, Equatable {
+package struct KeyPositions: Sendable, Equatable {
     package var file: String
     package var positions: [String: Position]
 

@@ -18,19 +18,19 @@ enum VolumesReader {
 
     static func quota(_ cursor: Cursor) -> Int? {
         guard let text = cursor.text("a size such as `quota: 20G`") else { return nil }
-        if let trouble = trouble(withQuota: text) {
-            cursor.fault(trouble.problem, trouble.remedy)
+        if let diagnosis = diagnosis(withQuota: text) {
+            cursor.fault(diagnosis.problem, diagnosis.remedy)
             return nil
         }
         return ByteCount.parse(text)
     }
 
     /// Returns the reason why a quota is invalid, or nil if it is valid.
-    static func trouble(withQuota text: String) -> Diagnosis? {
+    static func diagnosis(withQuota text: String) -> Diagnosis? {
         guard let bytes = ByteCount.parse(text) else {
             return Diagnosis(problem: "`\(text)` is not a size", remedy: "use a size such as `20G`")
         }
-        return bytes < leastQuota
+        return bytes < minimumQuota
             ? Diagnosis(
                 problem: "`\(text)` is too small for a volume quota",
                 remedy: "use at least `1M`, such as `20G`"
@@ -38,7 +38,7 @@ enum VolumesReader {
             : nil
     }
 
-    private static let leastQuota = 1024 * 1024
+    private static let minimumQuota = 1024 * 1024
 
     private static func snapshots(_ cursor: Cursor) -> SnapshotSchedule? {
         let example = "`snapshots: { every: 1h, keep: 24 }`"
@@ -49,8 +49,8 @@ enum VolumesReader {
             { "`\($0)` is not a valid snapshot interval" }
         )
         let keep = mapping.require("keep", "add \(example)")?.text(
-            "a number from 1 to \(mostSnapshots), such as `keep: 24`",
-            where: { Int($0).map { (1...mostSnapshots).contains($0) } == true },
+            "a number from 1 to \(maximumSnapshots), such as `keep: 24`",
+            where: { Int($0).map { (1...maximumSnapshots).contains($0) } == true },
             { "`\($0)` is not a valid number of snapshots to keep" }
         )
         guard let seconds = every.flatMap(Periods.seconds), let count = keep.flatMap({ Int($0) }) else { return nil }
@@ -59,5 +59,5 @@ enum VolumesReader {
 
     /// The maximum number of scheduled snapshots per volume. Ceph allows 100 (`mds_max_snaps_per_dir`), and the rest
     /// are reserved for manual snapshots.
-    private static let mostSnapshots = 90
+    private static let maximumSnapshots = 90
 }

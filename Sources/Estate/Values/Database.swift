@@ -7,11 +7,11 @@ package enum DatabaseEngine: String, Sendable, Codable, CaseIterable {
 
     /// Returns the default engine: Galera with three or more hosts, and a single MariaDB server otherwise.
     package static func usual(for hosts: [Host]) -> DatabaseEngine {
-        hosts.count >= fewestHosts ? .galera : .mariadb
+        hosts.count >= minimumHosts ? .galera : .mariadb
     }
 
     /// The minimum number of hosts with which Galera can survive the loss of one.
-    package static let fewestHosts = 3
+    package static let minimumHosts = 3
 }
 
 /// The estate's database settings: engine, databases, users and tuning.

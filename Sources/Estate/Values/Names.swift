@@ -83,7 +83,7 @@ package enum Names {
 
     /// Whether a file at this path would turn its directory into a Git repository or an estate. Both have settings that
     /// can run commands.
-    package static func isObeyedFile(_ path: String) -> Bool {
+    package static func isProjectMarkerFile(_ path: String) -> Bool {
         Paths.components(of: path).contains(".git") || ["HEAD", "trivet.yaml"].contains(Paths.name(of: path))
     }
 

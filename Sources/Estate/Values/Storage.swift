@@ -8,11 +8,11 @@ package enum StorageEngine: String, Sendable, Codable, CaseIterable {
 
     /// Returns the default engine: Ceph if at least three hosts have disks, and local directories otherwise.
     package static func usual(for hosts: [Host]) -> StorageEngine {
-        hosts.count { !$0.disks.isEmpty } >= fewestHosts ? .ceph : .directory
+        hosts.count { !$0.disks.isEmpty } >= minimumHosts ? .ceph : .directory
     }
 
     /// The minimum number of hosts with disks that Ceph needs, one for each replica.
-    package static let fewestHosts = 3
+    package static let minimumHosts = 3
 }
 
 /// The program with which hosts mount CephFS.

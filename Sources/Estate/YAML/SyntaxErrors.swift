@@ -5,7 +5,7 @@ extension FaultList {
     func add(syntaxError error: YAMLEvents.Failure, in text: String) {
         // For an unclosed quote, the opening position is more useful than the end of the file.
         let position = error.problem.contains("end of stream") ? error.begin ?? error.position : error.position
-        let remedy = Self.remedy(for: error.problem, line: TextPlaces.line(position.line, of: text))
+        let remedy = Self.remedy(for: error.problem, line: TextPositions.line(position.line, of: text))
         add("the file is not valid YAML: \(error.problem)", remedy, at: position)
     }
 

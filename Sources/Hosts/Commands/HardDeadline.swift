@@ -22,19 +22,19 @@ func withHardDeadline<Value: Sendable>(
         outcome.overrule(onExpiry())
         work.cancel()
         try await Task.sleep(for: grace)
-        outcome.give(.failure(onExpiry()))
+        outcome.complete(.failure(onExpiry()))
     }
     defer { timer.cancel() }
     return try await withTaskCancellationHandler {
         try await withCheckedThrowingContinuation { continuation in
-            outcome.tell(continuation)
-            Task { outcome.give(await work.result) }
+            outcome.setContinuation(continuation)
+            Task { outcome.complete(await work.result) }
         }
     } onCancel: {
         work.cancel()
         Task {
             try? await Task.sleep(for: grace)
-            outcome.give(.failure(CancellationError()))
+            outcome.complete(.failure(CancellationError()))
         }
     }
 }
@@ -48,14 +48,14 @@ private final class Outcome<Value: Sendable>: Sendable {
 
     private let state = Mutex(State())
 
-    func tell(_ continuation: CheckedContinuation<Value, any Error>) {
+    func setContinuation(_ continuation: CheckedContinuation<Value, any Error>) {
         state.withLock { $0.continuation = continuation }
     }
 
     /// Records a timeout, which replaces any result that arrives afterwards.
     func overrule(_ failure: Failure) { state.withLock { $0.failure = failure } }
 
-    func give(_ result: Result<Value, any Error>) {
+    func complete(_ result: Result<Value, any Error>) {
         let (continuation, failure) = state.withLock { state in
             defer { state.continuation = nil }
             return (state.continuation, state.failure)

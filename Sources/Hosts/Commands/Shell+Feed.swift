@@ -12,7 +12,7 @@ extension Shell {
         pieces: @escaping @Sendable () async -> [UInt8]?,
         onLine: @escaping @Sendable (String) async -> Void
     ) async throws -> Int32 {
-        writesFailAlone
+        ignoreBrokenPipes
         let result = try await Subprocess.run(
             await executable(of: command),
             arguments: Arguments(command.arguments),

@@ -12,13 +12,13 @@ package enum Shell {
     private struct Text: InputProtocol {
         let text: String
         func write(with writer: StandardInputWriter) async {
-            Shell.writesFailAlone
+            Shell.ignoreBrokenPipes
             _ = try? await writer.write(Array(text.utf8))
         }
     }
 
     /// Installs an empty SIGPIPE handler once, so that writing to an exited child does not kill this process.
-    static let writesFailAlone: Void = {
+    static let ignoreBrokenPipes: Void = {
         var present = sigaction()
         guard unsafe sigaction(SIGPIPE, nil, &present) == 0, unsafe present.__sigaction_handler.sa_handler == nil else {
             return

@@ -10,7 +10,7 @@ package enum HostFile {
 
     /// Reads a file that a service's user may have replaced. It returns nil for a file over 1 MiB, and never blocks on
     /// a pipe or a device.
-    package static func foreignText(_ path: String) -> String? {
+    package static func untrustedText(_ path: String) -> String? {
         read(path, flags: O_NONBLOCK | O_NOCTTY, limit: 1 << 20).map { String(decoding: $0, as: UTF8.self) }
     }
 
@@ -62,7 +62,7 @@ package enum HostFile {
 
     /// Sets a file's mode and owner. It refuses a symbolic link, with which any user who can write to the directory
     /// could redirect the change to another file.
-    package static func give(_ path: String, mode: String, owner: String, group: String) throws {
+    package static func setOwnership(_ path: String, mode: String, owner: String, group: String) throws {
         let user = try id(ofUser: owner)
         let group = try id(ofGroup: group)
         guard unsafe fchmodat(AT_FDCWD, path, permissions(mode), AT_SYMLINK_NOFOLLOW) == 0,

@@ -15,12 +15,12 @@ package final class FileSystemReader: Sendable {
         init(_ run: @escaping @Sendable () -> Void) { self.run = run }
     }
 
-    private let mostStuck: Int
+    private let maxStuck: Int
     /// The deadlines of the reader threads that are still running.
     private let deadlines = Mutex<[ContinuousClock.Instant]>([])
 
-    /// - Parameter mostStuck: the number of hung threads at which new reads are throttled, since they would hang too.
-    package init(mostStuck: Int) { self.mostStuck = mostStuck }
+    /// - Parameter maxStuck: the number of hung threads at which new reads are throttled, since they would hang too.
+    package init(maxStuck: Int) { self.maxStuck = maxStuck }
 
     /// - Returns: the result of `body`, or nil if the file system does not respond in time.
     package func read<Value: Sendable>(within seconds: Double, _ body: @escaping @Sendable () throws -> Value)
@@ -52,7 +52,7 @@ package final class FileSystemReader: Sendable {
         deadlines.withLock { deadlines in
             let now = ContinuousClock.now
             let stuck = deadlines.filter { $0 < now }
-            if stuck.count >= mostStuck, let first = stuck.min(), let last = stuck.max(),
+            if stuck.count >= maxStuck, let first = stuck.min(), let last = stuck.max(),
                 now - last < max(.seconds(30), (last - first) / 8)
             {
                 return false

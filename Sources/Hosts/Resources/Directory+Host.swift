@@ -8,6 +8,6 @@ extension Directory: HostResource {
 
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
         try HostFile.makeDirectory(path)
-        try HostFile.give(HostFile.followed(path), mode: mode, owner: owner, group: group)
+        try HostFile.setOwnership(HostFile.followed(path), mode: mode, owner: owner, group: group)
     }
 }

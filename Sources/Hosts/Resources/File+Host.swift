@@ -26,7 +26,7 @@ extension File: HostResource {
 
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
         if change.diff.isEmpty, try await observe().digest == digest {
-            try HostFile.give(HostFile.followed(path), mode: mode, owner: owner, group: group)
+            try HostFile.setOwnership(HostFile.followed(path), mode: mode, owner: owner, group: group)
         } else {
             try HostFile.write(path, Array(content.reveal().utf8), mode: mode, owner: owner, group: group)
             // Reload systemd for files that affect several units, because no single unit's start would do so.

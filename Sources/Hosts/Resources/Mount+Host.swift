@@ -2,12 +2,12 @@ import EngineTypes
 import FoundationEssentials
 package import Planning
 
-extension Mount: OverviewedResource {
+extension Mount: BatchObservedResource {
     private static let unitPath = "/etc/systemd/system/\(unit)"
 
     package func observe() async throws -> Observed { try await observe(in: .of([.mount(self)])) }
 
-    func observe(in overview: Overview) async throws -> Observed {
+    func observe(in overview: BatchedHostState) async throws -> Observed {
         let saved = HostFile.text(Self.unitPath)
         let enabled = overview.units[Self.unit]?["UnitFileState"].map(UnitFileState.init(name:)) == .enabled
         guard let type = Self.mounted(at: path) else {

@@ -1,9 +1,9 @@
 package import Planning
 
-extension Packages: OverviewedResource {
+extension Packages: BatchObservedResource {
     package func observe() async throws -> Observed { try await observe(in: .of([.packages(self)])) }
 
-    func observe(in overview: Overview) async throws -> Observed { overview.packages.only(watched) }
+    func observe(in overview: BatchedHostState) async throws -> Observed { overview.packages.only(watched) }
 
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
         let missing = try await observe().installed

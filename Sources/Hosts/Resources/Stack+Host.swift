@@ -41,8 +41,8 @@ extension Stack: HostResource {
         try? FileManager.default.removeItem(atPath: directory)
         defer { try? FileManager.default.removeItem(atPath: directory) }
         try HostFile.makeDirectory("\(directory)/docker")
-        try HostFile.give("/run/trivet", mode: "0755", owner: "root", group: "root")
-        try HostFile.give(directory, mode: "0700", owner: "root", group: "root")
+        try HostFile.setOwnership("/run/trivet", mode: "0755", owner: "root", group: "root")
+        try HostFile.setOwnership(directory, mode: "0700", owner: "root", group: "root")
         for attachment in attachments {
             try HostFile.write(
                 "\(directory)/\(attachment.path)",
@@ -80,29 +80,29 @@ extension Stack: HostResource {
         let deploy = ["stack", "deploy", "--with-registry-auth", "-c", "\(directory)/stack.yaml"] + options + [name]
         // The timeout grows with the services, because Docker looks up their images one at a time.
         let seconds = 300 + 30 * Double(services.count)
-        let said = try await carryOut(
+        let result = try await runRetrying(
             Command("docker", ["--config", "\(directory)/docker"] + deploy, timeout: seconds)
         )
-        for image in Self.imagesNotFound(in: said.output + said.errors) {
+        for image in Self.imagesNotFound(in: result.output + result.errors) {
             await report("the image \(image) is not in its registry, or the registry does not respond")
         }
     }
 
-    private func carryOut(_ deployment: Command) async throws -> CommandResult {
-        var said = try await Shell.run(deployment)
-        for _ in 0..<20 where lacksNetwork(said) {
+    private func runRetrying(_ deployment: Command) async throws -> CommandResult {
+        var result = try await Shell.run(deployment)
+        for _ in 0..<20 where lacksNetwork(result) {
             try await Task.sleep(for: .seconds(1))
-            said = try await Shell.run(deployment)
+            result = try await Shell.run(deployment)
         }
-        guard !said.succeeded else { return said }
-        let words = Failure.tail(said.errors.isEmpty ? said.output : said.errors)
+        guard !result.succeeded else { return result }
+        let words = Failure.tail(result.errors.isEmpty ? result.output : result.errors)
         throw Failure(.refused, "Docker refuses the stack \(name)", words: words)
     }
 
     /// Whether a deployment failed on a missing stack network. The network of a stack that was just removed can still
     /// be listed, and then disappear before the first service uses it.
-    func lacksNetwork(_ said: CommandResult) -> Bool {
-        !said.succeeded && said.errors.contains("network \(name)_") && said.errors.contains(" not found")
+    func lacksNetwork(_ result: CommandResult) -> Bool {
+        !result.succeeded && result.errors.contains("network \(name)_") && result.errors.contains(" not found")
     }
 
     /// Extracts the images from Docker's warning `image NAME could not be accessed on a registry`. Docker deploys them

@@ -80,7 +80,7 @@ extension Stack {
             if let hold = there.hold, hold.hasRollback {
                 for (label, value) in try hold.labels() { document.setLabel(label, to: value, of: there.name) }
             }
-            document.keepEnding(
+            document.preserveExitState(
                 of: there.name,
                 label: there.ended,
                 condition: stays ? there.restart : nil,

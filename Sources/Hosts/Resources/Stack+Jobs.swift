@@ -35,7 +35,7 @@ extension Stack {
             image == nil || image == service.spec.taskTemplate?.containerSpec?.image
         else { return nil }
         let tasks = try await docker.tasks(of: service.id, labelled: Labels.run, run).newest
-        return !tasks.isEmpty && tasks.allSatisfy { $0.defeat == nil && $0.node != nil } ? run : nil
+        return !tasks.isEmpty && tasks.allSatisfy { $0.terminalFailure == nil && $0.node != nil } ? run : nil
     }
 
     private func perform(
@@ -59,16 +59,16 @@ extension Stack {
             )
             try await deploy(document, report: report)
         }
-        var defeated: String?
+        var failedTaskID: String?
         try await wait(for: [whole], docker, report) {
             guard let tasks = try? await docker.tasks(of: whole, labelled: Labels.run, run).newest else {
                 return "Swarm to respond"
             }
             if tasks.count >= job.replicas ?? 1, tasks.allSatisfy(\.isComplete) { return nil }
             // Give up only when two polls find the same failed task, because Swarm may be about to retry it.
-            let task = tasks.first { $0.defeat != nil }
-            if let task, task.id == defeated { throw await failure(of: job, task, docker) }
-            defeated = task?.id
+            let task = tasks.first { $0.terminalFailure != nil }
+            if let task, task.id == failedTaskID { throw await failure(of: job, task, docker) }
+            failedTaskID = task?.id
             let stuck = tasks.first { $0.node == nil }?.status?.error
             return "the job \(job.name)" + (stuck.map { " (\($0))" } ?? "")
         }
@@ -80,7 +80,7 @@ extension Stack {
         let hasTerminal = (try? await docker.service(whole))?.spec.taskTemplate?.containerSpec?.hasTerminal ?? false
         return Failure(
             .refused,
-            "the job \(whole) failed, so the deployment stops: \(task.defeat ?? "")",
+            "the job \(whole) failed, so the deployment stops: \(task.terminalFailure ?? "")",
             words: await docker.lastLines(10, of: task.id, hasTerminal: hasTerminal).joined(separator: "\n"),
             next: "read `trivet logs \(whole)`, fix it, then `trivet deploy \(name)`"
         )

@@ -4,7 +4,7 @@ package import Planning
 import Synchronization
 import Timeouts
 
-extension Unit: OverviewedResource {
+extension Unit: BatchObservedResource {
     /// The systemd properties to query. A reload updates the state-change timestamp, but not the start timestamp.
     static let properties = [
         "ActiveState", "UnitFileState", "ExecMainStartTimestampMonotonic", "StateChangeTimestampMonotonic",
@@ -12,7 +12,7 @@ extension Unit: OverviewedResource {
 
     package func observe() async throws -> Observed { try await observe(in: .of([.unit(self)])) }
 
-    func observe(in overview: Overview) async throws -> Observed {
+    func observe(in overview: BatchedHostState) async throws -> Observed {
         let shown = overview.units[name] ?? [:]
         let active = shown["ActiveState"].map(UnitState.init(name:)) ?? .inactive
         let isActive = active == .active

@@ -9,7 +9,7 @@ extension HostSession {
     func apply(_ firewall: Firewall, _ change: Change, system: SystemName, report: @escaping Reporter) async throws {
         do {
             _ = try await ask(.apply(.firewall(firewall), change, system), within: 300, report: report)
-        } catch let failure as Failure where failure.isLostAnswer {
+        } catch let failure as Failure where failure.isLostResponse {
             throw lockedOut(failure.words ?? failure.what, isRestored: false)
         }
         guard let refusal = try await refusalOfNewLogin() else {

@@ -6,7 +6,7 @@ import Timeouts
 extension HostSession {
     package func observe(_ resources: [Resource]) async throws -> [Observation] {
         guard case .observed(let all) = try await ask(.observe(resources), within: 60) else {
-            throw confused("observe")
+            throw unexpectedResponse("observe")
         }
         return all
     }
@@ -39,7 +39,7 @@ extension HostSession {
             } else {
                 try await ask(.run(command), within: command.timeout + 10)
             }
-        guard case .ran(let result) = reply else { throw confused("run") }
+        guard case .ran(let result) = reply else { throw unexpectedResponse("run") }
         return result
     }
 
@@ -54,7 +54,7 @@ extension HostSession {
 
     /// Sends a request to the host's agent and returns the whole response body.
     package func agent(_ request: AgentRequest, within seconds: Double = 20) async throws -> String {
-        let text = Collected()
+        let text = ResponseBuffer()
         _ = try await ask(.agent(request), within: seconds, chunk: { await text.add($0) })
         return await text.text
     }
@@ -100,7 +100,7 @@ extension HostSession {
         throw Failure(.unreachable, "the connection to the host was lost", host: host.name)
     }
 
-    private func confused(_ request: String) -> Failure {
+    private func unexpectedResponse(_ request: String) -> Failure {
         Failure(.failed, "the host sent an unexpected response to the \(request) request", host: host.name)
     }
 }
@@ -116,7 +116,7 @@ extension Resource {
     }
 }
 
-private actor Collected {
+private actor ResponseBuffer {
     private(set) var text = ""
     func add(_ more: String) { text += more }
 }

@@ -9,7 +9,7 @@ import SystemPackage
 /// Requests run concurrently. Once the connection ends, all pending and later requests throw the reason.
 package final class HostSession: Sendable {
     private typealias Replies = AsyncThrowingStream<SessionReply, any Error>.Continuation
-    private struct Asked {
+    private struct PendingRequests {
         var last = 0
         /// The response streams of pending requests, by request number.
         var open: [Int: Replies] = [:]
@@ -24,7 +24,7 @@ package final class HostSession: Sendable {
     package let host: Host
     let connector: Connector
     private let state = Mutex(State.opening(waiting: nil))
-    private let asked = Mutex(Asked())
+    private let pending = Mutex(PendingRequests())
     private let queue: AsyncStream<[UInt8]>
     private let enqueue: AsyncStream<[UInt8]>.Continuation
 
@@ -51,22 +51,22 @@ package final class HostSession: Sendable {
     }
 
     package func close() {
-        asked.withLock { $0.isClosed = true }
+        pending.withLock { $0.isClosed = true }
         enqueue.finish()
     }
 
     /// Sends a request and returns the stream of its replies.
     package func replies(to request: SessionRequest) throws -> AsyncThrowingStream<SessionReply, any Error> {
         let (stream, continuation) = AsyncThrowingStream<SessionReply, any Error>.makeStream()
-        let number = asked.withLock { asked in
-            asked.last += 1
-            asked.open[asked.last] = continuation
-            return asked.last
+        let number = pending.withLock { pending in
+            pending.last += 1
+            pending.open[pending.last] = continuation
+            return pending.last
         }
         do {
             try send(Numbered(number, request))
         } catch {
-            asked.withLock { $0.open[number] = nil }
+            pending.withLock { $0.open[number] = nil }
             throw error
         }
         return stream
@@ -83,19 +83,19 @@ package final class HostSession: Sendable {
         }
     }
 
-    private func hear(_ reply: Numbered<SessionReply>) {
-        let replies = asked.withLock { asked in
-            defer { if reply.message.isLast { asked.open[reply.number] = nil } }
-            return asked.open[reply.number]
+    private func deliver(_ reply: Numbered<SessionReply>) {
+        let replies = pending.withLock { pending in
+            defer { if reply.message.isLast { pending.open[reply.number] = nil } }
+            return pending.open[reply.number]
         }
         replies?.yield(reply.message)
         if reply.message.isLast { replies?.finish() }
     }
 
     private func abandon(_ failure: Failure) {
-        let open = asked.withLock { asked in
-            defer { asked.open = [:] }
-            return asked.open
+        let open = pending.withLock { pending in
+            defer { pending.open = [:] }
+            return pending.open
         }
         for replies in open.values { replies.finish(throwing: failure) }
     }
@@ -141,7 +141,7 @@ package final class HostSession: Sendable {
         var options = PlatformOptions()
         // Give ssh its own process group, so that Ctrl-C reaches only Trivet.
         options.processGroupID = 0
-        let said = LastWords()
+        let sshOutput = OutputTail()
         let result = try await Subprocess.run(
             await Shell.executable(of: command),
             arguments: Arguments(command.arguments),
@@ -153,12 +153,17 @@ package final class HostSession: Sendable {
             try await withThrowingTaskGroup(of: Failure?.self) { group in
                 group.addTask {
                     for try await line in process.standardError.strings() {
-                        said.add(line)
+                        sshOutput.add(line)
                     }
                     return nil
                 }
                 group.addTask {
-                    try await self.talk(digest, process.standardInputWriter, ByteReader(process.standardOutput), said)
+                    try await self.exchangeFrames(
+                        digest,
+                        process.standardInputWriter,
+                        ByteReader(process.standardOutput),
+                        sshOutput
+                    )
                 }
                 var failure: Failure?
                 while let finished = try await group.next() { failure = failure ?? finished }
@@ -168,19 +173,24 @@ package final class HostSession: Sendable {
         if let failure = result.closureResult { throw failure }
         // Status 0 without a handshake is an error too. Some servers only print a message and exit.
         if case .exited(let status) = result.terminationStatus, status != 0 || facts == nil {
-            throw SSHFailure.explain(said.text, status: status, host: host, connector: connector)
+            throw SSHFailure.explain(sshOutput.text, status: status, host: host, connector: connector)
         }
-        guard asked.withLock({ $0.isClosed }) else { throw lost }
+        guard pending.withLock({ $0.isClosed }) else { throw lost }
     }
 
     /// Performs the handshake, then exchanges frames until the connection ends.
     ///
     /// - Returns: the failure, or nil if the session ended normally or the exit status of `ssh` gives the reason.
-    private func talk(_ digest: String, _ writer: StandardInputWriter, _ source: ByteReader, _ said: LastWords)
+    private func exchangeFrames(
+        _ digest: String,
+        _ writer: StandardInputWriter,
+        _ source: ByteReader,
+        _ sshOutput: OutputTail
+    )
         async throws -> Failure?
     {
         var reader = source
-        if let failure = try await greet(digest, writer, &reader, said) { return failure }
+        if let failure = try await performHandshake(digest, writer, &reader, sshOutput) { return failure }
         guard case .open = state.withLock({ $0 }) else { return nil }
         return try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
@@ -189,8 +199,8 @@ package final class HostSession: Sendable {
                 try? await writer.finish()
             }
             defer { group.cancelAll() }
-            while let reply = try await next(&reader) { hear(reply) }
-            guard asked.withLock({ !$0.open.isEmpty }) else { return nil }
+            while let reply = try await next(&reader) { deliver(reply) }
+            guard pending.withLock({ !$0.open.isEmpty }) else { return nil }
             abandon(lost)
             return lost
         }
@@ -205,7 +215,12 @@ package final class HostSession: Sendable {
         )
     }
 
-    private func greet(_ digest: String, _ writer: StandardInputWriter, _ reader: inout ByteReader, _ said: LastWords)
+    private func performHandshake(
+        _ digest: String,
+        _ writer: StandardInputWriter,
+        _ reader: inout ByteReader,
+        _ sshOutput: OutputTail
+    )
         async throws
         -> Failure?
     {
@@ -213,7 +228,7 @@ package final class HostSession: Sendable {
             let words = line.split(separator: " ").map(String.init)
             if words.first == Bootstrap.noSudo { return SSHFailure.noSudo(words.last ?? "the user", host: host) }
             guard words.count == 3, words[0] == Bootstrap.have else {
-                said.add(line)
+                sshOutput.add(line)
                 continue
             }
             if words[1] == digest {
@@ -268,7 +283,7 @@ package final class HostSession: Sendable {
 }
 
 /// Keeps the last output of `ssh` for error messages: its standard error, and anything printed before the handshake.
-private final class LastWords: Sendable {
+private final class OutputTail: Sendable {
     private let kept = Mutex("")
     var text: String { kept.withLock { $0 } }
     func add(_ line: String) { kept.withLock { $0 = String(($0 + line + "\n").suffix(4096)) } }

@@ -91,7 +91,7 @@ extension Sessions {
         question: @escaping @Sendable (HostSession) async throws -> Value
     ) async throws -> Value {
         let turn = Atomic(0)
-        let first = await firstAnswer(of: hosts) { host in
+        let first = await firstResponse(of: hosts) { host in
             try await withAny([host], connector: connector, fallback: false) { session in
                 // Stagger the queries, because each host in turn queries all the others.
                 try await Task.sleep(for: patience * turn.add(1, ordering: .relaxed).oldValue)

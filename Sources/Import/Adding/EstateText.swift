@@ -26,14 +26,14 @@ package enum EstateText {
         }
         var text = text.last?.isNewline == true ? text : text + end
         guard let parent else { return text + end + block(at: root.position.column) }
-        if let brace = TextPlaces.index(of: parent.value.position, in: text), text[brace] == "{" {
+        if let brace = TextPositions.index(of: parent.value.position, in: text), text[brace] == "{" {
             text.insert(
                 contentsOf: new.flow.dropFirst().dropLast(2) + (parent.value.entries.isEmpty ? " " : ","),
                 at: text.index(after: brace)
             )
         } else {
             let next =
-                TextPlaces.index(of: Position(line: parent.position.line + 1, column: 1), in: text) ?? text.endIndex
+                TextPositions.index(of: Position(line: parent.position.line + 1, column: 1), in: text) ?? text.endIndex
             text.insert(
                 contentsOf: block(at: parent.value.entries.first?.position.column ?? parent.position.column + 2),
                 at: next

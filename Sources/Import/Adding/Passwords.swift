@@ -23,7 +23,7 @@ enum Passwords {
     }
 
     /// Whether a variable is a secret for which any random value works.
-    static func canBeMade(_ variable: String) -> Bool {
+    static func canBeGenerated(_ variable: String) -> Bool {
         isSecret(variable) && words(variable).contains(where: (own + ["ENCRYPTION", "JWT"]).contains)
             && !words(variable).contains(where: foreign.contains)
     }

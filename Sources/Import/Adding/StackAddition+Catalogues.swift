@@ -11,9 +11,9 @@ extension StackAddition {
         guard
             proxy != nil
                 || (try? source.text(spec.compose))?.contains("${APP_DATA_DIR}") == true
-                    && (try? source.read(beside("umbrel-app.yml"))) != nil
+                    && (try? source.read(resolvePath("umbrel-app.yml"))) != nil
         else { return false }
-        let app = (try? source.text(beside("umbrel-app.yml"))).flatMap(YAMLNode.read)?["id"]?.text ?? spec.name
+        let app = (try? source.text(resolvePath("umbrel-app.yml"))).flatMap(YAMLNode.read)?["id"]?.text ?? spec.name
         let services = (root["services"]?.entries ?? []).filter { $0.key != "app_proxy" }
         var exports = umbrelExports()
         for service in services where service.value["network_mode"] == nil {

@@ -59,7 +59,7 @@ extension StackAddition {
     /// text.
     private func fillPasswords(of service: ServiceConversion, allowsEmpty: Bool) {
         for entry in service.output["environment"]?.entries ?? []
-        where !catalogueFaults.budget.isExhausted && Passwords.canBeMade(entry.key) {
+        where !catalogueFaults.budget.isExhausted && Passwords.canBeGenerated(entry.key) {
             let value = entry.value.text ?? ""
             if value.isEmpty, !allowsEmpty, ["MYSQL_", "MARIADB_", "POSTGRES_"].contains(where: entry.key.hasPrefix) {
                 set(entry.key, to: Passwords.make(), isSecret: true)
@@ -75,7 +75,7 @@ extension StackAddition {
     /// Overrides deploy settings that are harmless on one machine, but would make two hosts of a cluster need the same
     /// exclusive volume.
     func fitToExclusiveVolumes(_ service: ServiceConversion) {
-        guard let volume = service.held.first?.volume else { return }
+        guard let volume = service.exclusiveMounts.first?.volume else { return }
         func override(_ path: String..., with value: YAMLValue) {
             changes.set(["services", service.name, "deploy"] + path, to: value)
             remarks.append(

@@ -56,7 +56,7 @@ extension StackAddition {
             if template.known[name] == nil { template.known[name] = filled }
             names.append(name)
         }
-        passOn(names)
+        addToEnvFile(names)
     }
 
     private func write(_ mount: YAMLValue, _ template: inout DokployTemplate) {
@@ -66,7 +66,7 @@ extension StackAddition {
         let filled = template.fill(content) { SecretPlaceholder.text(for: extraction.variable(holding: $0)) }
         spec = extraction.spec
         secrets = extraction.secrets
-        written[beside(path)] = filled.text
+        written[resolvePath(path)] = filled.text
         if filled.isSecret { filesWithSecrets.append(path) }
     }
 
@@ -78,8 +78,8 @@ extension StackAddition {
                 let target = mount["target"]?.text
             else { continue }
             for file in filesWithSecrets
-            where catalogueFaults.spend(1, of: .values, at: nil) && Paths.isWithin(beside(file), directory) {
-                let place = Paths.join(target, Paths.rest(of: beside(file), behind: directory))
+            where catalogueFaults.spend(1, of: .values, at: nil) && Paths.isWithin(resolvePath(file), directory) {
+                let place = Paths.join(target, Paths.rest(of: resolvePath(file), behind: directory))
                 addMount(Escape.dollars("\(file):\(place):ro"), to: service)
                 remarks.append("\(service.name): \(place) holds a secret, so it is a read-only config")
             }

@@ -99,7 +99,7 @@ package final class StackAddition {
         _ = convert()
     }
 
-    func beside(_ path: String) -> String { Paths.join(Paths.directory(of: spec.compose), path) }
+    func resolvePath(_ path: String) -> String { Paths.join(Paths.directory(of: spec.compose), path) }
 
     func fault(_ problem: String, _ remedy: String) {
         faults.append(Fault(file: spec.compose, problem: problem, remedy: remedy))
@@ -107,7 +107,7 @@ package final class StackAddition {
 
     /// Reads an optional file next to the Compose file. Records an error if access to it is denied.
     func catalogueFile(_ name: String) -> String? {
-        do { return try source.text(beside(name)) } catch {
+        do { return try source.text(resolvePath(name)) } catch {
             if let refusal = error as? FileRefusal { fault(refusal.problem, refusal.remedy) }
             return nil
         }
@@ -138,7 +138,7 @@ package final class StackAddition {
             return Converted(conversion: last, services: [])
         }
         if !changes.isEmpty {
-            let path = beside("\(spec.name).trivet.yaml")
+            let path = resolvePath("\(spec.name).trivet.yaml")
             written[path] =
                 "# Overrides for this estate, merged over \(Paths.name(of: spec.compose)).\n"
                 + YAMLWriter.write(changes, doublingDollars: false)
@@ -149,7 +149,7 @@ package final class StackAddition {
             estate: estate,
             files: source.below(written),
             secrets: secrets,
-            places: Places(file: "trivet.yaml")
+            places: KeyPositions(file: "trivet.yaml")
         )
         var services: [ServiceConversion] = []
         conversion.inspect = { services = $0 }
@@ -167,21 +167,21 @@ package final class StackAddition {
         EnvironmentFile.read(example ?? "", into: &examples, faults: catalogueFaults) { _ in nil }
         exampleValues = Set(examples.values)
         // Use the example file in place of a missing `.env`, but replace its publicly known passwords.
-        if example != nil, (try? source.read(beside(".env"))) == nil, written[beside(".env")] == nil {
+        if example != nil, (try? source.read(resolvePath(".env"))) == nil, written[resolvePath(".env")] == nil {
             for (variable, value) in examples {
                 set(
                     variable,
-                    to: Passwords.canBeMade(variable) ? Passwords.make() : value,
+                    to: Passwords.canBeGenerated(variable) ? Passwords.make() : value,
                     isSecret: Passwords.isSecret(variable)
                 )
             }
-            passOn(Array(examples.keys))
+            addToEnvFile(Array(examples.keys))
         }
         var empty: [String] = []
         for (variable, message) in convert().conversion.missing.sorted(by: { $0.key < $1.key }) {
             let known =
                 convention(variable, message)
-                ?? (Passwords.canBeMade(variable) ? VariableValue(text: Passwords.make(), isSecret: true) : nil)
+                ?? (Passwords.canBeGenerated(variable) ? VariableValue(text: Passwords.make(), isSecret: true) : nil)
             let isSecret = known?.isSecret ?? Passwords.isSecret(variable)
             let hint = message.map { $0.isEmpty ? "required" : $0 } ?? "Enter leaves it empty"
             let value = known?.text ?? answers.ask(Question(text: "\(variable) (\(hint)):", isSecret: isSecret))
@@ -196,9 +196,9 @@ package final class StackAddition {
 
     /// Adds `NAME=${NAME}` lines to `.env` for services that use `env_file`. The values stay in the estate file, where
     /// they can be secrets.
-    func passOn(_ variables: [String]) {
+    func addToEnvFile(_ variables: [String]) {
         guard (try? source.text(spec.compose))?.contains("env_file") == true else { return }
-        written[beside(".env")] =
-            (written[beside(".env")] ?? "") + variables.sorted().map { "\($0)=${\($0)}\n" }.joined()
+        written[resolvePath(".env")] =
+            (written[resolvePath(".env")] ?? "") + variables.sorted().map { "\($0)=${\($0)}\n" }.joined()
     }
 }

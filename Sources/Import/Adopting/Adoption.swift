@@ -118,17 +118,17 @@ package struct Adoption: Sendable {
         application.files[MovePlan.file] = (try? encoder.encode(application.plan)).map {
             String(decoding: $0, as: UTF8.self) + "\n"
         }
-        var leaking = application.placed.filter { !search.matches(in: $0.value).isEmpty }.keys.sorted()
+        var leaking = application.filesByEstatePath.filter { !search.matches(in: $0.value).isEmpty }.keys.sorted()
         if search.matches(in: text).count > search.matches(in: estateText).count { leaking.append("the estate file") }
         guard leaking.isEmpty else {
             return leaking.map { "\($0) would hold a password in plain text; write its stack by hand" }
         }
-        let conflictingFiles = application.placed.filter { path, content in
+        let conflictingFiles = application.filesByEstatePath.filter { path, content in
             ((try? source.read(path)) ?? content) != content
         }
         let conflictingSecrets = application.secrets.filter { name, value in (known[name] ?? value) != value }
         let taken = conflictingFiles.map(\.key) + conflictingSecrets.map { "the secret \($0.key)" }
-        let files = files.merging(application.placed) { _, new in new }
+        let files = files.merging(application.filesByEstatePath) { _, new in new }
         let secrets = secrets.merging(application.secrets) { _, new in new }
         let values = known.merging(secrets) { _, new in new }
         let faults = EstateCheck.check(

@@ -194,7 +194,7 @@ extension Application {
 
     /// Adapts the stack's routes, published ports and shared volumes in the same way as `trivet add`.
     mutating func fit(to estate: Estate) {
-        let addition = StackAddition(fitting: spec, secrets: secrets, to: estate, from: FileSource(placed))
+        let addition = StackAddition(fitting: spec, secrets: secrets, to: estate, from: FileSource(filesByEstatePath))
         spec = addition.spec
         secrets = addition.secrets
         for (path, text) in addition.written { files[String(path.trimmingBytePrefix("stacks/\(name)/"))] = text }

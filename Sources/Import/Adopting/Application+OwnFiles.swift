@@ -13,7 +13,7 @@ extension Application {
         let ofPortainer = old.files.keys.filter { $0.containsBytes("/compose/") && $0.hasSuffix("ml") }.sorted().map {
             [$0]
         }
-        guard let wanted = meaning(in: estate, running: services) else { return nil }
+        guard let wanted = normalisedServices(in: estate, running: services) else { return nil }
         // A password that is quoted or embedded in a longer value may escape replacement. Such files are not reused.
         let passwords = services.flatMap { $0.environment.filter(Self.isSecret).values }.filter { $0.count > 8 }
         let overrides = "# Overrides for this estate.\n" + Self.overrides(services, generated, wanted).block
@@ -28,13 +28,13 @@ extension Application {
             own.spec.compose = all[0]
             own.spec.overrides = Array(all.dropFirst())
             own.origin = paths.joined(separator: ", ")
-            if own.meaning(in: estate, running: services) == wanted { return own }
+            if own.normalisedServices(in: estate, running: services) == wanted { return own }
         }
         return nil
     }
 
     private static func isComposeName(_ path: String) -> Bool {
-        [".yml", ".yaml"].contains(where: path.hasByteSuffix) && !Names.isObeyedFile(path)
+        [".yml", ".yaml"].contains(where: path.hasByteSuffix) && !Names.isProjectMarkerFile(path)
     }
 
     /// Copies the Compose files and the env files next to them, replacing passwords with variable references.
@@ -56,7 +56,11 @@ extension Application {
         }
     }
 
-    private static func overrides(_ services: [OldService], _ generated: YAMLValue, _ wanted: [String: ServiceMeaning])
+    private static func overrides(
+        _ services: [OldService],
+        _ generated: YAMLValue,
+        _ wanted: [String: NormalisedService]
+    )
         -> YAMLValue
     {
         var changes = generated
@@ -82,9 +86,9 @@ extension Application {
     }
 
     /// Returns the normalised configuration of each service, or nil if the application's files have errors.
-    private func meaning(in estate: Estate, running: [OldService]) -> [String: ServiceMeaning]? {
+    private func normalisedServices(in estate: Estate, running: [OldService]) -> [String: NormalisedService]? {
         var fitted = self
         fitted.fit(to: estate)
-        return fitted.read(in: estate).stack.flatMap { ServiceMeaning.all(of: $0, running: running, in: estate) }
+        return fitted.read(in: estate).stack.flatMap { NormalisedService.all(of: $0, running: running, in: estate) }
     }
 }

@@ -36,12 +36,12 @@ struct Application {
 
     var name: String { spec.name }
 
-    var placed: [String: String] { files.reduce(into: [:]) { $0["stacks/\(name)/\($1.key)"] = $1.value } }
+    var filesByEstatePath: [String: String] { files.reduce(into: [:]) { $0["stacks/\(name)/\($1.key)"] = $1.value } }
 
     /// Converts the application's Compose files. Any reference to a file outside the stack's directory is an error,
     /// even an optional one.
-    func read(in estate: Estate) -> ComposeReading {
-        var source = FileSource(placed)
+    func read(in estate: Estate) -> ComposeResult {
+        var source = FileSource(filesByEstatePath)
         source.check = { [directory = "stacks/\(name)"] path in
             guard Paths.isWithin(path, directory) else {
                 throw FileRefusal("`\(path)` is outside \(directory)", "remove it")

@@ -7,8 +7,8 @@ struct ContainerPower: HostPower {
     let lab: Lab
     let paths: LabPaths
 
-    private static let patience = Duration.seconds(120)
-    private static let glance = Duration.milliseconds(100)
+    private static let bootTimeout = Duration.seconds(120)
+    private static let pollInterval = Duration.milliseconds(100)
 
     func start(_ host: LabHost) async throws {
         let place = paths.host(host.name, of: lab.name)
@@ -16,7 +16,7 @@ struct ContainerPower: HostPower {
         defer { lock.release() }
         do {
             if try await process(of: host) == nil { try await assemble(host, place, base: paths.base(lab.base)) }
-            try await waitUntilRunning(host, within: Self.patience, every: Self.glance)
+            try await waitUntilRunning(host, within: Self.bootTimeout, every: Self.pollInterval)
         } catch {
             throw Failure.of(error, while: "starting the host").on(host.name)
         }
@@ -27,7 +27,7 @@ struct ContainerPower: HostPower {
         try await waitUntilGone(host)
         try await replug(host)
         try await mount(place, base: base)
-        try await Furniture(lab: lab, paths: paths).furnish(host)
+        try await FirstBootSetup(lab: lab, paths: paths).writeInitialFiles(host)
         try await boot(host, place, disk: try await attachDisk(place))
     }
 
@@ -61,7 +61,7 @@ struct ContainerPower: HostPower {
             if ContinuousClock.now > deadline + .seconds(5) {
                 throw Failure(.timeout, "the host's processes did not exit after they were killed", host: host.name)
             }
-            try await Task.sleep(for: Self.glance)
+            try await Task.sleep(for: Self.pollInterval)
         }
     }
 
@@ -105,19 +105,19 @@ struct ContainerPower: HostPower {
         // Retry, because systemd-nspawn exits immediately if the root directory was in use a moment ago.
         for _ in 1...20 {
             try await Shell.check(start)
-            if try await comesToLife(host) { return }
+            if try await waitForInit(host) { return }
         }
         throw Failure(.failed, "the host failed to boot", words: console(place), next: "read \(place.console)")
     }
 
     /// Waits for the host's init process. Returns false if systemd-nspawn exits first or the wait times out.
-    private func comesToLife(_ host: LabHost) async throws -> Bool {
+    private func waitForInit(_ host: LabHost) async throws -> Bool {
         let start = ContinuousClock.now
         while try await Processes.initProcess(of: host) == nil {
             let elapsed = ContinuousClock.now - start
             if elapsed > .seconds(1), Processes.managers(of: host).isEmpty { return false }
-            if elapsed > Self.patience { return false }
-            try await Task.sleep(for: Self.glance)
+            if elapsed > Self.bootTimeout { return false }
+            try await Task.sleep(for: Self.pollInterval)
         }
         return true
     }

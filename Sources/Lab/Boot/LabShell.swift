@@ -11,7 +11,7 @@ package enum LabShell {
             throw Failure(.invalid, "the host is off", host: host.name, next: "trivet lab start \(host.name)")
         }
         let term = ProcessInfo.processInfo.environment["TERM"] ?? "dumb"
-        try Successor.become(power.shell(on: host, process: pid, words: words, term: term))
+        try ProcessReplacement.become(power.shell(on: host, process: pid, words: words, term: term))
     }
 
     /// Returns the `nsenter` arguments that run `words` with a clean environment, or a login shell if `words` is empty.

@@ -79,8 +79,8 @@ struct VirtualPower: HostPower {
         guard !FileManager.default.fileExists(atPath: place.systemDisk) else { return }
         let draft = place.systemDisk + ".draft"
         try await Shell.check(BaseCommands.copy(image.systemDisk, to: draft))
-        try await Furniture(lab: lab, paths: paths).furnishVirtualMachine(host)
-        try await Shell.check(QEMUCommands.furnish(disk: draft, from: place.root))
+        try await FirstBootSetup(lab: lab, paths: paths).configureVirtualMachine(host)
+        try await Shell.check(QEMUCommands.writeInitialFiles(disk: draft, from: place.root))
         try FileManager.default.moveItem(atPath: draft, toPath: place.systemDisk)
     }
 }

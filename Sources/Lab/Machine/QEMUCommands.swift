@@ -42,7 +42,7 @@ package enum QEMUCommands {
 
     /// Copies a directory's files into a disk image. It mounts the image in a private namespace, because containers
     /// that boot meanwhile would otherwise inherit the mount and keep it open.
-    package static func furnish(disk: String, from directory: String) -> Command {
+    package static func writeInitialFiles(disk: String, from directory: String) -> Command {
         let script = """
             mount -o loop "$1" /mnt
             rm -f /mnt/etc/resolv.conf

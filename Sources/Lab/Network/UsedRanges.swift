@@ -9,7 +9,7 @@ package enum UsedRanges {
     package static func read(addresses: String, routes: String) throws -> [AddressRange] {
         let interfaces = try decode([Interface].self, addresses)
         let own = interfaces.flatMap(\.addr_info).map { "\($0.local)/\($0.prefixlen)" }
-        let ways = try decode([Way].self, routes).map(\.dst)
+        let ways = try decode([KernelRoute].self, routes).map(\.dst)
         return (own + ways).compactMap { AddressRange($0) }
     }
 
@@ -18,12 +18,12 @@ package enum UsedRanges {
         LabNetwork.numbers.first { number in
             let network = LabNetwork(number: number)
             let ours = [network.privateRange, network.outsideRange].compactMap { AddressRange($0) }
-            return !taken.contains(number) && !ours.contains { range in used.contains { meets($0, range) } }
+            return !taken.contains(number) && !ours.contains { range in used.contains { overlaps($0, range) } }
         }
     }
 
     /// Whether two ranges overlap. A `/0` range, such as a default route, is ignored.
-    private static func meets(_ one: AddressRange, _ other: AddressRange) -> Bool {
+    private static func overlaps(_ one: AddressRange, _ other: AddressRange) -> Bool {
         let shorter = min(one.length, other.length)
         guard shorter > 0 else { return false }
         let shift = UInt32(32 - shorter)
@@ -42,7 +42,7 @@ package enum UsedRanges {
         var addr_info: [Address]
     }
 
-    private struct Way: Decodable {
+    private struct KernelRoute: Decodable {
         var dst: String
     }
 }

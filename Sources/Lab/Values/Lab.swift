@@ -45,7 +45,7 @@ package struct Lab: Sendable, Equatable, Codable {
     }
 
     /// The default host names for a lab that is created without an estate.
-    package static let birds = ["kestrel", "merlin", "osprey", "heron", "plover"]
+    package static let defaultHostNames = ["kestrel", "merlin", "osprey", "heron", "plover"]
     package static let sizes = 1...5
 }
 

@@ -40,7 +40,7 @@ package struct LabNetwork: Sendable, Equatable {
     /// The ACME directory URL of the lab's certificate authority.
     package var authority: String { "https://\(machineOutside):14000/dir" }
     /// The URL of Pebble's management API, which serves its root certificate. The root changes on every start.
-    package var authorityOffice: String { "https://\(machineOutside):15000" }
+    package var authorityManagementURL: String { "https://\(machineOutside):15000" }
 
     /// The port on this machine at which the proxy to the lab's sites listens.
     package var proxyPort: Int { 8000 + number }

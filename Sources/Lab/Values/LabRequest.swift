@@ -29,7 +29,7 @@ package struct LabRequest: Sendable {
     package func labName() throws -> LabName { try LabName(name ?? source?.estate ?? "lab") }
 
     package func hosts() throws -> [String] {
-        let hosts = source?.hosts ?? Array(Lab.birds.prefix(count ?? 3))
+        let hosts = source?.hosts ?? Array(Lab.defaultHostNames.prefix(count ?? 3))
         guard Lab.sizes.contains(hosts.count), count.map(Lab.sizes.contains) ?? true else {
             throw Failure(
                 .invalid,

@@ -5,25 +5,25 @@ import Planning
 /// Implements `trivet lab down`, which removes a lab's hosts, networks and files.
 package struct LabDown: Sendable {
     let store: LabStore
-    let talk: LabOutput
+    let progress: LabOutput
 
-    package init(store: LabStore, talk: LabOutput) {
+    package init(store: LabStore, progress: LabOutput) {
         self.store = store
-        self.talk = talk
+        self.progress = progress
     }
 
     package func run(_ lab: Lab) async throws {
         let paths = store.paths
         let lock = try await FileLock.take(paths.lock("lab-\(lab.name)")) {
-            talk.say("waiting for another command on the lab \(lab.name)")
+            progress.say("waiting for another command on the lab \(lab.name)")
         }
         defer { lock.release() }
-        try await talk.step("removing the lab \(lab.name)") {
+        try await progress.step("removing the lab \(lab.name)") {
             for host in lab.members { try await lab.power(of: host, paths: paths).remove(host) }
             try LabAuthority(lab: lab, paths: paths).stop()
             LabProxy(lab: lab, paths: paths).stop()
             let last = store.all().allSatisfy { $0.name == lab.name }
-            try await LabCabling(network: lab.network, paths: paths).remove(last: last)
+            try await LabNetworkSetup(network: lab.network, paths: paths).remove(last: last)
             try await Mounts.clear(below: paths.lab(lab.name))
             // Delete the state file last, so that the command can be repeated after a failure.
             try await Shell.check(BaseCommands.remove("\(paths.lab(lab.name))/hosts"))
@@ -39,7 +39,7 @@ package struct LabDown: Sendable {
         for name in names.sorted() where !used.contains(name) {
             let tree = "\(store.paths.bases)/\(name)"
             try await Mounts.clear(below: tree)
-            try await talk.step("removing \(tree)") { _ = try await Shell.check(BaseCommands.remove(tree)) }
+            try await progress.step("removing \(tree)") { _ = try await Shell.check(BaseCommands.remove(tree)) }
         }
     }
 }

@@ -6,19 +6,19 @@ import Planning
 package struct LabPower: Sendable {
     let lab: Lab
     let paths: LabPaths
-    let talk: LabOutput
+    let progress: LabOutput
 
-    package init(lab: Lab, paths: LabPaths, talk: LabOutput) {
+    package init(lab: Lab, paths: LabPaths, progress: LabOutput) {
         self.lab = lab
         self.paths = paths
-        self.talk = talk
+        self.progress = progress
     }
 
     /// Replaces powered-off hosts with new machines, or replaces only their spare disks.
     package func renew(_ hosts: [LabHost], _ part: LabHostPart) async throws {
         try await each(hosts, failing: "could not be renewed") { host in
             try await power(of: host).renew(host, part)
-            talk.say("\(host.name) \(part == .disk ? "now has an empty disk" : "is a new machine")")
+            progress.say("\(host.name) \(part == .disk ? "now has an empty disk" : "is a new machine")")
         }
     }
 
@@ -31,22 +31,22 @@ package struct LabPower: Sendable {
                 next: "run `trivet lab down --name \(lab.name)`, then recreate the lab with `trivet lab up`"
             )
         }
-        try await LabCabling(network: lab.network, paths: paths).lay()
+        try await LabNetworkSetup(network: lab.network, paths: paths).setUp()
         try await LabAuthority(lab: lab, paths: paths).start()
         if let problem = try await LabProxy(lab: lab, paths: paths).start() {
-            talk.say("cannot start the local proxy for the lab's sites: \(problem)")
+            progress.say("cannot start the local proxy for the lab's sites: \(problem)")
         }
         try await join(hosts)
         try await each(hosts, failing: "did not start") { host in
             guard try await !power(of: host).isRunning(host) else { return }
-            try await talk.step("booting \(host.name)") { try await power(of: host).start(host) }
+            try await progress.step("booting \(host.name)") { try await power(of: host).start(host) }
         }
     }
 
     package func kill(_ hosts: [LabHost]) async throws {
         try await each(hosts, failing: "could not be powered off") { host in
             try await power(of: host).kill(host)
-            talk.say("\(host.name) is powered off")
+            progress.say("\(host.name) is powered off")
         }
     }
 
@@ -59,7 +59,7 @@ package struct LabPower: Sendable {
             }
             try await HostCables.set(host, sides, up: up)
             let what = sides.map { $0 == .inside ? "private" : "outside" }.joined(separator: " and ")
-            talk.say("\(host.name): \(what) cable \(up ? "plugged in" : "pulled")")
+            progress.say("\(host.name): \(what) cable \(up ? "plugged in" : "pulled")")
         }
     }
 
@@ -68,7 +68,7 @@ package struct LabPower: Sendable {
         let pairs = hosts.flatMap { host in others.filter { $0 != host }.map { (host, $0) } }
         try await Shell.check(NetworkCommands.links(lab.network, pairs))
         for (host, other) in pairs {
-            talk.say("\(host.name) and \(other.name) can no longer reach each other on the private network")
+            progress.say("\(host.name) and \(other.name) can no longer reach each other on the private network")
         }
     }
 

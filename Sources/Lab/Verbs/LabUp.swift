@@ -4,11 +4,11 @@ import Planning
 /// Implements `trivet lab up`, which creates a lab if needed and starts its stopped hosts.
 package struct LabUp: Sendable {
     let store: LabStore
-    let talk: LabOutput
+    let progress: LabOutput
 
-    package init(store: LabStore, talk: LabOutput) {
+    package init(store: LabStore, progress: LabOutput) {
         self.store = store
-        self.talk = talk
+        self.progress = progress
     }
 
     package func run(_ request: LabRequest) async throws -> Lab {
@@ -18,7 +18,7 @@ package struct LabUp: Sendable {
         let paths = store.paths
         try FileManager.default.createDirectory(atPath: paths.root, withIntermediateDirectories: true)
         let lock = try await FileLock.take(paths.lock("lab-\(name)")) {
-            talk.say("waiting for another command on the lab \(name)")
+            progress.say("waiting for another command on the lab \(name)")
         }
         defer { lock.release() }
         let lab: Lab
@@ -26,18 +26,18 @@ package struct LabUp: Sendable {
             try check(known, against: request, hosts)
             lab = known
         } else {
-            _ = try await BaseMaker(paths: paths, talk: talk).tree(request.system)
+            _ = try await BaseSystemBuilder(paths: paths, progress: progress).tree(request.system)
             lab = try await store.create(request, machines: try await prepareVirtualMachines(request))
         }
         try await makeKeys(lab)
         try EstateCopy(lab: lab, paths: paths).refresh(from: request.source)
-        try await LabPower(lab: lab, paths: paths, talk: talk).start(lab.members)
+        try await LabPower(lab: lab, paths: paths, progress: progress).start(lab.members)
         return lab
     }
 
     private func prepareVirtualMachines(_ request: LabRequest) async throws -> VirtualMachines? {
         guard !request.virtualHosts.isEmpty else { return nil }
-        let image = try await BaseMaker(paths: store.paths, talk: talk).image(request.system)
+        let image = try await BaseSystemBuilder(paths: store.paths, progress: progress).image(request.system)
         let hosts = try request.hosts()
         let machines = VirtualMachines(
             hosts: hosts.filter(request.virtualHosts.contains),
@@ -47,7 +47,7 @@ package struct LabUp: Sendable {
             processors: min(4, max(1, ProcessInfo.processInfo.activeProcessorCount / hosts.count))
         )
         if machines.accelerator == .emulation {
-            talk.say(
+            progress.say(
                 "KVM does not work here, so the virtual machines are emulated and slow. "
                     + "The lab's estate gets `timeout_factor: \(machines.timeoutFactor)`."
             )
@@ -75,11 +75,11 @@ package struct LabUp: Sendable {
     }
 
     private func makeKeys(_ lab: Lab) async throws {
-        try await Furniture.makeKey(store.paths.key(lab.name), comment: "trivet lab \(lab.name)")
+        try await FirstBootSetup.makeKey(store.paths.key(lab.name), comment: "trivet lab \(lab.name)")
         for host in lab.hosts {
             let place = store.paths.host(host, of: lab.name)
             try FileManager.default.createDirectory(atPath: place.directory, withIntermediateDirectories: true)
-            try await Furniture.makeKey(place.hostKey, comment: "root@\(host)")
+            try await FirstBootSetup.makeKey(place.hostKey, comment: "root@\(host)")
         }
     }
 }

@@ -59,7 +59,7 @@ package struct OpenHost: Sendable {
     }
 
     /// Streams a log, and passes on each entry as it arrives.
-    package func log(_ target: String, _ hear: @escaping LogReader.Hear) async throws {
+    package func log(_ target: String, _ hear: @escaping LogReader.LineHandler) async throws {
         let decoder = StatusCoding.decoder()
         try await hosts.stream(AgentRequest("GET", target), on: name) { chunk in
             for line in chunk.split(separator: "\n") {

@@ -51,7 +51,7 @@ extension Dialogue {
     }
 
     /// - Parameter hosts: the error of each unresponsive host, by host name.
-    package func reportSilent(_ hosts: [String: String]) {
+    package func reportUnresponsive(_ hosts: [String: String]) {
         for (host, reason) in hosts.sorted(by: { $0.key < $1.key }) { say("\(host) does not respond: \(reason)") }
     }
 

@@ -8,7 +8,7 @@ struct LoadInput: Sendable {
     let descriptor: Int32
     /// The marker that is sent after the last byte of the input.
     let end: String
-    private let isOver = Once()
+    private let isOver = OneTimeFlag()
 
     init(descriptor: Int32, end: String) {
         self.descriptor = descriptor
@@ -43,7 +43,7 @@ struct LoadInput: Sendable {
 }
 
 /// A thread-safe flag that can be set but never cleared.
-final class Once: Sendable {
+final class OneTimeFlag: Sendable {
     private let done = Atomic(false)
     var isDone: Bool { done.load(ordering: .relaxed) }
     func set() { done.store(true, ordering: .relaxed) }

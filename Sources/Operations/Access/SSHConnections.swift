@@ -35,7 +35,7 @@ extension OpenHost {
 }
 
 extension Sessions: OpenHosts {
-    package var reconnecting: any HostAccess { LastingSessions(self) }
+    package var reconnecting: any HostAccess { ReconnectingSessions(self) }
 
     /// Locks the hosts in a fixed order, so that one of two concurrent commands gets all the locks.
     package func lock(for holder: LockHolder) async throws { for session in open { try await session.lock(holder) } }

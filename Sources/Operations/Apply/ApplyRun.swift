@@ -26,7 +26,7 @@ struct ApplyRun: Workflow {
 
     func perform(what: String) async throws {
         if dialogue.assumeYes { try await lock(sessions, for: what) }
-        var survey = try await look()
+        var survey = try await makeSurvey()
         say(dialogue.text(of: survey.plan, full: false))
         guard survey.plan.obstacles.isEmpty else { throw Failures(all: survey.plan.obstacles + survey.plan.unseen) }
         guard !survey.plan.isEmpty else {
@@ -38,7 +38,7 @@ struct ApplyRun: Workflow {
             try ask()
             try await lock(sessions, for: what)
             let agreed = survey.plan
-            survey = try await look()
+            survey = try await makeSurvey()
             try Self.compare(survey.plan, with: agreed, asShownBy: dialogue)
         }
         let failures = await execute(survey)
@@ -47,7 +47,7 @@ struct ApplyRun: Workflow {
         say("Done.")
     }
 
-    private func look() async throws -> Survey {
+    private func makeSurvey() async throws -> Survey {
         var intent = intent
         for index in intent.stacks.indices { intent.stacks[index].timeout = timeout }
         let survey = try await Survey.make(intent, hosts: hosts, patience: .seconds(60))
@@ -123,7 +123,7 @@ struct ApplyRun: Workflow {
 }
 
 /// Wraps the host connections, so that unreachable hosts are not reported as failures.
-private struct ReachableHosts: HostsThroughOthers {
+private struct ReachableHosts: HostAccessWrapper {
     let hosts: any HostAccess
     var failures: [Failure] { [] }
 }

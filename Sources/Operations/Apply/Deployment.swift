@@ -26,13 +26,13 @@ package struct Deployment: Workflow {
             )
             .perform(what: "trivet deploy \(stack)")
         }
-        workspace.tellOfClosedDoors()
-        try await tellOfClosedPorts(of: chosen, intent)
+        workspace.reportIngressWarnings()
+        try await warnAboutClosedPorts(of: chosen, intent)
     }
 
     /// Warns if the stack's ports in `network.open` may still be closed, because a deployment does not change the
     /// firewall.
-    private func tellOfClosedPorts(
+    private func warnAboutClosedPorts(
         of stack: Stack,
         _ intent: Design
     ) async throws {

@@ -11,7 +11,7 @@ struct StepRunner: Sendable {
     var time = Stopwatch()
 
     /// The maximum number of attempts per action. Beyond it, something must be reverting the change.
-    private static let mostAttempts = 3
+    private static let maxAttempts = 3
 
     /// - Returns: the failures. A failure on one host does not interrupt the actions running on others.
     func run<Step: ClusterStep>(_ step: Step) async -> [Failure] {
@@ -28,7 +28,7 @@ struct StepRunner: Sendable {
             guard round.isEmpty else {
                 for action in round {
                     attempts[action.id, default: 0] += 1
-                    if attempts[action.id, default: 0] > Self.mostAttempts { return .done([Self.undone(action, step)]) }
+                    if attempts[action.id, default: 0] > Self.maxAttempts { return .done([Self.undone(action, step)]) }
                 }
                 let failures = await perform(round, state, step)
                 return failures.isEmpty ? .again : .done(failures)
@@ -48,7 +48,7 @@ struct StepRunner: Sendable {
     }
 
     private static func undone<Step: ClusterStep>(_ action: Step.Action, _ step: Step) -> Failure {
-        let what = "\(action.change.summary): the change did not take effect after \(mostAttempts) attempts"
+        let what = "\(action.change.summary): the change did not take effect after \(maxAttempts) attempts"
         return Failure(.failed, what, host: action.host, next: step.hint)
     }
 
@@ -78,7 +78,7 @@ struct StepRunner: Sendable {
         for action in actions {
             let planned = action.step(of: system, stage: stage)
             let sink = sink
-            let work = StepWork(
+            let work = StepContext(
                 hosts: hosts,
                 report: { line in await sink(.note(host: action.host, line)) },
                 isStopping: isStopping,
@@ -103,7 +103,7 @@ extension Plan.Step {
             await sink(.finished(self, seconds: (time.now() - start) / .seconds(1)))
             return nil
         } catch {
-            let failure = Failure.of(error, while: isOfCluster ? change.summary : "\(change.summary) \(resource)")
+            let failure = Failure.of(error, while: isClusterAction ? change.summary : "\(change.summary) \(resource)")
             await sink(.failed(self, failure))
             return failure
         }

@@ -19,7 +19,7 @@ package struct Survey: Sendable {
             return Survey(blueprint: Blueprint(stages: []), plan: plan)
         }
         if patience > .zero { await SwarmState.awaitManager(hosts, within: patience) }
-        let hosts = RepeatedQuestions(hosts)
+        let hosts = CommandResultCache(hosts)
         let known = hosts.reachable.compactMap { host in hosts.facts(of: host).map { (host, $0) } }
         var seen = intent
         seen.facts = Dictionary(uniqueKeysWithValues: known)
@@ -100,7 +100,7 @@ package struct Survey: Sendable {
 extension Survey {
     private struct Outlook: Sendable {
         var system: SystemName
-        var decide: @Sendable ([Plan.Step]) -> StepOutlook
+        var decide: @Sendable ([Plan.Step]) -> ClusterStepPlan
     }
 
     /// Observes the state for all cluster steps in parallel, while the hosts observe their own resources.
@@ -117,7 +117,7 @@ extension Survey {
 }
 
 extension Plan {
-    fileprivate mutating func add(_ outlook: StepOutlook, of system: SystemName) {
+    fileprivate mutating func add(_ outlook: ClusterStepPlan, of system: SystemName) {
         steps += outlook.steps
         unseen += outlook.failures
         obstacles += outlook.obstacles

@@ -34,7 +34,7 @@ package struct BackupClient: Workflow {
         throw Failure(.invalid, "nothing called `\(text)` is backed up", next: "run `trivet backup` to list the names")
     }
 
-    func wish(_ items: [BackupItem]) async throws -> [HostBackups.Wish] {
+    func wish(_ items: [BackupItem]) async throws -> [HostBackups.BackupRequest] {
         try await agents.send(BackupsAPI.request, items, to: hosts(), within: 30)
     }
 
@@ -101,7 +101,7 @@ package struct BackupClient: Workflow {
     }
 
     /// Adds the recovery sheet's key to the repository.
-    func admit(_ line: RecoveryLine) async throws {
+    func admit(_ line: RecoveryKey) async throws {
         var command = BackupCommands.addKey
         command.input = line.password.reveal()
         try await run(command)

@@ -71,7 +71,7 @@ package struct BackupFollower: Sendable {
             next: "run `trivet backup` to see the state of all backups"
         )
         return try await time.poll(within: Self.patience, every: pause) {
-            do { return try await look() } catch let failure as Failure where failure.isLostAnswer {
+            do { return try await look() } catch let failure as Failure where failure.isLostResponse {
                 loss = failure
                 progress("\(host): \(failure.what)")
                 return .waiting(nil)
@@ -106,7 +106,7 @@ extension BackupFollower {
     }
 
     /// Waits until all requested backups have finished.
-    package func follow(_ wishes: [HostBackups.Wish]) async throws -> Saved {
+    package func follow(_ wishes: [HostBackups.BackupRequest]) async throws -> Saved {
         guard let first = wishes.first else { return Saved() }
         return try await time.poll(within: .seconds(180), every: .seconds(1)) {
             guard !isStopping() else { throw Self.left("the backup") }

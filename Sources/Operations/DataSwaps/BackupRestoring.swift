@@ -84,7 +84,7 @@ package struct BackupRestoring: Workflow {
         guard let what else { return Self.everything(newest, among: snapshots, every: every) }
         let restore = try named(find(what, among: newest))
         guard let moment, restore.item.store?.replaysChanges == true else { return [restore] }
-        return [carried(restore, to: min(moment.time, Date()), by: try await backups.report().hosts)]
+        return [pointInTimeRestore(restore, to: min(moment.time, Date()), by: try await backups.report().hosts)]
     }
 
     /// Returns the workflow that swaps in the restored data, or nil for a single path, which the host swaps itself.
@@ -149,7 +149,8 @@ package struct BackupRestoring: Workflow {
     private func stem(_ item: BackupItem) -> String { item.volume + (table.map { "_\($0)" } ?? "") }
 
     /// Turns a database restore into a point-in-time restore, if a member still has the binary logs since the backup.
-    private func carried(_ restore: BackupRestore, to moment: Date, by hosts: [HostBackups]) -> BackupRestore {
+    private func pointInTimeRestore(_ restore: BackupRestore, to moment: Date, by hosts: [HostBackups]) -> BackupRestore
+    {
         // There is nothing to replay if the operator gave the backup's exact time.
         guard moment.timeIntervalSince(restore.snapshot.time) >= 1,
             restore.item.store?.canReachLaterMoments(from: restore.snapshot.time, on: hosts) == true

@@ -87,11 +87,11 @@ package struct DatabaseClient: Workflow {
     /// Runs an operation on the database members while holding the lock on all hosts.
     ///
     /// - Parameter what: the command that other operators see when they find the hosts locked.
-    func drive(_ what: String, _ body: @Sendable (DatabaseWork) async throws -> Void) async throws {
+    func drive(_ what: String, _ body: @Sendable (DatabaseDriver) async throws -> Void) async throws {
         let goal = DatabaseGoal(cluster: DatabaseSystem.cluster(of: estate, spec), databases: [], accounts: [])
         try await connections.withAll(estate.hosts) { sessions in
             try await lock(sessions, for: what)
-            try await body(DatabaseWork(goal, sessions))
+            try await body(DatabaseDriver(goal, sessions))
         }
     }
 

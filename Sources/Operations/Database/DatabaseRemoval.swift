@@ -23,7 +23,7 @@ package struct DatabaseRemoval: Workflow {
         let contents = try await client.contents(on: server)
         let statements = try isUser ? dropUser(client, contents) : dropDatabase(client, contents)
         try ask()
-        let command = DatabaseCommands.run(within: DatabaseCommands.longWork, Secret(statements))
+        let command = DatabaseCommands.run(within: DatabaseCommands.longWorkTimeout, Secret(statements))
         let result = try await client.run(command, on: server)
         guard result.succeeded else {
             throw Failure(

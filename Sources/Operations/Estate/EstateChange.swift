@@ -38,7 +38,7 @@ package struct EstateChange: Workflow {
     /// - Parameter timeout: the seconds that a stack gets to become healthy.
     package func apply(timeout: Int) async throws {
         let first = try await workspace.intent(selection)
-        let isAgreed = try await orderServers(of: first.estate)
+        let isAgreed = try await provisionServers(of: first.estate)
         let intent = try await completed(first)
         try await connections.withAll(intent.estate.chosen(hostNames)) { hosts in
             try await ApplyRun(
@@ -48,14 +48,14 @@ package struct EstateChange: Workflow {
                 timeout: timeout
             ).perform(what: "trivet apply")
         }
-        workspace.tellOfClosedDoors()
-        if selection.hasEstate, selection.has(StacksSystem.name) { workspace.forgetWhatRan() }
+        workspace.reportIngressWarnings()
+        if selection.hasEstate, selection.has(StacksSystem.name) { workspace.removeLastImages() }
     }
 
     /// Provisions the missing cloud servers after a confirmation.
     ///
     /// - Returns: whether that confirmation also covers the plan for the hosts.
-    private func orderServers(of estate: Estate) async throws -> Bool {
+    private func provisionServers(of estate: Estate) async throws -> Bool {
         guard let missing = try await missingServers(of: estate) else { return false }
         let plan = missing.servers.plan
         guard plan.obstacles.isEmpty else { throw Failures(all: plan.obstacles) }

@@ -50,7 +50,7 @@ package struct DiskWiper: Workflow {
         return host
     }
 
-    private func confirm(_ portrait: DiskWipe.Portrait) throws {
+    private func confirm(_ portrait: DiskWipe.DiskSummary) throws {
         let contents = portrait.contents.isEmpty ? ["nothing"] : portrait.contents
         say("\(disk) of \(name), \(ByteCount.text(portrait.bytes)), holds:")
         for thing in contents { say("    \(thing)") }

@@ -56,7 +56,7 @@ package struct HostDrainer: Sendable {
     ///
     /// - Returns: the containers that keep running on it, because Swarm does not manage them.
     package func drain(timeout: Duration, report: Reporter) async throws -> [String] {
-        var last = HostDrain.Seen(isDrained: node.isDrained)
+        var last = HostDrain.ObservedState(isDrained: node.isDrained)
         return try await time.poll(
             within: timeout,
             every: .milliseconds(300),
@@ -67,9 +67,9 @@ package struct HostDrainer: Sendable {
             last = seen
             switch HostDrain.next(seen) {
             case .drain:
-                do { try await set("drain") } catch let failure as Failure where failure.isLostAnswer {}
+                do { try await set("drain") } catch let failure as Failure where failure.isLostResponse {}
                 return .waiting(nil)
-            case .done: return .done(await rest())
+            case .done: return .done(await unmanagedContainers())
             case .wait(let what): return .waiting(what)
             }
         } late: { _ in
@@ -95,7 +95,7 @@ package struct HostDrainer: Sendable {
         try await manager.listing { _ in false }.nodes.contains { $0.id == node.id && HostReboot.note(of: $0) != nil }
     }
 
-    private func look() async throws -> HostDrain.Seen? {
+    private func look() async throws -> HostDrain.ObservedState? {
         let swarm = try await manager.listing()
         guard let current = swarm.nodes.first(where: { $0.id == node.id }) else { return nil }
         var seen = HostDrain.read(current, in: swarm)
@@ -119,13 +119,13 @@ package struct HostDrainer: Sendable {
         )
     }
 
-    private func rest() async -> [String] {
+    private func unmanagedContainers() async -> [String] {
         guard hosts.reachable.contains(host) else { return [] }
         let listing = Command("docker", ["ps", "--format", "{{.Names}}"], timeout: 20)
         return ((try? await hosts.run(listing, on: host).lines) ?? []).filter { !$0.hasPrefix(Docker.Anchor.name) }
     }
 
-    private func unfinished(_ seen: HostDrain.Seen) async -> Failure {
+    private func unfinished(_ seen: HostDrain.ObservedState) async -> Failure {
         let services = seen.short.compactMap { $0.split(separator: " ").first.map(String.init) }
         let words = (try? await manager.listing { services.contains($0.spec.name) }).map(HostDrain.complaints) ?? []
         let left = seen.running.map { "\($0) still runs there" } + seen.short.map { "\($0) runs elsewhere" }

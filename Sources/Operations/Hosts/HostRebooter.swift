@@ -9,7 +9,7 @@ import Systems
 /// the state again.
 package struct HostRebooter: Sendable {
     /// The state that one iteration of the reboot loop passes to the next.
-    package struct Turn: Sendable {
+    package struct Iteration: Sendable {
         var step = HostReboot.Step.wait("the host to respond")
         /// The cached list of pending updates from APT, or nil if it must be read again.
         var updates: PackageUpdates?
@@ -21,7 +21,8 @@ package struct HostRebooter: Sendable {
         var isCephProgressing = false
     }
     /// Runs one iteration with all reachable hosts, using a new connection to the rebooting host.
-    package typealias Connect = @Sendable (@Sendable (any HostAccess) async throws -> Turn) async throws -> Turn
+    package typealias Connect =
+        @Sendable (@Sendable (any HostAccess) async throws -> Iteration) async throws -> Iteration
 
     private static let noManager = "a Swarm manager with a quorum"
     /// How long the database must stay busy to extend the timeout. A server in a crash loop is busy only briefly.
@@ -57,7 +58,7 @@ package struct HostRebooter: Sendable {
         permit: @escaping @Sendable (any HostAccess) async throws -> Void,
         report: @escaping Reporter
     ) async throws {
-        var last = Turn()
+        var last = Iteration()
         try await time.poll(
             within: timeout,
             every: .milliseconds(500),
@@ -114,11 +115,11 @@ package struct HostRebooter: Sendable {
     /// Reads the current state and performs the next step.
     private func advance(
         _ hosts: any HostAccess,
-        _ last: Turn,
+        _ last: Iteration,
         followsServices: Bool,
         permit: @Sendable (any HostAccess) async throws -> Void,
         report: Reporter
-    ) async throws -> Turn {
+    ) async throws -> Iteration {
         var turn = last
         guard let observed = await look(hosts, after: last) else {
             turn.step = .wait(Self.noManager)
@@ -208,7 +209,7 @@ package struct HostRebooter: Sendable {
         try await hosts.run(PackageUpdates.download, on: host, "downloading its packages failed", next: next)
     }
 
-    private func upgrade(_ hosts: any HostAccess, _ seen: HostReboot.Seen, report: Reporter) async throws {
+    private func upgrade(_ hosts: any HostAccess, _ seen: HostReboot.ObservedState, report: Reporter) async throws {
         let isDrained = seen.note != nil
         if isDrained { await leaveDatabase(hosts) }
         await report("upgrading \(seen.updates?.packages.map(\.name).joined(separator: ", ") ?? "its packages")")
@@ -226,7 +227,7 @@ package struct HostRebooter: Sendable {
     }
 
     private struct Observed {
-        var seen: HostReboot.Seen
+        var seen: HostReboot.ObservedState
         var node: String
         var manager: String
         var databaseWork: String?
@@ -235,7 +236,7 @@ package struct HostRebooter: Sendable {
     /// Reads the state of the host and the cluster. Returns nil while no Swarm manager is available.
     private func look(
         _ hosts: any HostAccess,
-        after last: Turn
+        after last: Iteration
     ) async -> Observed? {
         let swarm = await SwarmState.read(hosts)
         guard let manager = SwarmState.manager(among: hosts, seen: swarm),
@@ -248,7 +249,7 @@ package struct HostRebooter: Sendable {
         else { return nil }
         let boot = try? await hosts.run(HostReboot.boot, on: host)
         let status = try? await hosts.ask(StatusAPI.estate, of: [manager])
-        var seen = HostReboot.Seen(
+        var seen = HostReboot.ObservedState(
             note: HostReboot.note(of: node),
             boot: boot?.lines.first,
             drain: HostDrain.read(node, in: listing),
@@ -279,7 +280,7 @@ package struct HostRebooter: Sendable {
     {
         let result: CommandResult
         do { result = try await hosts.changeSwarm(command, on: manager) } catch let failure as Failure
-            where failure.isLostAnswer
+            where failure.isLostResponse
         { return false }
         guard result.succeeded else {
             throw Failure(

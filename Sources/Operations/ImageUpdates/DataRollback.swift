@@ -65,7 +65,7 @@ struct DataRollback: Workflow {
     }
 
     private func replacement(of name: String) -> Replacement {
-        let stamp = SnapshotRota.stamp(point.time).filter(\.isNumber)
+        let stamp = SnapshotRotation.stamp(point.time).filter(\.isNumber)
         return Replacement(name: name, other: "\(name)_before_\(stamp)", aside: "\(name)_after_\(stamp)")
     }
 
@@ -172,7 +172,7 @@ struct DataRollback: Workflow {
     private func swap(_ steps: [Step], holding hold: ServiceHold, _ access: StoreAccess) async throws {
         say("stopping the services; if this is interrupted, run the same command again to finish")
         try await hold.stop()
-        try await UpdateClient(context: context, hosts: access.hosts).goBack(unit.name, from: last)
+        try await UpdateClient(context: context, hosts: access.hosts).rollBackImage(unit.name, from: last)
         for step in steps {
             do {
                 _ = try await step.store.prepare(step.work.replacement, via: access).run()

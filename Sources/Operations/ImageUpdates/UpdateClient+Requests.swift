@@ -55,7 +55,7 @@ extension UpdateClient {
         if withData, let mark = last.mark {
             return try await DataRollback(context: context, unit: unit, last: last, point: mark).run(on: hosts)
         }
-        try await goBack(unit.name, from: last)
+        try await rollBackImage(unit.name, from: last)
         say("\(unit.name) runs the image that it had before \(LocalTime.text(last.began))")
     }
 }

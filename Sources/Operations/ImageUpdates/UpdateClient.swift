@@ -77,10 +77,10 @@ package struct UpdateClient: Workflow {
         return unit
     }
 
-    func order(_ verb: UpdateOrder.Verb, _ unit: String, image: String) async throws {
+    func order(_ verb: ImageUpdateRequest.Verb, _ unit: String, image: String) async throws {
         try await ask(
             ImageUpdatesAPI.order,
-            UpdateOrder(verb, unit: unit, image: image, who: dialogue.operatorName)
+            ImageUpdateRequest(verb, unit: unit, image: image, who: dialogue.operatorName)
         )
     }
 
@@ -97,7 +97,7 @@ package struct UpdateClient: Workflow {
         }
     }
 
-    func goBack(_ unit: String, from last: UpdateStatus.Last) async throws {
+    func rollBackImage(_ unit: String, from last: UpdateStatus.Last) async throws {
         try await order(.back, unit, image: last.to)
         guard let now = try await follow(unit).last, now.isStranded else { return }
         let next =

@@ -8,7 +8,9 @@ import Systems
 struct BuildArguments {
     /// The variables that are passed on the command line anyway. They hold no secrets, and exporting them would change
     /// which builder runs.
-    private static let steering: Set = ["PATH", "DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CONFIG", "DOCKER_BUILDKIT"]
+    private static let builderVariables: Set = [
+        "PATH", "DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CONFIG", "DOCKER_BUILDKIT",
+    ]
 
     /// The options for `docker build`.
     private(set) var options: [String] = []
@@ -33,7 +35,7 @@ struct BuildArguments {
         guard Names.isVariable(name) else {
             throw Failure(.invalid, "`\(name)` is not a valid variable name", next: "use --build-arg \(name)=VALUE")
         }
-        if Self.steering.contains(name) {
+        if Self.builderVariables.contains(name) {
             options += ["--build-arg", "\(name)=\(value)"]
         } else {
             options += ["--build-arg", name]

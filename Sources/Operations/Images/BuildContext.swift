@@ -57,7 +57,7 @@ struct BuildContext: Sendable {
         var facts = stat()
         guard unsafe lstat(place, &facts) == 0 else { return unreadable.append(place) }
         let kind = facts.st_mode & S_IFMT
-        let isOut = rules.leaveOut(path)
+        let isOut = rules.excludesPath(path)
         if kept.contains(place) {
             if !isOut { own.append(path.joined(separator: "/")) }
             return

@@ -27,7 +27,7 @@ struct IgnoreRules: Sendable, Equatable {
     /// Whether a path is excluded. The last matching rule wins.
     ///
     /// - Parameter path: the path's components, relative to the build directory.
-    func leaveOut(_ path: [String]) -> Bool {
+    func excludesPath(_ path: [String]) -> Bool {
         rules.last { Self.fits($0.parts, path) }.map { !$0.isException } ?? false
     }
 

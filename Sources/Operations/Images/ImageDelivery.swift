@@ -25,7 +25,7 @@ struct ImageDelivery: Workflow {
     func build(_ build: ImageScript.Build, from entries: [ArchiveEntry]) async throws {
         let archive = Archive(entries)
         let report = LoadReport(total: archive.size, line: dialogue.makeProgressLine())
-        let isSent = Once()
+        let isSent = OneTimeFlag()
         let trouble = Mutex<Failure?>(nil)
         let script = ImageScript.build(build, archive: archive.size)
         let status = try await programs.feed(workspace.connector.command(for: host.host, script: script)) {

@@ -44,14 +44,14 @@ struct ImageHost: Sendable {
                     next: "set up the host with `trivet apply --skip stacks`, then run the same command again"
                 )
             }
-            if isBuilder { try await bringBuilder(session, context) }
+            if isBuilder { try await installBuilder(session, context) }
             return ImageHost(host: host, architecture: session.hosts.facts(of: host.name)?.architecture ?? "")
         }
     }
 
     /// Installs `docker-buildx` on first use. Since Debian 13 it is a separate 60 MB package, which only build hosts
     /// need.
-    private static func bringBuilder(_ session: OpenHost, _ context: OperationContext) async throws {
+    private static func installBuilder(_ session: OpenHost, _ context: OperationContext) async throws {
         let look = "case $(docker version --format '{{.Client.Version}}') in 20.*) ;; *) docker buildx version ;; esac"
         guard try await !session.run(Command("sh", ["-c", look])).succeeded else { return }
         let change = Change(.create, "install docker-buildx")
@@ -65,9 +65,9 @@ struct ImageHost: Sendable {
 }
 
 extension Failure {
-    static var noRegistry: Failure { Failure(OwnImage.Trouble.noRegistry) }
+    static var noRegistry: Failure { Failure(OwnImage.InvalidName.noRegistry) }
 
-    fileprivate init(_ trouble: OwnImage.Trouble) { self.init(.invalid, trouble.problem, next: trouble.remedy) }
+    fileprivate init(_ trouble: OwnImage.InvalidName) { self.init(.invalid, trouble.problem, next: trouble.remedy) }
 }
 
 extension OwnImage {

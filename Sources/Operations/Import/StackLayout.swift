@@ -39,7 +39,7 @@ package struct StackLayout {
         }
         for (path, content) in addition.written { files[placed(path)] = content }
         reads += source.absoluteFiles.sorted()
-        if let path = files.keys.filter(Names.isObeyedFile).min() {
+        if let path = files.keys.filter(Names.isProjectMarkerFile).min() {
             throw Failure(
                 .invalid,
                 "the source wants to write \(path), which Git or Trivet would read as configuration",

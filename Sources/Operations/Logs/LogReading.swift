@@ -49,17 +49,17 @@ package struct LogReading: Workflow {
         telling report: (String) -> Void,
         _ read: () async throws -> Bool
     ) async throws {
-        var isTold = false
+        var hasReported = false
         var begin = time.now()
         while true {
             do {
                 begin = time.now()
                 if try await read() { return }
             } catch let failure as Failure where failure.kind != .invalid {
-                if !isTold || time.now() - begin > .seconds(30) {
+                if !hasReported || time.now() - begin > .seconds(30) {
                     report("\(failure.host.map { "\($0): " } ?? "")\(failure.what); trying again until Ctrl-C")
                 }
-                isTold = true
+                hasReported = true
             }
             try await time.sleep(.seconds(1))
         }

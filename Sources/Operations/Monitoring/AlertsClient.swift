@@ -13,7 +13,7 @@ package struct AlertsClient: Workflow {
     package init(_ context: OperationContext) { self.context = context }
 
     package func silence(_ what: String, for seconds: Int, because why: String) async throws {
-        guard let label = SilenceOrder.label(of: what, in: try workspace.estate()) else {
+        guard let label = SilenceRequest.label(of: what, in: try workspace.estate()) else {
             throw Failure(
                 .invalid,
                 "the estate has no host, alert or watch called `\(what)`",
@@ -21,7 +21,7 @@ package struct AlertsClient: Workflow {
                     "see docs/troubleshooting/alerts.md for all alerts, or `trivet alerts list --format json` for those that are firing"
             )
         }
-        let order = SilenceOrder(label: label, what: what, seconds: seconds, why: why, who: dialogue.operatorName)
+        let order = SilenceRequest(label: label, what: what, seconds: seconds, why: why, who: dialogue.operatorName)
         try await agents.send(MonitoringAPI.silence, order)
         say("\(what) is silenced for \(Age.text(seconds))")
     }

@@ -54,7 +54,7 @@ package struct BackupSetup: Workflow {
         }
         return [
             hosts + (try authority.backupLogin(of: estate.name).publicLine),
-            files + (try await RecoveryLine().login().publicLine),
+            files + (try await RecoveryKey().login().publicLine),
         ]
     }
 

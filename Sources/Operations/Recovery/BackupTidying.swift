@@ -29,7 +29,7 @@ package struct BackupTidying: Workflow {
                 )
             }
             let source = try await RecoverySource(spec, context)
-            let line = try await RecoveryLine()
+            let line = try await RecoveryKey()
             try await client.admit(line)
             try await source.tidy(BackupSettings(spec, estate: known.name), removing: chosen, line)
         } else if !chosen.isEmpty {

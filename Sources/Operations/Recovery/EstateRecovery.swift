@@ -17,7 +17,7 @@ package struct EstateRecovery {
 
     private var dialogue: any Dialogue { source.dialogue }
 
-    package func run(_ line: RecoveryLine) async throws {
+    package func run(_ line: RecoveryKey) async throws {
         let estate = try await source.estate(line)
         try RecoverySource.makePrivateDirectory(into)
         try write(estate.files)
@@ -50,7 +50,7 @@ package struct EstateRecovery {
 
     /// Revokes the old hosts' access after a confirmation. Merely testing the recovery sheet must not lock running
     /// hosts out of the backups.
-    private func replaceHosts(_ line: RecoveryLine) async {
+    private func replaceHosts(_ line: RecoveryKey) async {
         guard
             dialogue.assumeYes
                 || dialogue.isInteractive
@@ -77,7 +77,7 @@ package struct EstateRecovery {
         }
     }
 
-    private func save(_ line: RecoveryLine, at path: String) throws {
+    private func save(_ line: RecoveryKey, at path: String) throws {
         try RecoverySource.write("# of the recovery sheet\n\(line.line.reveal())\n", to: path, mode: 0o600)
     }
 }

@@ -17,7 +17,7 @@ struct RecoveredEstate: Sendable {
             let parts = path.splitBytes(at: "/").filter { $0 != "." }
             guard Paths.staysInside(path), !parts.isEmpty else { continue }
             let place = parts.joined(separator: "/")
-            let isAside = !isSealed && Self.isObeyed(parts)
+            let isAside = !isSealed && Self.controlsLocalPrograms(parts)
             if isAside { aside.append(place) }
             files[isAside ? "\(place).from-backup" : place] = text
         }
@@ -40,7 +40,7 @@ struct RecoveredEstate: Sendable {
     /// Whether a file could control programs on this machine. ssh runs commands from `ssh_config`. git runs commands
     /// from a repository's settings, and treats any directory with a `HEAD` as a repository. `recipients.txt`
     /// determines who can decrypt secrets.
-    private static func isObeyed(_ parts: [String]) -> Bool {
+    private static func controlsLocalPrograms(_ parts: [String]) -> Bool {
         ["ssh_config", "recipients.txt", "HEAD", ".git"].contains(parts.last)
             || parts.dropLast().contains { $0.hasBytePrefix(".") }
     }

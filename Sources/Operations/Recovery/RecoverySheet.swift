@@ -23,7 +23,7 @@ package struct RecoverySheet: Workflow {
     }
 
     /// Tests the key on a printed recovery sheet by reading the estate from the backups.
-    package func check(_ line: RecoveryLine) async throws {
+    package func check(_ line: RecoveryKey) async throws {
         let estate = try await RecoverySource(spec, context).estate(line)
         say(
             "The recovery line opens the backups at \(spec.target): \(estate.files.count) files of the estate, "
@@ -34,7 +34,7 @@ package struct RecoverySheet: Workflow {
     }
 
     /// Gives the recovery key access to the backups, and returns the text of the sheet.
-    package func issue(_ line: RecoveryLine) async throws -> String {
+    package func issue(_ line: RecoveryKey) async throws -> String {
         try await BackupClient(context).admit(line)
         if workspace.store.isShared, try await EstateSeal.share(line, in: workspace.store) {
             say(
@@ -49,7 +49,7 @@ package struct RecoverySheet: Workflow {
         return try await text(line)
     }
 
-    private func text(_ line: RecoveryLine) async throws -> String {
+    private func text(_ line: RecoveryKey) async throws -> String {
         var more = ""
         if let server = spec.target.server {
             let pins = KnownHosts(directory: workspace.directory)

@@ -49,7 +49,7 @@ package struct RecoverySource: Sendable {
     }
 
     /// Reads the estate's files, as last applied, from the latest backup.
-    func estate(_ line: RecoveryLine) async throws -> RecoveredEstate {
+    func estate(_ line: RecoveryKey) async throws -> RecoveredEstate {
         let results = try await open(line) { restic in
             var results: [CommandResult] = []
             for file in ["estate.json", "running.json"] {
@@ -76,7 +76,7 @@ package struct RecoverySource: Sendable {
     }
 
     /// Adds the new hosts' password to the repository, and removes the passwords of the previous hosts.
-    func admit(_ password: Secret, _ line: RecoveryLine) async throws {
+    func admit(_ password: Secret, _ line: RecoveryKey) async throws {
         let failure = try await open(line) { command -> CommandResult? in
             func restic(_ words: [String]) async throws -> CommandResult { try await Shell.run(command(words)) }
             let file = HostFile.parent(of: command([]).executable) + "/new-password"
@@ -115,7 +115,7 @@ package struct RecoverySource: Sendable {
     /// Removes expired backups from a repository that is append-only for the hosts.
     ///
     /// - Parameter ids: additional backups to remove regardless of their age.
-    func tidy(_ settings: BackupSettings, removing ids: [String], _ line: RecoveryLine) async throws {
+    func tidy(_ settings: BackupSettings, removing ids: [String], _ line: RecoveryKey) async throws {
         var settings = settings
         settings.appendOnly = false
         let status = try await open(line) { restic in
@@ -131,7 +131,7 @@ package struct RecoverySource: Sendable {
 
     /// Sets up a temporary restic wrapper with credentials, which exists only while `body` runs.
     private func open<Value: Sendable>(
-        _ line: RecoveryLine,
+        _ line: RecoveryKey,
         _ body: (_ restic: @Sendable ([String]) -> Command) async throws -> Value
     ) async throws -> Value {
         let directory = FileManager.default.temporaryDirectory.appending(path: "trivet-recover-\(UUID().uuidString)")

@@ -112,7 +112,7 @@ package struct ServerAccount: Workflow {
     }
 
     /// Provisions the servers in parallel. One failure does not stop the others.
-    func provide(_ orders: [ServerOrder]) async throws {
+    func provide(_ orders: [ProvisioningRequest]) async throws {
         let keys = try await operatorKeys()
         let failures = await withTaskGroup(of: Failure?.self) { group in
             for order in orders {
@@ -145,7 +145,7 @@ package struct ServerAccount: Workflow {
         try known.pin(server: server.host ?? server.name, at: server.address ?? "", keys: [])
     }
 
-    private func provide(_ order: ServerOrder, keys: [String]) async throws {
+    private func provide(_ order: ProvisioningRequest, keys: [String]) async throws {
         var order = order
         let name = order.host ?? "image"
         order.keys = keys

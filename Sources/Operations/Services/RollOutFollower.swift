@@ -23,10 +23,10 @@ package struct RollOutFollower: Sendable {
     }
 
     /// The errors and logs collected during a rollout. Swarm soon discards failed tasks and their logs.
-    private struct Heard {
-        var complaints: [String: RollOut.Complaint] = [:]
+    private struct Observations {
+        var complaints: [String: RollOut.TaskError] = [:]
         /// The latest log and health check output, by service name.
-        var said: [String: RollOut.Said] = [:]
+        var said: [String: RollOut.TaskOutput] = [:]
         var progress = RollOutProgress()
         /// Whether the last poll showed progress.
         var isMoving = false
@@ -44,22 +44,22 @@ package struct RollOutFollower: Sendable {
     ) async -> Failure? {
         // Require two successful polls in a row, because a single one may catch Swarm between two steps.
         var good = 0
-        var heard = Heard(downloadsChecked: time.now())
+        var observations = Observations(downloadsChecked: time.now())
         do {
             return try await poll(within: timeout, telling: { await report("waiting for \($0)") }) {
                 guard !stopping() else { return .done(rollOut.left) }
-                switch try await look(&heard) {
+                switch try await look(&observations) {
                 case .done:
                     good += 1
                     return good == 2 ? .done(nil) : .waiting(nil)
                 case .waiting(let what):
                     good = 0
-                    return .waiting(what, isMoving: heard.isMoving)
-                case .failed(let defeat):
-                    let failure = await failure(defeat, heard)
-                    guard defeat.isRolledBack else { return .done(failure) }
-                    await report("\(defeat.service) failed to start: Swarm is rolling it back")
-                    let lack = try await awaitReturn(of: defeat.service, within: timeout, stopping, report)
+                    return .waiting(what, isMoving: observations.isMoving)
+                case .failed(let terminalFailure):
+                    let failure = await failure(terminalFailure, observations)
+                    guard terminalFailure.isRolledBack else { return .done(failure) }
+                    await report("\(terminalFailure.service) failed to start: Swarm is rolling it back")
+                    let lack = try await awaitReturn(of: terminalFailure.service, within: timeout, stopping, report)
                     return .done(rollOut.rolledBack(failure, lack: lack))
                 }
             } late: {
@@ -79,7 +79,7 @@ package struct RollOutFollower: Sendable {
     ) async throws -> Value {
         try await time.poll(within: timeout, every: .milliseconds(700), telling: report) {
             do { return try await look() } catch let failure as Failure
-                where failure.isLostAnswer || failure.kind == .refused
+                where failure.isLostResponse || failure.kind == .refused
             {
                 return .waiting("a Swarm manager with a quorum")
             }
@@ -106,20 +106,25 @@ package struct RollOutFollower: Sendable {
         }
     }
 
-    private func look(_ heard: inout Heard) async throws -> RollOut.Judgement {
+    private func look(_ observations: inout Observations) async throws -> RollOut.Judgement {
         let swarm = try await manager.listing(where: rollOut.follows)
-        heard.complaints.merge(rollOut.complaints(swarm, earlier: earlier)) { $0.followed(by: $1) }
+        observations.complaints.merge(rollOut.complaints(swarm, earlier: earlier)) { $0.followed(by: $1) }
         var activity: [String: String] = [:]
-        if time.now() - heard.downloadsChecked >= .seconds(5) {
-            heard.downloadsChecked = time.now()
+        if time.now() - observations.downloadsChecked >= .seconds(5) {
+            observations.downloadsChecked = time.now()
             activity = await downloads(in: swarm)
         }
         for young in rollOut.young(swarm, earlier: earlier) {
             let said = await listen(to: young.task, on: young.node)
-            heard.said[young.service, default: .init()].take(said)
+            observations.said[young.service, default: .init()].take(said)
             activity[young.task] = said?.lines
         }
-        heard.isMoving = heard.progress.advances(swarm, earlier: earlier, activity: activity, now: time.now())
+        observations.isMoving = observations.progress.advances(
+            swarm,
+            earlier: earlier,
+            activity: activity,
+            now: time.now()
+        )
         return rollOut.judge(swarm, earlier: earlier)
     }
 
@@ -137,7 +142,7 @@ package struct RollOutFollower: Sendable {
     private func host(of node: String) -> String? { hosts.reachable.first { hosts.facts(of: $0)?.hostname == node } }
 
     /// Reads a task's last log lines and health check output on its host.
-    private func listen(to task: String, on node: String) async -> RollOut.Said? {
+    private func listen(to task: String, on node: String) async -> RollOut.TaskOutput? {
         guard let host = host(of: node),
             let container = try? await hosts.run(RollOut.container(of: task), on: host).lines.first
         else { return nil }
@@ -146,7 +151,7 @@ package struct RollOutFollower: Sendable {
         let health = try? await hosts.run(RollOut.health(of: container), on: host)
         let lines = log.map { $0.succeeded ? Failure.tail($0.output + $0.errors, lines: 8) : "" } ?? ""
         let check = health.map { $0.succeeded ? Failure.tail($0.output, lines: 1) : "" } ?? ""
-        return RollOut.Said(lines: lines.isEmpty ? nil : lines, check: check.isEmpty ? nil : check)
+        return RollOut.TaskOutput(lines: lines.isEmpty ? nil : lines, check: check.isEmpty ? nil : check)
     }
 
     /// Returns a task's last log lines, or nil if it has none or Swarm has discarded it.
@@ -157,13 +162,13 @@ package struct RollOutFollower: Sendable {
         return lines.isEmpty ? nil : lines
     }
 
-    private func failure(_ defeat: RollOut.Defeat, _ heard: Heard) async -> Failure {
-        let complaint = heard.complaints[defeat.service]
-        var words = [defeat.reason]
-        if let complaint, !defeat.reason.contains(complaint.words) { words.append(complaint.words) }
-        var said = heard.said[defeat.service] ?? RollOut.Said()
+    private func failure(_ terminalFailure: RollOut.StartFailure, _ observations: Observations) async -> Failure {
+        let complaint = observations.complaints[terminalFailure.service]
+        var words = [terminalFailure.reason]
+        if let complaint, !terminalFailure.reason.contains(complaint.words) { words.append(complaint.words) }
+        var said = observations.said[terminalFailure.service] ?? RollOut.TaskOutput()
         if let complaint { said.take(await listen(to: complaint.task, on: complaint.node)) }
-        if said.lines == nil, let task = defeat.task ?? complaint?.task { said.lines = await log(of: task) }
-        return rollOut.failed(defeat.service, words + said.words)
+        if said.lines == nil, let task = terminalFailure.task ?? complaint?.task { said.lines = await log(of: task) }
+        return rollOut.failed(terminalFailure.service, words + said.words)
     }
 }

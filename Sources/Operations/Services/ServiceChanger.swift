@@ -117,7 +117,7 @@ package struct ServiceChanger: Sendable {
 
     /// Sends the change. It retries once if the response was lost and the change has not taken effect.
     private func send(_ command: Command, _ change: ServiceChange, on name: String) async throws -> CommandResult {
-        do { return try await manager.change(command) } catch let failure as Failure where failure.isLostAnswer {
+        do { return try await manager.change(command) } catch let failure as Failure where failure.isLostResponse {
             // Do not retry a move, because the host reverts it when the connection is lost.
             if case .move = change { throw failure }
             await SwarmState.awaitManager(hosts, within: .seconds(60), time: time)

@@ -17,22 +17,24 @@ package final class SwarmManager: Sendable {
     }
 
     package func ask(_ command: Command) async throws -> CommandResult {
-        try await again { try await hosts.run(command, on: $0) }
+        try await withFailover { try await hosts.run(command, on: $0) }
     }
 
-    func services() async throws -> [Docker.Service] { try await again { try await hosts.docker(on: $0).services() } }
+    func services() async throws -> [Docker.Service] {
+        try await withFailover { try await hosts.docker(on: $0).services() }
+    }
 
     func snapshot() async throws -> SwarmSnapshot {
-        try await again { try await SwarmSnapshot(of: hosts.docker(on: $0)) }
+        try await withFailover { try await SwarmSnapshot(of: hosts.docker(on: $0)) }
     }
 
     func listing(where isWanted: (Docker.Service) -> Bool = { _ in true }) async throws -> SwarmListing {
-        try await again { try await SwarmListing(of: hosts.docker(on: $0), where: isWanted) }
+        try await withFailover { try await SwarmListing(of: hosts.docker(on: $0), where: isWanted) }
     }
 
     /// Runs a query. If the response is lost, it finds a working manager and retries once.
-    private func again<Value>(_ ask: (_ host: String) async throws -> Value) async throws -> Value {
-        do { return try await ask(host) } catch let failure as Failure where failure.isLostAnswer {
+    private func withFailover<Value>(_ ask: (_ host: String) async throws -> Value) async throws -> Value {
+        do { return try await ask(host) } catch let failure as Failure where failure.isLostResponse {
             try await replace(after: failure)
             return try await ask(host)
         }

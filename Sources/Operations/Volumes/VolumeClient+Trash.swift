@@ -23,7 +23,7 @@ extension VolumeClient {
         try dialogue.agree("Remove \(name)?", otherwise: "nothing was removed")
         let reply = try await order(
             VolumesAPI.remove,
-            VolumeOrder(volume: name, who: dialogue.operatorName),
+            VolumeRequest(volume: name, who: dialogue.operatorName),
             on: volume.host
         )
         guard let removed = reply.removed else { return say("\(name) was already removed") }
@@ -40,7 +40,7 @@ extension VolumeClient {
                 && (removed == nil || one.removed.ISO8601Format() == removed)
         }
         guard let newest = found.max(by: { $0.removed < $1.removed }) else {
-            dialogue.reportSilent(all.missing)
+            dialogue.reportUnresponsive(all.missing)
             throw Failure(
                 .invalid,
                 "there is no such volume \(name) in the trash",
@@ -49,7 +49,7 @@ extension VolumeClient {
         }
         let hosts = Set(found.compactMap(\.host))
         guard hosts.count < 2 else { throw EstateVolumes.ambiguity(name, Array(hosts)) }
-        let order = VolumeOrder(volume: name, who: dialogue.operatorName, removal: newest.seconds)
+        let order = VolumeRequest(volume: name, who: dialogue.operatorName, removal: newest.seconds)
         try await self.order(VolumesAPI.restore, order, on: newest.host)
         say("\(name) is restored as it was on \(newest.removed.ISO8601Format())")
     }

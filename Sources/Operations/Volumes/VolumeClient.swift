@@ -21,7 +21,7 @@ package struct VolumeClient: Workflow {
 
     /// - Parameter host: the host that stores the volume, or nil to use any host for a volume on shared storage.
     @discardableResult
-    package func order(_ route: AgentRoute<VolumeOrder, VolumeReply>, _ order: VolumeOrder, on host: String?)
+    package func order(_ route: AgentRoute<VolumeRequest, VolumeReply>, _ order: VolumeRequest, on host: String?)
         async throws
         -> VolumeReply
     {

@@ -47,8 +47,8 @@ struct VolumeCopying: Workflow {
         }
     }
 
-    private func order(_ detail: String?) -> VolumeOrder {
-        VolumeOrder(volume: volume, who: dialogue.operatorName, detail: detail)
+    private func order(_ detail: String?) -> VolumeRequest {
+        VolumeRequest(volume: volume, who: dialogue.operatorName, detail: detail)
     }
 
     /// - Returns: the volume's path on the receiving host.

@@ -14,7 +14,7 @@ package protocol ClusterStep: Sendable {
     var patience: Duration { get }
     func observe(_ hosts: any HostAccess) async -> State
     func decide(_ state: State) -> Decision<Action>
-    func perform(_ action: Action, _ state: State, _ work: StepWork) async throws
+    func perform(_ action: Action, _ state: State, _ work: StepContext) async throws
 
     /// Predicts the state after the plan's other steps have been applied.
     func expecting(_ steps: [Plan.Step], in state: State) -> State
@@ -65,7 +65,7 @@ package struct Decision<Action: Sendable>: Sendable {
 extension Decision: Equatable where Action: Equatable {}
 
 /// The host connections, progress reporter and clock that a cluster action uses.
-package struct StepWork: Sendable {
+package struct StepContext: Sendable {
     package var hosts: any HostAccess
     package var report: Reporter
     /// Returns true once the operator has interrupted the command. Actions then abandon long waits.
@@ -86,7 +86,7 @@ package struct StepWork: Sendable {
 }
 
 /// The planned actions of a cluster step, and the problems found while planning them.
-package struct StepOutlook: Sendable {
+package struct ClusterStepPlan: Sendable {
     package var steps: [Plan.Step]
     /// The errors that prevent some or all of the actions.
     package var failures: [Failure]
@@ -101,13 +101,13 @@ extension ClusterStep {
     /// - Returns: a closure that plans this step once the changes to individual hosts are known.
     package func outlook(_ hosts: any HostAccess, system: SystemName, stage: Int) async
         -> @Sendable ([Plan.Step]) ->
-        StepOutlook
+        ClusterStepPlan
     {
         let state = await observe(hosts)
         return { planned in
             let decision = decide(expecting(planned, in: state))
             let others = [decision.failure].compactMap(\.self).filter { !decision.refusals.contains($0) }
-            return StepOutlook(
+            return ClusterStepPlan(
                 steps: decision.actions.map { $0.step(of: system, stage: stage) },
                 failures: decision.refusals + others,
                 obstacles: decision.obstacles,

@@ -100,11 +100,11 @@ extension HostAccess {
 }
 
 /// A wrapper around another ``HostAccess``. Every call that it does not override is forwarded to `hosts`.
-package protocol HostsThroughOthers: HostAccess {
+package protocol HostAccessWrapper: HostAccess {
     var hosts: any HostAccess { get }
 }
 
-extension HostsThroughOthers {
+extension HostAccessWrapper {
     package var reachable: [String] { hosts.reachable }
     package var failures: [Failure] { hosts.failures }
     package func facts(of host: String) -> Facts? { hosts.facts(of: host) }
@@ -128,7 +128,7 @@ extension HostsThroughOthers {
     }
 }
 
-private struct RemainingHosts: HostsThroughOthers {
+private struct RemainingHosts: HostAccessWrapper {
     let hosts: any HostAccess
     let lost: Set<String>
 

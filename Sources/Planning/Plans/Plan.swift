@@ -28,7 +28,7 @@ package struct Plan: Sendable, Equatable, Codable {
         }
 
         /// Whether this is an action of a cluster step. Its summary then describes it without the resource's name.
-        package var isOfCluster: Bool { resource.kind == "step" }
+        package var isClusterAction: Bool { resource.kind == "step" }
     }
 
     package var estate: String

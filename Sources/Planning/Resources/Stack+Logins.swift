@@ -10,10 +10,10 @@ extension Stack {
     /// an update would make Swarm run them again.
     func loginChange(from observed: Observed) -> Change? {
         let outdated = services.filter { service in
-            guard !service.isJob, let there = observed.services.first(where: { $0.name == service.name }) else {
+            guard !service.isJob, let deployed = observed.services.first(where: { $0.name == service.name }) else {
                 return false
             }
-            return !there.hasEnded && there.login != loginDigest(of: service)
+            return !deployed.hasEnded && deployed.login != loginDigest(of: service)
         }
         guard !outdated.isEmpty else { return nil }
         let details = outdated.map { service in

@@ -91,15 +91,15 @@ extension Stack: ResourceValue {
     /// digest if the registry gave none.
     private func images(from observed: Observed) -> [String: String] {
         services.reduce(into: [:]) { images, service in
-            let there = observed.services.first { $0.name == service.name }
+            let deployed = observed.services.first { $0.name == service.name }
             let wanted = ImageReference(service.image)
             guard wanted.digest == nil else { return }
-            let isRecovered = there == nil && Self.runsAgain(service, observed)
+            let isRecovered = deployed == nil && Self.canReuseLastImage(service, observed)
             if isRecovered {
                 images[service.name] = service.lastImage
                 return
             }
-            let running = there.flatMap { $0.origin.tag == wanted.tag ? $0.origin.digest : nil }
+            let running = deployed.flatMap { $0.origin.tag == wanted.tag ? $0.origin.digest : nil }
             let digest = observed.published[service.image] ?? running
             images[service.name] = kept(of: service, observed) ?? digest.map(wanted.pinned(to:))
         }
@@ -116,18 +116,18 @@ extension Stack: ResourceValue {
         }
         // A new service, or a job whose image was later rejected, follows another service with the same `image`.
         let sibling = good.first { other in services.contains { $0.name == other.name && $0.image == service.image } }
-        guard let there = good.first(where: { $0.name == service.name }) ?? sibling else { return nil }
-        if observed.refuses(published) { return there.image }
-        guard service.accepts(there.origin) else { return nil }
-        let runsAnotherAllowedTag = there.origin.tag != wanted.tag
-        let hasTagMoved = published != nil && published != there.origin.digest
-        let runsCurrentDigest = there.origin.digest != nil && !hasTagMoved
-        return (runsAnotherAllowedTag || runsCurrentDigest) ? there.image : nil
+        guard let deployed = good.first(where: { $0.name == service.name }) ?? sibling else { return nil }
+        if observed.refuses(published) { return deployed.image }
+        guard service.accepts(deployed.origin) else { return nil }
+        let runsAnotherAllowedTag = deployed.origin.tag != wanted.tag
+        let hasTagMoved = published != nil && published != deployed.origin.digest
+        let runsCurrentDigest = deployed.origin.digest != nil && !hasTagMoved
+        return (runsAnotherAllowedTag || runsCurrentDigest) ? deployed.image : nil
     }
 
     /// Whether a recovered service can use the image that it last ran, which the registry may have deleted. A registry
     /// that does not respond is assumed to have it.
-    private static func runsAgain(_ service: Service, _ observed: Observed) -> Bool {
+    private static func canReuseLastImage(_ service: Service, _ observed: Observed) -> Bool {
         guard let lastImage = service.lastImage else { return false }
         let isAvailable = observed.published[lastImage] != nil
         let isRegistrySilent = observed.published[service.image] == nil
@@ -144,14 +144,14 @@ extension Stack: ResourceValue {
         }
         var details: [String] = []
         for service in services {
-            let there = observed.services.first { $0.name == service.name }
-            guard let there else {
+            let deployed = observed.services.first { $0.name == service.name }
+            guard let deployed else {
                 details.append("\(service.name): new, \(Self.words(service, observed))")
                 continue
             }
-            details += differences(service, there, observed)
+            details += differences(service, deployed, observed)
         }
-        let gone = observed.services.filter { there in !services.contains { $0.name == there.name } }
+        let gone = observed.services.filter { deployed in !services.contains { $0.name == deployed.name } }
         details += gone.map { "\($0.name): removed, with its \($0.replicas ?? 1) task(s)" }
         guard !details.isEmpty else { return nil }
         let caution = gone.isEmpty ? nil : "removes \(gone.map(\.name).joined(separator: ", "))"
@@ -166,39 +166,39 @@ extension Stack: ResourceValue {
         }
     }
 
-    private func differences(_ service: Service, _ there: Observed.Service, _ observed: Observed) -> [String] {
+    private func differences(_ service: Service, _ deployed: Observed.Service, _ observed: Observed) -> [String] {
         var details: [String] = []
-        let old = there.origin
+        let old = deployed.origin
         let new = ImageReference(service.image)
         let published = observed.published[service.image]
         let kept = kept(of: service, observed)
-        let stays = kept == there.image || (service.isJob && kept != nil)
+        let stays = kept == deployed.image || (service.isJob && kept != nil)
         if !stays, old.tag != new.tag {
-            details.append("\(service.name): image \(old.tag ?? there.image) → \(service.image)")
+            details.append("\(service.name): image \(old.tag ?? deployed.image) → \(service.image)")
         } else if !stays, let digest = new.digest ?? published, digest != old.digest {
             let change = "\(Self.short(old.digest)) → \(Self.short(digest))"
             details.append("\(service.name): image \(new.tag ?? service.image): \(change)")
         }
-        if there.replicas != service.replicas {
-            let old = there.replicas.map { "\($0)" } ?? "global"
+        if deployed.replicas != service.replicas {
+            let old = deployed.replicas.map { "\($0)" } ?? "global"
             let new = service.replicas.map { "\($0)" } ?? "global"
             details.append("\(service.name): replicas \(old) → \(new)")
         }
-        if let ports = there.ports {
+        if let ports = deployed.ports {
             for port in service.chosenPorts where ports[port] != 0 {
                 let old = ports[port].map { "host port \($0)" } ?? "not published"
                 details.append("\(service.name): port \(port): \(old) → one that Docker chooses")
             }
         }
-        if details.isEmpty, there.configuration != service.configuration {
+        if details.isEmpty, deployed.configuration != service.configuration {
             details.append(
-                "\(service.name): \(there.configuration == service.unfinished ? "has not succeeded yet" : "settings change")"
+                "\(service.name): \(deployed.configuration == service.unfinished ? "has not succeeded yet" : "settings change")"
             )
         }
-        if there.hold?.hasRollback == false {
+        if deployed.hold?.hasRollback == false {
             details.append("\(service.name): no longer waits for an interrupted volume replacement")
         }
-        if details.isEmpty, service.leavesLostHost, there.leavesLostHost == false {
+        if details.isEmpty, service.leavesLostHost, deployed.leavesLostHost == false {
             return ["\(service.name): will now be rescheduled as soon as its host is lost; no task restarts"]
         }
         if !details.isEmpty, stays, let published, observed.refuses(published) {
@@ -208,8 +208,8 @@ extension Stack: ResourceValue {
         } else if !details.isEmpty, stays, old.tag != new.tag {
             details.append("\(service.name): stays at \(old.version), which `update.tags` allows")
         }
-        if !details.isEmpty, there.isPaused { details.append("\(service.name): stays paused") }
-        if !details.isEmpty, there.update?.isRollback ?? false {
+        if !details.isEmpty, deployed.isPaused { details.append("\(service.name): stays paused") }
+        if !details.isEmpty, deployed.update?.isRollback ?? false {
             details.append(
                 "\(service.name): Swarm rolled its last update back; see `trivet logs \(name)_\(service.name)`"
             )
@@ -224,7 +224,7 @@ extension Stack: ResourceValue {
         let history =
             service.lastImage == nil
             ? ""
-            : runsAgain(service, observed)
+            : canReuseLastImage(service, observed)
                 ? ", pinned to the image that last ran" : "; the image that last ran is not available from its registry"
         return "\(service.image), \(count)\(history)"
     }
@@ -245,7 +245,7 @@ extension Stack.Service {
 
     /// Returns the ports that should be dynamic but still have a fixed host port. Swarm releases a fixed port only
     /// after it is unpublished, and cannot schedule the next task until then.
-    package func portsToFree(in there: Stack.Observed.Service) -> [String] {
-        chosenPorts.filter { (there.ports?[$0] ?? 0) != 0 }
+    package func portsToFree(in deployed: Stack.Observed.Service) -> [String] {
+        chosenPorts.filter { (deployed.ports?[$0] ?? 0) != 0 }
     }
 }

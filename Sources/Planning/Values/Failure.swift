@@ -46,7 +46,7 @@ package struct Failure: Error, Sendable, Equatable, Codable {
 
 extension Failure {
     /// Whether no response arrived. The request may still have been carried out.
-    package var isLostAnswer: Bool { [.unreachable, .timeout].contains(kind) }
+    package var isLostResponse: Bool { [.unreachable, .timeout].contains(kind) }
 }
 
 extension Failure: CustomStringConvertible {

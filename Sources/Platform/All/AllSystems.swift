@@ -53,7 +53,7 @@ package enum AllSystems {
         var all: [String: [Item]] = [:]
         for host in design.estate.hosts where design.facts[host.name] != nil {
             all[host.name] = systems.flatMap { system in
-                system.resources(for: host, in: design).filter { !design.isOfOneStack || system.isOfStacks($0) }
+                system.resources(for: host, in: design).filter { !design.isSingleStack || system.isAppliedByDeploy($0) }
                     .map { Item(system.name, $0, needs: system.need(of: $0)) }
             }
         }

@@ -14,7 +14,7 @@ package struct HostDrain: Sendable {
         case done
     }
 
-    package struct Seen: Sendable, Equatable, Codable {
+    package struct ObservedState: Sendable, Equatable, Codable {
         package var isDrained: Bool
         /// The names of the tasks that are still running on the host.
         package var running: [String]
@@ -37,13 +37,13 @@ package struct HostDrain: Sendable {
         Command("docker", ["node", "update", "--availability", availability, node], timeout: 30)
     }
 
-    package static func next(_ seen: Seen) -> Step {
+    package static func next(_ seen: ObservedState) -> Step {
         guard seen.isDrained else { return .drain }
         if !seen.running.isEmpty { return .wait("\(seen.running.joined(separator: ", ")) to stop on the host") }
         return seen.short.isEmpty ? .done : .wait("\(seen.short.joined(separator: ", ")) to run elsewhere")
     }
 
-    package static func read(_ node: Docker.Node, in swarm: SwarmListing) -> Seen {
+    package static func read(_ node: Docker.Node, in swarm: SwarmListing) -> ObservedState {
         let own = swarm.tasks.filter { $0.node?.id == node.id }
         let touched = Set(own.map(\.service))
         // Only replicated services count, since a global service always loses its task on a drained host.
@@ -53,7 +53,7 @@ package struct HostDrain: Sendable {
             guard let wanted = service.spec.mode?.replicated?.replicas, running < wanted else { return nil }
             return "\(service.spec.name) \(running) of \(wanted)"
         }
-        return Seen(
+        return ObservedState(
             isDrained: node.isDrained,
             running: Set(own.filter { !$0.hasEnded }.map(\.name)).sorted(),
             short: short

@@ -20,13 +20,13 @@ package enum HostReboot {
         /// Whether the host upgrades its packages first, and reboots only if they require it.
         package var upgrades: Bool
         /// Whether the host's own agent drives the reboot, rather than an operator's command.
-        package var isItsOwn: Bool
+        package var isAgentDriven: Bool
 
-        package init(boot: String, staysDrained: Bool = false, upgrades: Bool = false, isItsOwn: Bool = false) {
+        package init(boot: String, staysDrained: Bool = false, upgrades: Bool = false, isAgentDriven: Bool = false) {
             self.boot = boot
             self.staysDrained = staysDrained
             self.upgrades = upgrades
-            self.isItsOwn = isItsOwn
+            self.isAgentDriven = isAgentDriven
         }
 
         package init(label: String) {
@@ -35,12 +35,12 @@ package enum HostReboot {
                 boot: words.first.map(String.init) ?? "",
                 staysDrained: words.contains("drained"),
                 upgrades: words.contains("upgrade"),
-                isItsOwn: words.contains("own")
+                isAgentDriven: words.contains("own")
             )
         }
 
         package var text: String {
-            boot + (staysDrained ? "+drained" : "") + (upgrades ? "+upgrade" : "") + (isItsOwn ? "+own" : "")
+            boot + (staysDrained ? "+drained" : "") + (upgrades ? "+upgrade" : "") + (isAgentDriven ? "+own" : "")
         }
     }
 
@@ -62,11 +62,11 @@ package enum HostReboot {
         case wait(String)
     }
 
-    package struct Seen: Sendable, Equatable {
+    package struct ObservedState: Sendable, Equatable {
         package var note: Note?
         /// The host's current boot ID, or nil while it does not respond.
         package var boot: String?
-        package var drain: HostDrain.Seen
+        package var drain: HostDrain.ObservedState
         /// Whether the Swarm reports the host's node as ready.
         package var isReady: Bool
         /// The parts of the host that are not back yet, such as its agent or its CephFS mount.
@@ -83,7 +83,7 @@ package enum HostReboot {
         package init(
             note: Note? = nil,
             boot: String? = nil,
-            drain: HostDrain.Seen,
+            drain: HostDrain.ObservedState,
             isReady: Bool = true,
             lacks: [String] = [],
             ceph: HostCephState? = nil,
@@ -103,7 +103,8 @@ package enum HostReboot {
     ///   - hasCeph: whether the estate stores its volumes on Ceph.
     ///   - followsServices: whether the host's tasks must run elsewhere before it reboots.
     ///   - upgrades: whether to upgrade the host's packages.
-    package static func next(_ seen: Seen, hasCeph: Bool, followsServices: Bool = true, upgrades: Bool = false) -> Step
+    package static func next(_ seen: ObservedState, hasCeph: Bool, followsServices: Bool = true, upgrades: Bool = false)
+        -> Step
     {
         guard let boot = seen.boot else { return .wait("the host to respond") }
         guard var note = seen.note else {
@@ -115,20 +116,20 @@ package enum HostReboot {
             return .begin(note)
         }
         if hasCeph, seen.ceph == nil { return .wait("Ceph's monitors to reach a quorum") }
-        guard boot != note.boot else { return leaving(seen, note, followsServices) }
-        guard note.upgrades else { return back(seen, note) }
+        guard boot != note.boot else { return stepBeforeReboot(seen, note, followsServices) }
+        guard note.upgrades else { return stepAfterReboot(seen, note) }
         guard let updates = seen.updates else { return .look }
         guard updates.isInstalled else {
             // The host restarted during the installation, for example after a power failure.
             note.boot = boot
             return .begin(note)
         }
-        return back(seen, note)
+        return stepAfterReboot(seen, note)
     }
 
     /// Returns the next upgrade step that can run before the drain. A single host is drained only for packages that
     /// disturb its services, and for a reboot.
-    private static func beforeDrain(_ seen: Seen) -> Step? {
+    private static func beforeDrain(_ seen: ObservedState) -> Step? {
         if seen.needsDownload { return .download }
         guard seen.isAlone else { return nil }
         guard let updates = seen.updates else { return .look }
@@ -136,7 +137,7 @@ package enum HostReboot {
         return updates.isInstalled || updates.disturbsServices ? nil : .upgrade
     }
 
-    private static func leaving(_ seen: Seen, _ note: Note, _ followsServices: Bool) -> Step {
+    private static func stepBeforeReboot(_ seen: ObservedState, _ note: Note, _ followsServices: Bool) -> Step {
         var drain = seen.drain
         if !followsServices { drain.short = [] }
         switch HostDrain.next(drain) {
@@ -147,13 +148,13 @@ package enum HostReboot {
         }
         if note.upgrades {
             guard let updates = seen.updates else { return .look }
-            if updates.isComplete { return back(seen, note) }
+            if updates.isComplete { return stepAfterReboot(seen, note) }
         }
         if let ceph = seen.ceph, ceph.hasDisks, !ceph.isHeld { return .hold }
         return note.upgrades && seen.updates?.isInstalled == false ? .upgrade : .reboot
     }
 
-    private static func back(_ seen: Seen, _ note: Note) -> Step {
+    private static func stepAfterReboot(_ seen: ObservedState, _ note: Note) -> Step {
         guard seen.isReady else { return .wait("the Swarm to report the host as ready") }
         if let ceph = seen.ceph {
             if !ceph.missing.isEmpty { return .wait(ceph.missing.joined(separator: ", ")) }
@@ -222,7 +223,7 @@ package struct HostCephState: Sendable, Equatable {
 
     /// Builds the request that sets or clears `noout` for a host. The flag keeps Ceph from replicating the host's data
     /// elsewhere while it is down.
-    package static func holding(_ host: String, _ isHeld: Bool) -> CephOrder {
-        CephOrder("osd \(isHeld ? "set" : "unset")-group", ["flags": .text("noout"), "who": .list([host])])
+    package static func holding(_ host: String, _ isHeld: Bool) -> CephRequest {
+        CephRequest("osd \(isHeld ? "set" : "unset")-group", ["flags": .text("noout"), "who": .list([host])])
     }
 }

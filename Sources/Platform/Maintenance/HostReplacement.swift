@@ -17,7 +17,7 @@ package struct HostReplacement: Sendable {
         }
     }
 
-    package struct Seen: Sendable, Equatable {
+    package struct ObservedState: Sendable, Equatable {
         /// The Swarm's nodes as listed by a manager, or nil if the Swarm has no quorum.
         package var nodes: [SwarmNode]?
         /// The node IDs of all responding hosts, including the new machine.
@@ -53,7 +53,7 @@ package struct HostReplacement: Sendable {
     }
 
     /// Describes the Swarm nodes and Ceph daemons of the dead machine that have not been removed yet.
-    package func remains(_ seen: Seen) -> [String] {
+    package func remains(_ seen: ObservedState) -> [String] {
         let nodes = former(seen).map { "the Swarm's node \($0.name)\($0.manager ? ", a manager" : "")" }
         guard let cluster = seen.cluster else { return nodes }
         let monitor = cluster.monitors[host] != nil && !(seen.machine?.ceph.has(monitor: host) ?? false)
@@ -64,7 +64,7 @@ package struct HostReplacement: Sendable {
     }
 
     /// Returns the reason why the old machine must not be removed, or nil if that is safe.
-    package func refusal(_ seen: Seen) -> Failure? {
+    package func refusal(_ seen: ObservedState) -> Failure? {
         guard seen.nodes != nil else { return refused("the Swarm has no quorum without this host", Self.waiting) }
         if let machine = seen.machine, let failure = notNew(machine) { return failure }
         if let node = former(seen).first(where: \.ready) {
@@ -72,16 +72,16 @@ package struct HostReplacement: Sendable {
         }
         guard hasCeph else { return nil }
         guard let cluster = seen.cluster else { return refused("Ceph has no quorum without this host", Self.waiting) }
-        return life(seen, cluster) ?? risk(seen, cluster)
+        return refusalIfAlive(seen, cluster) ?? refusalIfDataAtRisk(seen, cluster)
     }
 
     /// Returns the Swarm nodes that belong to no current host. Unresponsive hosts can be matched only by name.
-    private func former(_ seen: Seen) -> [SwarmNode] {
+    private func former(_ seen: ObservedState) -> [SwarmNode] {
         (seen.nodes ?? []).filter { !seen.known.contains($0.id) && !seen.unseen.contains($0.name) }
     }
 
     /// Returns the OSDs that Ceph expects on the host, but that the new machine does not have.
-    private func disks(_ seen: Seen, _ cluster: CephCluster) -> [(key: Int, value: CephCluster.OSD)] {
+    private func disks(_ seen: ObservedState, _ cluster: CephCluster) -> [(key: Int, value: CephCluster.OSD)] {
         let ceph = seen.machine?.ceph ?? HostCeph()
         let own = Set(
             ceph.osds.filter { $0.device != nil }.map(\.uuid) + ceph.disks.values.compactMap { $0.label?.uuid }
@@ -100,7 +100,7 @@ package struct HostReplacement: Sendable {
         }
     }
 
-    private func life(_ seen: Seen, _ cluster: CephCluster) -> Failure? {
+    private func refusalIfAlive(_ seen: ObservedState, _ cluster: CephCluster) -> Failure? {
         if cluster.quorum.contains(host), !(seen.machine?.ceph.has(monitor: host) ?? false) {
             return refused("the old machine is alive: its monitor is in Ceph's quorum", Self.off)
         }
@@ -110,7 +110,7 @@ package struct HostReplacement: Sendable {
     }
 
     /// Returns an error if the old disks may hold the only replica of some data.
-    private func risk(_ seen: Seen, _ cluster: CephCluster) -> Failure? {
+    private func refusalIfDataAtRisk(_ seen: ObservedState, _ cluster: CephCluster) -> Failure? {
         let idle = cluster.groups - cluster.activeGroups
         guard !disks(seen, cluster).isEmpty, idle > 0 || cluster.lost > 0 else { return nil }
         let words =
@@ -134,7 +134,7 @@ package struct HostReplacement: Sendable {
 extension HostReplacement {
     /// Whether the replacement is complete, which means that the plan has no steps left for the host or the cluster.
     package func isDone(_ plan: Plan) -> Bool {
-        plan.obstacles.isEmpty && !plan.steps.contains { $0.host == host || ($0.host == nil && $0.isOfCluster) }
+        plan.obstacles.isEmpty && !plan.steps.contains { $0.host == host || ($0.host == nil && $0.isClusterAction) }
     }
 
     package var isAlive: Failure {

@@ -59,12 +59,12 @@ package struct PackageUpdates: Sendable, Equatable, Codable {
 /// The messages about pending updates in `trivet status`.
 extension PackageUpdates {
     /// The number of seconds that a security update may stay pending before it counts as a problem.
-    private static let patience = 14.0 * 86400
+    private static let overdueAfter = 14.0 * 86400
 
     /// Returns a warning such as `kestrel needs 2 security updates (docker.io, runc) and a reboot`.
     func note(of host: String, now: Date) -> String? {
         if let problem { return "APT on \(host) cannot list the pending updates: \(problem)" }
-        if let listsAt, now.timeIntervalSince(listsAt) > Self.patience {
+        if let listsAt, now.timeIntervalSince(listsAt) > Self.overdueAfter {
             let age = "the package lists of \(host) are \(days(since: listsAt, now)) days old"
             return "\(age): check `systemctl status apt-daily.timer` on that host"
         }
@@ -76,7 +76,7 @@ extension PackageUpdates {
         return waiting.map { "\(host) has been waiting \(days(since: since, now)) days for \($0)" }
     }
 
-    private func isLate(_ now: Date) -> Bool { since.map { now.timeIntervalSince($0) > Self.patience } ?? false }
+    private func isLate(_ now: Date) -> Bool { since.map { now.timeIntervalSince($0) > Self.overdueAfter } ?? false }
 
     private func days(since date: Date, _ now: Date) -> Int { Int(now.timeIntervalSince(date) / 86400) }
 

@@ -19,8 +19,8 @@ package enum Forecast {
     package static let horizon: Double = 60 * 86400
     private static let day: Double = 86400
     /// The maximum number of samples to use. Comparing all pairs stays fast, and one sample every few hours is enough.
-    private static let most = 120
-    private static let fewest = 12
+    private static let maxSamples = 120
+    private static let minSamples = 12
 
     /// - Parameter limit: the usage in bytes at which the disk counts as full.
     /// - Returns: the predicted time, or nil if the disk will not be full soon or there are too few samples.
@@ -35,7 +35,7 @@ package enum Forecast {
     /// Returns the growth rate in bytes per second.
     static func slope(_ samples: [FillSample]) -> Double? {
         let all = samples.sorted { $0.time < $1.time }
-        guard all.count >= fewest, let first = all.first, let last = all.last,
+        guard all.count >= minSamples, let first = all.first, let last = all.last,
             last.time.timeIntervalSince(first.time) >= day
         else { return nil }
         let some = thinned(all)
@@ -51,7 +51,7 @@ package enum Forecast {
     }
 
     private static func thinned(_ samples: [FillSample]) -> [FillSample] {
-        guard samples.count > most else { return samples }
-        return (0..<most).map { samples[$0 * (samples.count - 1) / (most - 1)] }
+        guard samples.count > maxSamples else { return samples }
+        return (0..<maxSamples).map { samples[$0 * (samples.count - 1) / (maxSamples - 1)] }
     }
 }

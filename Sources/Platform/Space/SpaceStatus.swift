@@ -85,14 +85,14 @@ package struct SpaceStatus: Sendable, Equatable, Codable {
     /// Returns early warnings for disks that are filling up. A disk that is already a problem gets only its forecast.
     private func notes(of host: String) -> [String] {
         disks.filter { ($0.fullness >= rules.tidyAt && !isNearlyFull($0)) || $0.fullAt != nil }.map { disk in
-            let left = disk.fullAt.map { "; at the current rate it will be full on \(SpaceWords.day($0))" } ?? ""
+            let left = disk.fullAt.map { "; at the current rate it will be full on \(DayFormat.day($0))" } ?? ""
             return "the disk \(disk.path) of \(host) is \(disk.fullnessText)\(left)"
         }
     }
 }
 
 /// Formats a date as `2026-12-31`.
-package enum SpaceWords {
+package enum DayFormat {
     package static func day(_ date: Date) -> String { String(date.ISO8601Format().prefix(10)) }
 }
 

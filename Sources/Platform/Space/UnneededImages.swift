@@ -30,7 +30,7 @@ package struct HostImage: Sendable, Equatable {
     package var references: [String] { tags.isEmpty && digests.count < 2 ? [id] : tags + digests }
 
     /// The time since which the image has been unused, as far as is known.
-    var quietSince: Date { max(seen, used ?? seen) }
+    var unusedSince: Date { max(seen, used ?? seen) }
 }
 
 /// Selects the images that are safe to remove. No container on this host may use them, and no Swarm service may refer
@@ -58,8 +58,8 @@ package struct UnneededImages: Sendable, Equatable {
         return images.filter { image in
             !used.contains(image.id) && !isNamed(image, tags, digests)
                 // If a wrong clock recorded a future time, the image stays until that time has passed.
-                && now.timeIntervalSince(image.quietSince) >= Double(grace)
-        }.sorted { ($0.quietSince, $0.created, $0.id) < ($1.quietSince, $1.created, $1.id) }
+                && now.timeIntervalSince(image.unusedSince) >= Double(grace)
+        }.sorted { ($0.unusedSince, $0.created, $0.id) < ($1.unusedSince, $1.created, $1.id) }
     }
 
     /// Whether a container or service refers to the image by any of its tags or digests, or by its ID.

@@ -5,10 +5,10 @@ extension EstateStatus {
     /// Warnings about conditions that will become problems if they are ignored.
     package var notes: [String] {
         let updates = hosts.compactMap { $0.updates?.note(of: $0.name, now: at) }
-        let others = hosts.flatMap { $0.ailments.flatMap(\.notes) } + (storage?.remarks ?? [])
+        let others = hosts.flatMap { $0.healthReports.flatMap(\.notes) } + (storage?.remarks ?? [])
         guard let storage, let fullness = storage.fullness, let day = storage.fullAt else { return others + updates }
         return others + updates + [
-            "Ceph is \(Int(fullness * 100)) % full; at the current rate it will stop accepting writes on \(SpaceWords.day(day))"
+            "Ceph is \(Int(fullness * 100)) % full; at the current rate it will stop accepting writes on \(DayFormat.day(day))"
         ]
     }
 }

@@ -106,7 +106,7 @@ package struct HostStatus: Sendable, Equatable, Codable {
     /// released agents omit it.
     package var caddyAnswers: Bool?
     /// The state of the host's CephFS mount, or nil if volumes are local directories.
-    package var files: FilesStatus?
+    package var files: CephMountStatus?
     /// The state of the host's database member, or nil if it has none.
     package var database: HostDatabase?
     /// The database router's view of the current writer, or nil if no router responds.
@@ -134,7 +134,7 @@ package struct HostStatus: Sendable, Equatable, Codable {
         containersRunning: Int? = nil,
         swarm: Swarm? = nil,
         health: [SystemName: SystemHealth] = [:],
-        files: FilesStatus? = nil,
+        files: CephMountStatus? = nil,
         database: HostDatabase? = nil,
         router: RouterReport? = nil,
         updates: PackageUpdates? = nil,

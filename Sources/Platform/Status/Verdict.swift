@@ -43,10 +43,10 @@ package struct Verdict: Sendable, Equatable, Codable {
         let servicesMove = quorum.mayLoseAHost && hosts.allSatisfy(\.answered)
         let files =
             storage?.refusal ?? hosts.first { !$0.hasFiles }.map { "shared storage is unavailable on \($0.name)" }
-        let others = hosts.lazy.compactMap { host in host.ailments.lazy.compactMap(\.refusal).first }.first
+        let others = hosts.lazy.compactMap { host in host.healthReports.lazy.compactMap(\.refusal).first }.first
         let data = files ?? (hosts.count > 1 ? database?.refusal : nil) ?? others
         let mayLose = servicesMove && data == nil
-        let head = storage?.refusalHead ?? "not fault-tolerant"
+        let head = storage?.faultToleranceVerdict ?? "not fault-tolerant"
         let reason = data.map { problems.contains($0) ? "" : ": \($0)" } ?? ""
         let refusal = servicesMove ? head + reason : quorum.refusal(hosts: hosts)
         let count = problems.count == 1 ? "1 problem" : "\(problems.count) problems"
@@ -74,7 +74,9 @@ package struct Verdict: Sendable, Equatable, Codable {
         }
         if let problem = host.problem { found.add("\(host.name): \(problem)", as: .hostFailure) }
         found.add(host.files?.problem(of: host.name, now: host.clock), as: .hostFailure)
-        for health in host.ailments { found.add(health.problems, as: health.refusal == nil ? .degraded : .hostFailure) }
+        for health in host.healthReports {
+            found.add(health.problems, as: health.refusal == nil ? .degraded : .hostFailure)
+        }
         if let now = host.clock { found.add(host.updates?.problem(of: host.name, now: now), as: .overdue) }
     }
 
@@ -100,7 +102,7 @@ package struct Verdict: Sendable, Equatable, Codable {
 
 extension HostStatus {
     /// The health reports of the host's systems, sorted by system name.
-    var ailments: [SystemHealth] { health.sorted { $0.key.rawValue < $1.key.rawValue }.map(\.value) }
+    var healthReports: [SystemHealth] { health.sorted { $0.key.rawValue < $1.key.rawValue }.map(\.value) }
 
     /// Whether a service that moves to this host could access its volumes.
     var hasFiles: Bool { files.map { $0.state == .working } ?? true }

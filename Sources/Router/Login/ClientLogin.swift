@@ -52,12 +52,12 @@ struct ClientLogin: Sendable {
         switch state {
         case .request:
             guard let request = LoginRequest(payload: payload) else {
-                return refuse(ErrorAnswer(1043, "08S01", "Bad handshake"), next)
+                return refuse(ErrorPacket(1043, "08S01", "Bad handshake"), next)
             }
             return begin(request, next)
         case .answer(let request, let method):
             return verify(request, method, Array(payload.readableBytesView), next)
-        case .over: return refuse(ErrorAnswer(1047, "08S01", "Unknown command"), next)
+        case .over: return refuse(ErrorPacket(1047, "08S01", "Unknown command"), next)
         }
     }
 
@@ -68,11 +68,11 @@ struct ClientLogin: Sendable {
 
     private mutating func begin(_ request: LoginRequest, _ next: UInt8) -> Action {
         guard request.user != nil else {
-            guard transport.offersTLS else { return refuse(ErrorAnswer(1043, "08S01", "Bad handshake"), next) }
+            guard transport.offersTLS else { return refuse(ErrorPacket(1043, "08S01", "Bad handshake"), next) }
             return .startTLS
         }
         if transport.demandsTLS, !transport.isPrivate {
-            return refuse(ErrorAnswer(3159, "HY000", "Connections without TLS are not allowed here"), next)
+            return refuse(ErrorPacket(3159, "HY000", "Connections without TLS are not allowed here"), next)
         }
         let method = request.plugin.flatMap(Method.init) ?? (request.plugin == nil ? .native : nil)
         guard let method, method != .clear || transport.isPrivate else { return ask(request, next) }
@@ -114,7 +114,7 @@ struct ClientLogin: Sendable {
     }
 
     /// Returns the "fast authentication succeeded" packet that a `caching_sha2_password` client expects before the OK.
-    static func proofWasEnough(_ request: LoginRequest, sequence: UInt8) -> ByteBuffer? {
+    static func fastAuthSuccess(_ request: LoginRequest, sequence: UInt8) -> ByteBuffer? {
         guard request.plugin == Method.sha2.rawValue, sequence > 2 else { return nil }
         var buffer = ByteBuffer()
         buffer.writePacket(sequence &- 1) { $0.writeBytes([1, 3]) }
@@ -124,10 +124,10 @@ struct ClientLogin: Sendable {
     private mutating func deny(_ request: LoginRequest, _ next: UInt8) -> Action {
         let word = request.answer.isEmpty ? "NO" : "YES"
         let name = "'\(request.user ?? "")'@'\(transport.client)'"
-        return refuse(ErrorAnswer(1045, "28000", "Access denied for user \(name) (using password: \(word))"), next)
+        return refuse(ErrorPacket(1045, "28000", "Access denied for user \(name) (using password: \(word))"), next)
     }
 
-    private mutating func refuse(_ error: ErrorAnswer, _ next: UInt8) -> Action {
+    private mutating func refuse(_ error: ErrorPacket, _ next: UInt8) -> Action {
         state = .over
         var buffer = ByteBuffer()
         error.write(to: &buffer, sequence: next)

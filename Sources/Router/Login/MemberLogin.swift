@@ -9,7 +9,7 @@ struct MemberLogin: Sendable {
         case wait
         /// The login succeeded. The value is the payload of the server's OK packet.
         case done(ByteBuffer)
-        case failed(ErrorAnswer)
+        case failed(ErrorPacket)
     }
 
     struct Request: Sendable, Equatable {
@@ -35,20 +35,20 @@ struct MemberLogin: Sendable {
     init(_ request: Request) { self.request = request }
 
     mutating func received(_ payload: ByteBuffer, sequence: UInt8) -> Action {
-        if payload.firstByte == 0xFF, let error = ErrorAnswer(payload: payload) {
+        if payload.firstByte == 0xFF, let error = ErrorPacket(payload: payload) {
             state = .over
             return .failed(error)
         }
         switch state {
-        case .greeting: return greeted(payload)
-        case .verdict: return heard(payload, sequence)
+        case .greeting: return handleGreeting(payload)
+        case .verdict: return handleAuthResult(payload, sequence)
         case .over: return .failed(Self.unexpected)
         }
     }
 
-    private static let unexpected = ErrorAnswer(1043, "08S01", "the database member sent an invalid login response")
+    private static let unexpected = ErrorPacket(1043, "08S01", "the database member sent an invalid login response")
 
-    private mutating func greeted(_ payload: ByteBuffer) -> Action {
+    private mutating func handleGreeting(_ payload: ByteBuffer) -> Action {
         guard let greeting = Greeting(payload: payload) else { return .failed(Self.unexpected) }
         self.greeting = greeting
         scramble = greeting.scramble
@@ -65,7 +65,7 @@ struct MemberLogin: Sendable {
 
     private mutating func secure(_ greeting: Greeting) -> Action {
         guard greeting.capabilities.contains(.tls) else {
-            return .failed(ErrorAnswer(2026, "HY000", "the database member does not offer TLS"))
+            return .failed(ErrorPacket(2026, "HY000", "the database member does not offer TLS"))
         }
         capabilities.insert(.tls)
         var first = ByteBuffer()
@@ -84,23 +84,23 @@ struct MemberLogin: Sendable {
         return buffer
     }
 
-    private mutating func heard(_ payload: ByteBuffer, _ sequence: UInt8) -> Action {
+    private mutating func handleAuthResult(_ payload: ByteBuffer, _ sequence: UInt8) -> Action {
         switch payload.firstByte {
         case 0x00:
             state = .over
             return .done(payload)
-        case 0xFE: return switched(payload, sequence &+ 1)
-        case 0x01: return more(payload, sequence &+ 1)
+        case 0xFE: return handleAuthSwitch(payload, sequence &+ 1)
+        case 0x01: return handleMoreData(payload, sequence &+ 1)
         default: return .failed(Self.unexpected)
         }
     }
 
-    private mutating func switched(_ payload: ByteBuffer, _ next: UInt8) -> Action {
+    private mutating func handleAuthSwitch(_ payload: ByteBuffer, _ next: UInt8) -> Action {
         var fields = Fields(payload)
         _ = fields.skip(1)
         let name = fields.terminated() ?? Method.native.rawValue
         guard let method = Method(rawValue: name), method != .clear || request.wantsTLS else {
-            return .failed(ErrorAnswer(2059, "HY000", "the database member requires the unsupported plugin \(name)"))
+            return .failed(ErrorPacket(2059, "HY000", "the database member requires the unsupported plugin \(name)"))
         }
         self.method = method
         let asked = fields.remainder()
@@ -109,11 +109,11 @@ struct MemberLogin: Sendable {
     }
 
     /// Handles a `caching_sha2_password` status: 3 means that the hash was accepted, and 4 requests the plain password.
-    private func more(_ payload: ByteBuffer, _ next: UInt8) -> Action {
+    private func handleMoreData(_ payload: ByteBuffer, _ next: UInt8) -> Action {
         switch payload.getInteger(at: payload.readerIndex + 1, as: UInt8.self) {
         case 3: .wait
         case 4 where request.wantsTLS: .send(Self.packet(Array(request.password.utf8) + [0], next))
-        default: .failed(ErrorAnswer(2061, "HY000", "the database member requires the plain password, which needs TLS"))
+        default: .failed(ErrorPacket(2061, "HY000", "the database member requires the plain password, which needs TLS"))
         }
     }
 

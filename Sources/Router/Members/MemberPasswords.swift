@@ -23,12 +23,12 @@ struct MemberPasswords {
         -> QueryConnection
     {
         for password in passwords.dropLast() {
-            do { return try await logIn(password) } catch let error as ErrorAnswer where error.isAccessDenied {}
+            do { return try await logIn(password) } catch let error as ErrorPacket where error.isAccessDenied {}
         }
         return try await logIn(passwords.last ?? "")
     }
 }
 
-extension ErrorAnswer {
+extension ErrorPacket {
     var isAccessDenied: Bool { code == 1045 }
 }

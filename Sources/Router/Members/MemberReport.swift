@@ -3,7 +3,7 @@ struct MemberReport: Sendable, Equatable {
     var values: [String: String]
 
     /// The query for the status variables, which change with each write. It is much cheaper than the full health check.
-    static let statusQuestion = """
+    static let statusQuery = """
         SELECT LOWER(VARIABLE_NAME),VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME IN \
         ('WSREP_READY','WSREP_CLUSTER_STATUS','WSREP_LOCAL_STATE','WSREP_CLUSTER_STATE_UUID','WSREP_CLUSTER_CONF_ID',\
         'WSREP_CLUSTER_SIZE','WSREP_LOCAL_STATE_COMMENT','WSREP_FLOW_CONTROL_REQUESTED','WSREP_LAST_COMMITTED',\
@@ -11,7 +11,7 @@ struct MemberReport: Sendable, Equatable {
         """
 
     static let question = """
-        \(statusQuestion) UNION ALL SELECT 'read_only',@@global.read_only UNION ALL \
+        \(statusQuery) UNION ALL SELECT 'read_only',@@global.read_only UNION ALL \
         SELECT LOWER(VARIABLE_NAME),VARIABLE_VALUE FROM information_schema.GLOBAL_VARIABLES WHERE VARIABLE_NAME IN \
         ('WSREP_DESYNC','WSREP_REJECT_QUERIES','WSREP_ON','WSREP_SST_DONOR_REJECTS_QUERIES')
         """
@@ -48,7 +48,7 @@ struct MemberReport: Sendable, Equatable {
     private var state: String { values["wsrep_local_state_comment"] ?? "in an unknown state" }
 
     /// Whether the member's replication queue is full, so that flow control pauses writes in the whole cluster.
-    var makesOthersWait: Bool { ["true", "ON", "1"].contains(values["wsrep_flow_control_requested"]) }
+    var requestsFlowControl: Bool { ["true", "ON", "1"].contains(values["wsrep_flow_control_requested"]) }
 
     struct ClusterView {
         var number: Int
@@ -66,7 +66,7 @@ struct MemberReport: Sendable, Equatable {
 
     /// Whether the reporting members make up the whole cluster. If so, any unresponsive member has been evicted and
     /// cannot commit its pending writes. This is never true with a Galera arbitrator, which sends no report.
-    static func areAll(_ reports: some Sequence<MemberReport>) -> Bool {
+    static func formWholeCluster(_ reports: some Sequence<MemberReport>) -> Bool {
         let views = reports.compactMap(\.view)
         guard let newest = views.max(by: { $0.number < $1.number }) else { return false }
         return newest.size <= views.filter { $0.number == newest.number }.count

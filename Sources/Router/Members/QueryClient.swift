@@ -38,7 +38,7 @@ final class QueryClient: ChannelInboundHandler {
     }
 
     func channelInactive(context: ChannelHandlerContext) {
-        settle(.failure(ErrorAnswer(2013, "08S01", "the connection was closed")))
+        settle(.failure(ErrorPacket(2013, "08S01", "the connection was closed")))
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -53,7 +53,7 @@ final class QueryClient: ChannelInboundHandler {
         case .startTLS(let first, let second):
             context.writeAndFlush(wrapOutboundOut(first), promise: nil)
             do {
-                guard let tls else { throw ErrorAnswer(2026, "HY000", "TLS is not set up") }
+                guard let tls else { throw ErrorPacket(2026, "HY000", "TLS is not set up") }
                 let handler = try NIOSSLClientHandler(context: tls, serverHostname: nil)
                 try context.pipeline.syncOperations.addHandler(handler, position: .before(self))
                 context.writeAndFlush(wrapOutboundOut(second), promise: nil)
@@ -77,12 +77,12 @@ final class QueryClient: ChannelInboundHandler {
         self.tracker = tracker
         switch step {
         case .packet(_, .error):
-            settle(.failure(ErrorAnswer(payload: payload) ?? ErrorAnswer(2027, "HY000", "Malformed packet")))
+            settle(.failure(ErrorPacket(payload: payload) ?? ErrorPacket(2027, "HY000", "Malformed packet")))
         case .packet(_, .end) where !tracker.isDone: isInRows = true
         case .packet where tracker.isDone: settle(.success(rows))
         case .packet: break
         case .pass: if isInRows { rows.append(Self.row(payload)) }
-        case .wait, .broken: errorCaught(context: context, error: ErrorAnswer(2027, "HY000", "Malformed packet"))
+        case .wait, .broken: errorCaught(context: context, error: ErrorPacket(2027, "HY000", "Malformed packet"))
         }
     }
 
@@ -110,12 +110,12 @@ final class QueryClient: ChannelInboundHandler {
     /// Sends a query. The promise fails if another query is still running.
     func ask(_ text: String, on channel: any Channel, promise: EventLoopPromise<Rows>) {
         guard waiting == nil, channel.isActive else {
-            return promise.fail(ErrorAnswer(2014, "HY000", "the connection is busy or closed"))
+            return promise.fail(ErrorPacket(2014, "HY000", "the connection is busy or closed"))
         }
         waiting = promise
         rows = []
         isInRows = false
-        tracker = ReplyTracker(.results, endsAreDeprecated: false)
+        tracker = ReplyTracker(.results, isEOFDeprecated: false)
         channel.writeAndFlush(Command.text(.query, text), promise: nil)
     }
 }
@@ -159,7 +159,7 @@ struct QueryConnection: Sendable {
             let ready = loop.makePromise(of: QueryClient.Rows.self)
             let client = NIOLoopBound(QueryClient(request, tls: tls, ready: ready), eventLoop: loop)
             let late = loop.scheduleTask(in: patience) {
-                ready.fail(ErrorAnswer(2013, "08S01", "the login timed out"))
+                ready.fail(ErrorPacket(2013, "08S01", "the login timed out"))
             }
             let bootstrap = ClientBootstrap(group: loop)
                 .connectTimeout(patience)
@@ -188,7 +188,7 @@ struct QueryConnection: Sendable {
         return try await loop.flatSubmit { [channel, client] in
             let promise = loop.makePromise(of: QueryClient.Rows.self)
             let late = loop.scheduleTask(in: .nanoseconds(deadline.nanoseconds)) {
-                promise.fail(ErrorAnswer(2013, "08S01", "the query timed out"))
+                promise.fail(ErrorPacket(2013, "08S01", "the query timed out"))
             }
             promise.futureResult.whenComplete { _ in late.cancel() }
             client.value.ask(text, on: channel, promise: promise)

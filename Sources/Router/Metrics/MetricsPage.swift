@@ -6,7 +6,7 @@ struct MetricsPage {
     private(set) var text = ""
     private var name = ""
 
-    init(_ counts: Counts, view: FleetView, sessions: Int) {
+    init(_ counts: Counts, view: ClusterSnapshot, sessions: Int) {
         members(view)
         statements(counts, view)
         family("trivet_router_sessions", "gauge", "Sessions that are open.")
@@ -47,7 +47,7 @@ struct MetricsPage {
         for (held, count) in counts.ended.sorted(by: { $0.key < $1.key }) { sample([("held", held)], count) }
     }
 
-    private mutating func members(_ view: FleetView) {
+    private mutating func members(_ view: ClusterSnapshot) {
         family("trivet_router_member_usable", "gauge", "2 if the member accepts writes, 1 if only reads, otherwise 0.")
         for (index, member) in present(view) {
             sample([("member", member.name)], view.isWritable(index) ? 2 : view.isReadable(index) ? 1 : 0)
@@ -64,9 +64,11 @@ struct MetricsPage {
         sample([], Int(clamping: view.assignment?.epoch ?? 0))
     }
 
-    private func present(_ view: FleetView) -> [(Int, FleetView.Member)] { view.order.map { ($0, view.members[$0]) } }
+    private func present(_ view: ClusterSnapshot) -> [(Int, ClusterSnapshot.Member)] {
+        view.order.map { ($0, view.members[$0]) }
+    }
 
-    private mutating func statements(_ counts: Counts, _ view: FleetView) {
+    private mutating func statements(_ counts: Counts, _ view: ClusterSnapshot) {
         family("trivet_router_reads_total", "counter", "Reads sent over a session's separate read connection.")
         for (index, member) in present(view) { sample([("member", member.name)], counts.reads[index]) }
         family("trivet_router_statement_seconds", "histogram", "Duration of statements, including time in the router.")

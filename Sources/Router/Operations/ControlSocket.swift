@@ -9,8 +9,8 @@ import ServiceLifecycle
 /// Serves the router's HTTP API on a Unix socket, for the agent, `trivet db` and metrics collection.
 struct ControlSocket: Service {
     let path: String
-    let answers: ControlAnswers
-    let fleet: Fleet
+    let answers: ControlEndpoints
+    let fleet: ClusterMembership
     let group: any EventLoopGroup
     let logger: Logger
 
@@ -37,14 +37,14 @@ private final class ControlHandler: ChannelInboundHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
 
-    private let answers: ControlAnswers
-    private let fleet: Fleet
+    private let answers: ControlEndpoints
+    private let fleet: ClusterMembership
     /// The last report that was streamed to this client, kept to suppress duplicates.
-    private var told: RouterReport?
+    private var lastReport: RouterReport?
     private var head: HTTPRequestHead?
     private var body: [UInt8] = []
 
-    init(answers: ControlAnswers, fleet: Fleet) {
+    init(answers: ControlEndpoints, fleet: ClusterMembership) {
         self.answers = answers
         self.fleet = fleet
     }
@@ -71,20 +71,20 @@ private final class ControlHandler: ChannelInboundHandler {
         let loop = context.eventLoop
         let bound = NIOLoopBound((self, context), eventLoop: context.eventLoop)
         let listener = fleet.listen { view in
-            loop.execute { bound.value.0.tell(RouterReport(view), bound.value.1) }
+            loop.execute { bound.value.0.sendReport(RouterReport(view), bound.value.1) }
         }
-        context.channel.closeFuture.whenComplete { [fleet] _ in fleet.unlisten(listener) }
+        context.channel.closeFuture.whenComplete { [fleet] _ in fleet.removeListener(listener) }
     }
 
-    private func tell(_ report: RouterReport, _ context: ChannelHandlerContext) {
-        guard context.channel.isActive, report != told else { return }
-        told = report
-        let line = ByteBuffer(string: ControlAnswers.encode(report).body)
+    private func sendReport(_ report: RouterReport, _ context: ChannelHandlerContext) {
+        guard context.channel.isActive, report != lastReport else { return }
+        lastReport = report
+        let line = ByteBuffer(string: ControlEndpoints.encode(report).body)
         context.writeAndFlush(wrapOutboundOut(.body(.byteBuffer(line))), promise: nil)
     }
 
     private func reply(_ context: ChannelHandlerContext, _ head: HTTPRequestHead) {
-        let promise = context.eventLoop.makePromise(of: ControlAnswers.Answer.self)
+        let promise = context.eventLoop.makePromise(of: ControlEndpoints.ControlResponse.self)
         let answers = answers
         let body = body
         promise.completeWithTask { await answers.answer(head.method.rawValue, head.uri, body) }

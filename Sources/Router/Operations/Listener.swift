@@ -11,7 +11,7 @@ import Systemd
 struct Listener: Service {
     let settings: RouterSettings
     let workers: RouterWorkers
-    let fleet: Fleet
+    let fleet: ClusterMembership
     let group: MultiThreadedEventLoopGroup
     let logger: Logger
 
@@ -25,10 +25,10 @@ struct Listener: Service {
         }
         let places = channels.compactMap(\.localAddress).map { $0.pathname ?? "\($0.ipAddress ?? ""):\($0.port ?? 0)" }
         logger.info("listening", metadata: ["places": "\(places.joined(separator: ", "))"])
-        ServiceManager.tell("READY=1", environment: environment)
+        ServiceManager.notify("READY=1", environment: environment)
         try? await gracefulShutdown()
         // Draining can take longer than the systemd unit's stop timeout, so extend the timeout.
-        ServiceManager.tell("STOPPING=1\nEXTEND_TIMEOUT_USEC=30000000", environment: environment)
+        ServiceManager.notify("STOPPING=1\nEXTEND_TIMEOUT_USEC=30000000", environment: environment)
         for channel in channels { try? await channel.close() }
         await drain()
     }
@@ -77,7 +77,7 @@ struct Listener: Service {
     private static func session(
         _ channel: any Channel,
         _ worker: RouterWorker,
-        _ fleet: Fleet,
+        _ fleet: ClusterMembership,
         isLocal: Bool
     )
         -> Session

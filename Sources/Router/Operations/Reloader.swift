@@ -8,7 +8,7 @@ import UnixSignals
 struct Reloader: Service {
     let path: String
     let workers: RouterWorkers
-    let fleet: Fleet
+    let fleet: ClusterMembership
     let config: CurrentSettings
     let logger: Logger
 
@@ -19,7 +19,7 @@ struct Reloader: Service {
 
     func reload() {
         do {
-            let rules = try Rules(try RouterSettings.read(path))
+            let rules = try LoadedRouterSettings(try RouterSettings.read(path))
             config.put(rules)
             for worker in workers.all { worker.eventLoop.execute { worker.value.obey(rules) } }
             fleet.adopt(rules.settings)

@@ -12,25 +12,25 @@ struct RouterAssembly {
 
     init(settings: RouterSettings, path: String, group: MultiThreadedEventLoopGroup, logger: Logger) throws {
         self.logger = logger
-        let rules: Rules
+        let rules: LoadedRouterSettings
         do {
-            rules = try Rules(settings)
+            rules = try LoadedRouterSettings(settings)
         } catch {
             throw RouterMain.Misconfigured(
                 description: "cannot load the router's certificates: \(error); run `trivet apply`"
             )
         }
-        let fleet = Fleet(settings)
+        let fleet = ClusterMembership(settings)
         let workers = RouterWorkers(group: group, rules: rules, fleet: fleet, logger: logger)
-        fleet.attend(workers.all)
+        fleet.attachWorkers(workers.all)
         let config = CurrentSettings(rules)
         var services: [any Service] = [
-            MembersWatch(fleet: fleet, config: config, group: group, logger: logger),
+            HealthCheckService(fleet: fleet, config: config, group: group, logger: logger),
             Reloader(path: path, workers: workers, fleet: fleet, config: config, logger: logger),
         ]
         services.append(Listener(settings: settings, workers: workers, fleet: fleet, group: group, logger: logger))
         if let path = settings.control {
-            let answers = ControlAnswers(workers: workers, fleet: fleet)
+            let answers = ControlEndpoints(workers: workers, fleet: fleet)
             services.append(ControlSocket(path: path, answers: answers, fleet: fleet, group: group, logger: logger))
         }
         self.services = services
@@ -52,7 +52,7 @@ struct RouterWorkers: Sendable {
     let all: [NIOLoopBound<RouterWorker>]
     private let byLoop: [ObjectIdentifier: NIOLoopBound<RouterWorker>]
 
-    init(group: MultiThreadedEventLoopGroup, rules: Rules, fleet: Fleet, logger: Logger) {
+    init(group: MultiThreadedEventLoopGroup, rules: LoadedRouterSettings, fleet: ClusterMembership, logger: Logger) {
         var all: [NIOLoopBound<RouterWorker>] = []
         let view = fleet.view
         for (index, loop) in group.makeIterator().enumerated() {
@@ -65,7 +65,10 @@ struct RouterWorkers: Sendable {
             }.wait()
             guard let made else { continue }
             all.append(made)
-            loop.scheduleRepeatedTask(initialDelay: RouterWorker.chores, delay: RouterWorker.chores) { _ in
+            loop.scheduleRepeatedTask(
+                initialDelay: RouterWorker.maintenanceInterval,
+                delay: RouterWorker.maintenanceInterval
+            ) { _ in
                 made.value.tidy()
             }
         }

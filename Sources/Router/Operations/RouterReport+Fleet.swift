@@ -1,7 +1,7 @@
 import RouterProtocol
 
 extension RouterReport {
-    init(_ view: FleetView) {
+    init(_ view: ClusterSnapshot) {
         let members = view.order.map { view.members[$0] }.map { member in
             Member(
                 name: member.name,

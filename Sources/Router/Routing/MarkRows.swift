@@ -29,7 +29,7 @@ struct MarkRows {
     mutating func isMissing(in database: String) { missing.insert(database) }
 
     /// Returns the statement that creates or prunes the database's `trivet_writes` table, if either is due.
-    mutating func chore(in database: String, now: NIODeadline = .now()) -> String? {
+    mutating func dueMaintenance(in database: String, now: NIODeadline = .now()) -> String? {
         if missing.remove(database) != nil, made[database].map({ now - $0 > .minutes(1) }) ?? true {
             made[database] = now
             return WriteMark.make(in: database)

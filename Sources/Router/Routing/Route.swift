@@ -46,7 +46,7 @@ extension Route {
         }
         if state.status.contains(.inTransaction) { return Decision(route: .main, reason: .transaction) }
         if !state.status.contains(.autocommit) { return Decision(route: .main, reason: .noAutocommit) }
-        if !state.leavings.isDisjoint(with: .binding) { return Decision(route: .main, reason: .left) }
+        if !state.untrackedState.isDisjoint(with: .binding) { return Decision(route: .main, reason: .left) }
         if state.readsWriterOnly { return Decision(route: .main, reason: .left) }
         if state.holdsTables { return Decision(route: .main, reason: .locked) }
         if state.hasCharacteristics { return Decision(route: .main, reason: .characteristics) }

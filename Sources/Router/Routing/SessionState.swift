@@ -30,7 +30,7 @@ struct SessionState: Sendable, Equatable {
     private(set) var holdsTables = false
     /// The characteristics that the client set for its next transaction, such as the isolation level.
     private(set) var characteristics = ""
-    var leavings: Leavings = []
+    var untrackedState: UntrackedState = []
     var insertID: UInt64 = 0
     /// Whether the client's character set has multibyte characters whose second byte can look like a quote or
     /// backslash.
@@ -60,7 +60,7 @@ struct SessionState: Sendable, Equatable {
     mutating func collate(_ collation: String) { set("collation_connection", collation) }
 
     /// Applies the status and session changes that the server reported in an OK packet.
-    mutating func apply(_ answer: OKAnswer) {
+    mutating func apply(_ answer: OKPacket) {
         status = answer.status
         if answer.insertID != 0 { insertID = answer.insertID }
         for change in answer.changes {
@@ -109,7 +109,7 @@ struct SessionState: Sendable, Equatable {
         version += 1
         transaction = ""
         characteristics = ""
-        leavings = []
+        untrackedState = []
         insertID = 0
     }
 
@@ -118,7 +118,7 @@ struct SessionState: Sendable, Equatable {
     /// The part of the session state that affects routing. It contains no references, so it is cheap to copy.
     struct Routing {
         var status: StatusFlags
-        var leavings: Leavings
+        var untrackedState: UntrackedState
         var readsWriterOnly: Bool
         var holdsTables: Bool
         var hasCharacteristics: Bool
@@ -127,7 +127,7 @@ struct SessionState: Sendable, Equatable {
     var routing: Routing {
         Routing(
             status: status,
-            leavings: leavings,
+            untrackedState: untrackedState,
             readsWriterOnly: readsWriterOnly,
             holdsTables: holdsTables,
             hasCharacteristics: !characteristics.isEmpty
@@ -135,7 +135,7 @@ struct SessionState: Sendable, Equatable {
     }
 
     /// Whether the session can move to another database member between transactions.
-    var isMovable: Bool { leavings.isEmpty && !holdsTables }
+    var isMovable: Bool { untrackedState.isEmpty && !holdsTables }
 
     /// Whether the open transaction has written anything. MariaDB's `session_track_transaction_info` reports `W` for a
     /// write, or `w` for a write to a non-transactional table.

@@ -6,7 +6,7 @@ extension BackendConnection {
     func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }
 
     func read(context: ChannelHandlerContext) {
-        if let owner, !owner.takesBytes { isReading = true } else { context.read() }
+        if let owner, !owner.acceptsBytes { isReading = true } else { context.read() }
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
@@ -21,12 +21,12 @@ extension BackendConnection {
     }
 
     func channelWritabilityChanged(context: ChannelHandlerContext) {
-        takesBytes = context.channel.isWritable
-        if takesBytes { owner?.backendCanTakeMore(self) }
+        acceptsBytes = context.channel.isWritable
+        if acceptsBytes { owner?.backendCanTakeMore(self) }
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        reason = FailureWords.of(error)
+        reason = ConnectionErrorMessage.of(error)
         lose()
         context.close(promise: nil)
     }
@@ -40,7 +40,7 @@ extension BackendConnection {
         switch before {
         case .connecting, .login:
             self.owner = nil
-            owner.backendFailed(self, ErrorAnswer(2013, "08S01", reason))
+            owner.backendFailed(self, ErrorPacket(2013, "08S01", reason))
         case .ready:
             self.owner = nil
             owner.backendIsLost(self, reason)
@@ -50,19 +50,19 @@ extension BackendConnection {
 
     /// The connection could not be made at all.
     func refused(_ error: any Error) {
-        reason = FailureWords.of(error)
+        reason = ConnectionErrorMessage.of(error)
         lose()
     }
 
     private func process() {
         while pending.readableBytes > 0 {
             if isReady {
-                if !processAnswers() { return }
+                if !processResponses() { return }
                 continue
             }
             switch phase {
             case .login: if !processLogin() { return }
-            case .ready: if !processAnswers() { return }
+            case .ready: if !processResponses() { return }
             case .connecting, .closed:
                 pending = ByteBuffer()
                 return

@@ -29,7 +29,7 @@ extension BackendConnection {
             let handler = try NIOSSLClientHandler(context: tls, serverHostname: nil)
             try context.pipeline.syncOperations.addHandler(handler, position: .before(self))
         } catch {
-            return abandon(FailureWords.of(error))
+            return abandon(ConnectionErrorMessage.of(error))
         }
         context.writeAndFlush(wrapOutboundOut(second), promise: nil)
     }
@@ -37,7 +37,7 @@ extension BackendConnection {
     private func welcomed(_ login: MemberLogin, _ payload: ByteBuffer) {
         greeting = login.greeting
         capabilities = login.capabilities
-        welcome = OKAnswer(payload: payload) ?? OKAnswer()
+        welcome = OKPacket(payload: payload) ?? OKPacket()
         status = welcome.status
         phase = .ready
         if tls == nil { outlet.open(context) }

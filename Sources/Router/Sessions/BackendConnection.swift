@@ -26,7 +26,7 @@ final class BackendConnection: ChannelDuplexHandler {
     var capabilities: Capabilities = []
     var greeting: Greeting?
     /// The OK packet with which the server accepted the login.
-    var welcome = OKAnswer()
+    var welcome = OKPacket()
     /// The receiver of this connection's events. The strong reference is cleared when the connection or session ends.
     var owner: (any BackendOwner)?
 
@@ -38,7 +38,7 @@ final class BackendConnection: ChannelDuplexHandler {
     /// The prepared statements whose parameter types have been sent on this connection.
     var typed: Set<UInt32> = []
     /// Whether this connection's member is known to have all writes that the session made on other members.
-    var hasArrived = false
+    var hasSessionWrites = false
     /// The prepared statements that have an open cursor on this connection.
     var cursors: Set<UInt32> = []
     var status: StatusFlags = [.autocommit]
@@ -56,13 +56,13 @@ final class BackendConnection: ChannelDuplexHandler {
     private(set) var isReady = false
     var context: ChannelHandlerContext?
     /// Whether the channel to the server is writable.
-    var takesBytes = true
-    var outlet = Outlet()
+    var acceptsBytes = true
+    var outlet = SocketWriter()
     let tls: NIOSSLContext?
     /// The bytes received from the server that have not been processed yet.
     var pending = ByteBuffer()
     /// The outstanding responses, in request order. This is an array so that elements can be mutated in place.
-    var expected: [Expectation] = []
+    var expected: [PendingResponse] = []
     /// Whether part of the current response has been forwarded to the client.
     var isPassing = false
     /// Whether reading from the server is paused until the client's channel is writable again.
@@ -85,19 +85,19 @@ final class BackendConnection: ChannelDuplexHandler {
     var isIdle: Bool { isReady && expected.isEmpty }
     /// Whether the connection can be reset and reused, because none of its outstanding responses is needed.
     var isSpare: Bool { isReady && expected.allSatisfy { $0.purpose == .nothing || $0.purpose == .closed } }
-    var owes: Int { expected.count }
+    var outstandingResponses: Int { expected.count }
     var connection: UInt32 { greeting?.connection ?? 0 }
 
     // MARK: Requests from the owner
 
-    func send(_ bytes: ByteBuffer, form: ReplyTracker.Form?, for purpose: Expectation.Purpose) {
+    func send(_ bytes: ByteBuffer, form: ReplyTracker.Form?, for purpose: PendingResponse.Purpose) {
         if let form { expect(form, for: purpose) }
         outlet.write(bytes, context)
     }
 
-    func expect(_ form: ReplyTracker.Form, for purpose: Expectation.Purpose) {
-        let tracker = ReplyTracker(form, endsAreDeprecated: capabilities.contains(.deprecateEOF))
-        expected.append(Expectation(tracker: tracker, purpose: purpose))
+    func expect(_ form: ReplyTracker.Form, for purpose: PendingResponse.Purpose) {
+        let tracker = ReplyTracker(form, isEOFDeprecated: capabilities.contains(.deprecateEOF))
+        expected.append(PendingResponse(tracker: tracker, purpose: purpose))
     }
 
     /// Sends any buffered bytes to the server.
@@ -131,7 +131,7 @@ final class BackendConnection: ChannelDuplexHandler {
         statements = [:]
         typed = []
         cursors = []
-        hasArrived = false
+        hasSessionWrites = false
         stateVersion = -1
         wasReset = true
         skipsSyncWait = false

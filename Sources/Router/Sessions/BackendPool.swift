@@ -5,12 +5,12 @@ final class BackendPool: BackendOwner {
     private var idle: [BackendKey: [BackendConnection]] = [:]
     private(set) var count = 0
 
-    static let greatest = 64
-    static let patience = TimeAmount.seconds(30)
+    static let upperLimit = 64
+    static let idleTimeout = TimeAmount.seconds(30)
 
     /// Resets a connection and adds it to the pool. Closes it instead if it is busy or the pool is full.
     func put(_ backend: BackendConnection) {
-        guard backend.isSpare, count < Self.greatest else { return backend.quit() }
+        guard backend.isSpare, count < Self.upperLimit else { return backend.quit() }
         backend.owner = self
         backend.lastUse = .now()
         count += 1
@@ -41,7 +41,7 @@ final class BackendPool: BackendOwner {
 
     /// Closes the connections that have exceeded the idle timeout.
     func prune() {
-        let oldest = NIODeadline.now() - Self.patience
+        let oldest = NIODeadline.now() - Self.idleTimeout
         for backends in idle.values {
             for backend in backends where backend.lastUse < oldest { remove(backend, quits: true) }
         }
@@ -54,8 +54,11 @@ final class BackendPool: BackendOwner {
         if quits { backend.quit() }
     }
 
-    func backendAnswered(_ backend: BackendConnection, _ purpose: Expectation.Purpose, _ outcome: Expectation.Outcome?)
-    {
+    func backendResponded(
+        _ backend: BackendConnection,
+        _ purpose: PendingResponse.Purpose,
+        _ outcome: PendingResponse.Outcome?
+    ) {
         guard purpose == .reset else { return }
         guard case .ok(let answer) = outcome else {
             count -= 1
@@ -66,7 +69,7 @@ final class BackendPool: BackendOwner {
     }
 
     func backendIsLost(_ backend: BackendConnection, _ reason: String) { remove(backend, quits: false) }
-    func backendFailed(_ backend: BackendConnection, _ error: ErrorAnswer) { remove(backend, quits: false) }
+    func backendFailed(_ backend: BackendConnection, _ error: ErrorPacket) { remove(backend, quits: false) }
     func backendIsReady(_ backend: BackendConnection) {}
     func backend(_ backend: BackendConnection, got: ReplyTracker.Meaning, _ packet: ByteBuffer, isFirst: Bool)
         -> BackendConnection.Verdict
@@ -74,7 +77,7 @@ final class BackendPool: BackendOwner {
     func backend(_ backend: BackendConnection, passed bytes: ByteBuffer) {}
     func backendFlushes(_ backend: BackendConnection) {}
     func backendCanTakeMore(_ backend: BackendConnection) {}
-    var takesBytes: Bool { true }
+    var acceptsBytes: Bool { true }
 }
 
 /// The properties that must match for a session to reuse a pooled connection.

@@ -55,7 +55,7 @@ final class Compression: ChannelDuplexHandler {
             context.pipeline.read()
         case .wait: context.read()
         case .broken:
-            context.fireErrorCaught(ErrorAnswer(1157, "08S01", "Couldn't uncompress communication packet"))
+            context.fireErrorCaught(ErrorPacket(1157, "08S01", "Couldn't uncompress communication packet"))
         }
     }
 

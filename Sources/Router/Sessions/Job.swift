@@ -93,7 +93,7 @@ final class Job {
     var hasStatement: Bool { command == .query || command == .execute || command == .prepare }
 
     /// Whether the router has wrapped the request in its own transaction, which it must hide from the client.
-    var isInOurTransaction: Bool { marked.map { $0.kind == .alone && !$0.isBare } ?? false }
+    var isInOurTransaction: Bool { marked.map { $0.kind == .alone && !$0.lacksTransaction } ?? false }
 
     /// Whether the request may commit changes that later reads must see.
     var mayWrite: Bool {
@@ -113,7 +113,7 @@ final class Job {
     }
 
     /// Whether the request is safe to retry even if a member has already executed it.
-    var isHarmless: Bool {
+    var isSafeToRetry: Bool {
         switch kind {
         case .enter: true
         case .command(.query), .command(.execute): [.read, .begin, .beginReadOnly].contains(statement.kind)
@@ -145,7 +145,7 @@ struct Upload: Sendable, Equatable {
     init(length: Int, sent: Int) {
         kind = .request
         remaining = length - sent
-        isLast = length < Packet.greatest
+        isLast = length < Packet.upperLimit
         isDone = remaining == 0 && isLast
     }
 
@@ -165,7 +165,7 @@ struct Upload: Sendable, Equatable {
             guard let length = Packet.header(buffer, at: index)?.length else { break }
             index += Packet.headerSize
             remaining = length
-            isLast = kind == .request ? length < Packet.greatest : length == 0
+            isLast = kind == .request ? length < Packet.upperLimit : length == 0
             isDone = remaining == 0 && isLast
         }
         return index - buffer.readerIndex

@@ -18,7 +18,7 @@ struct MarkedWrite {
         /// The member failed during the commit. The outcome cannot be determined until the cluster has evicted it.
         case inDoubt
         /// The cluster has evicted the failed member, so any up-to-date member can show whether the write committed.
-        case tellable
+        case resolvable
         case asking
     }
 
@@ -28,14 +28,14 @@ struct MarkedWrite {
     /// Whether the marker row was written successfully in the transaction.
     var isMarked = false
     /// Whether the router failed to open its transaction, so that the write runs with autocommit.
-    var isBare = false
+    var lacksTransaction = false
     /// Whether the server responded to the write with an error.
     var isRefused = false
     /// The time when `COMMIT` was sent.
     var committedAt = NIODeadline.now()
     /// Whether the member has acknowledged the commit. If so, the marker can be checked without waiting for an
     /// eviction.
-    var isClaimed = false
+    var isAcknowledged = false
     /// The buffered response, which the client receives once the commit is confirmed.
     var answer = ByteBuffer()
     /// The index of the database member that ran the write.

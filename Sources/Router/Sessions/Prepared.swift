@@ -9,7 +9,7 @@ struct Prepared {
     /// The parameter types that the client last sent. The router repeats them on connections that lack them.
     var types: ByteBuffer?
     /// The connection that received `COM_STMT_SEND_LONG_DATA`. The statement must be executed there.
-    var longAt: ObjectIdentifier?
+    var longDataConnection: ObjectIdentifier?
     var hasCursor = false
 
     /// Reads and rewrites `COM_STMT_EXECUTE` and related packets. Offsets include the packet header.
@@ -45,7 +45,7 @@ struct Prepared {
         static func adding(_ types: ByteBuffer, to packet: ByteBuffer, parameters: Int) -> ByteBuffer? {
             let mark = mark(parameters)
             let length = packet.readableBytes - Packet.headerSize + types.readableBytes
-            guard packet.readableBytes > mark, length < Packet.greatest,
+            guard packet.readableBytes > mark, length < Packet.upperLimit,
                 packet.getInteger(at: packet.readerIndex + mark, as: UInt8.self) == 0,
                 let head = packet.getSlice(at: packet.readerIndex, length: mark),
                 let tail = packet.getSlice(

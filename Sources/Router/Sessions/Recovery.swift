@@ -23,7 +23,7 @@ enum Recovery: Equatable {
         /// Whether the session's state can be restored on another member.
         var isMovable = true
         /// Whether the request is safe to retry even if the member has already executed it.
-        var isHarmless = false
+        var isSafeToRetry = false
         /// Whether the request was too large to buffer, and therefore cannot be sent again.
         var isLong = false
         var marked: Marked?
@@ -34,7 +34,7 @@ enum Recovery: Equatable {
         var kind: MarkedWrite.Kind
         var stage = MarkedWrite.Stage.running
         var isMarked = false
-        var isBare = false
+        var lacksTransaction = false
     }
 
     static func after(_ loss: Loss) -> Recovery {
@@ -50,9 +50,9 @@ enum Recovery: Equatable {
     private static func after(_ marked: Marked) -> Recovery? {
         switch marked.stage {
         case .running where marked.kind == .commit: .rolledBack
-        case .running where !marked.isBare: .retry
+        case .running where !marked.lacksTransaction: .retry
         case .committing where marked.isMarked: .askOthers
-        case .inDoubt, .tellable, .asking: .askOthers
+        case .inDoubt, .resolvable, .asking: .askOthers
         case .running, .committing: nil
         }
     }
@@ -64,7 +64,7 @@ enum Recovery: Equatable {
         case .commit: !loss.wasOpen
         // The first statement of a transaction is safe to retry, because nothing was committed.
         case .change where !loss.hasAutocommit: !loss.wasOpen && !loss.isLong
-        default: !loss.wasOpen && loss.isHarmless && !loss.isLong
+        default: !loss.wasOpen && loss.isSafeToRetry && !loss.isLong
         }
     }
 }

@@ -10,8 +10,8 @@ import RouterProtocol
 final class RouterWorker {
     let loop: any EventLoop
     let index: Int
-    private(set) var rules: Rules
-    private(set) var view: FleetView {
+    private(set) var rules: LoadedRouterSettings
+    private(set) var view: ClusterSnapshot {
         didSet { settleTargets() }
     }
     /// The writer's index. Routing targets are cached so that routing a statement does not copy `view`.
@@ -43,7 +43,7 @@ final class RouterWorker {
     let pool = BackendPool()
     var marks = MarkRows()
     var memberPasswords = MemberPasswords()
-    let fleet: Fleet
+    let fleet: ClusterMembership
     let logger: Logger
     private(set) var sessions: [UInt32: Session] = [:]
     private var watermark = ReplicationWatermark()
@@ -55,7 +55,14 @@ final class RouterWorker {
     /// The number of sessions that have left the connection queue and received the server greeting.
     var greeted = 0
 
-    init(loop: any EventLoop, index: Int, rules: Rules, view: FleetView, fleet: Fleet, logger: Logger) {
+    init(
+        loop: any EventLoop,
+        index: Int,
+        rules: LoadedRouterSettings,
+        view: ClusterSnapshot,
+        fleet: ClusterMembership,
+        logger: Logger
+    ) {
         self.loop = loop
         self.index = index
         self.logger = logger
@@ -68,7 +75,7 @@ final class RouterWorker {
     func add(_ session: Session) { sessions[session.id] = session }
     func remove(_ session: Session) { sessions[session.id] = nil }
 
-    func see(_ new: FleetView) {
+    func see(_ new: ClusterSnapshot) {
         let old = view
         view = new
         for index in new.members.indices where old.members.indices.contains(index) {
@@ -85,7 +92,7 @@ final class RouterWorker {
         }
     }
 
-    static let chores = TimeAmount.seconds(5)
+    static let maintenanceInterval = TimeAmount.seconds(5)
 
     /// Closes expired pooled connections and connections to removed members. Called periodically.
     func tidy() {
@@ -94,7 +101,7 @@ final class RouterWorker {
         for session in sessions.values { session.leaveRemoved() }
     }
 
-    func noteSlow(_ line: SessionLine, nanoseconds: Int64) {
+    func noteSlow(_ line: SessionSummary, nanoseconds: Int64) {
         logger.notice(
             "slow statement",
             metadata: [
@@ -105,7 +112,7 @@ final class RouterWorker {
         )
     }
 
-    func obey(_ rules: Rules) { self.rules = rules }
+    func obey(_ rules: LoadedRouterSettings) { self.rules = rules }
 
     func drain() {
         isDraining = true
@@ -146,7 +153,7 @@ final class RouterWorker {
         let key = BackendKey(
             member: member,
             user: login.user,
-            capabilities: login.capabilities.intersection(.forming),
+            capabilities: login.capabilities.intersection(.affectingResponses),
             collation: login.collation
         )
         let backend = BackendConnection(
@@ -163,7 +170,7 @@ final class RouterWorker {
         return backend
     }
 
-    private func open(_ backend: BackendConnection, _ place: FleetView.Member) {
+    private func open(_ backend: BackendConnection, _ place: ClusterSnapshot.Member) {
         let bound = NIOLoopBound(backend, eventLoop: loop)
         let patience = TimeAmount.milliseconds(Int64(rules.settings.deadlines.connect * 1000))
         let watch = loop.assumeIsolated().scheduleTask(in: patience) {

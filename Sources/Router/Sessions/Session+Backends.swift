@@ -39,9 +39,10 @@ extension Session {
     /// Returns the connection that holds a prepared statement's long data or open cursor.
     private func bound(_ job: Job, _ number: UInt32) -> BackendConnection? {
         let goesOn = job.command == .fetch || job.command == .resetStatement
-        let longAt = prepared[number]?.longAt
+        let longDataConnection = prepared[number]?.longDataConnection
         return [reader, main].compactMap(\.self).first { backend in
-            backend.isReady && (longAt == ObjectIdentifier(backend) || goesOn && backend.cursors.contains(number))
+            backend.isReady
+                && (longDataConnection == ObjectIdentifier(backend) || goesOn && backend.cursors.contains(number))
         }
     }
 
@@ -68,7 +69,7 @@ extension Session {
     }
 
     private func reader(_ policy: RouterSettings.Policy) -> BackendConnection? {
-        guard barred != state.version else { return nil }
+        guard failedReplayVersion != state.version else { return nil }
         guard let wanted = worker.reader(policy, seed: Int(id)) else {
             leaveReader()
             return nil
@@ -89,14 +90,14 @@ extension Session {
         let key = BackendKey(
             member: member,
             user: request.user,
-            capabilities: request.capabilities.intersection(.forming),
+            capabilities: request.capabilities.intersection(.affectingResponses),
             collation: request.collation
         )
         if let backend = worker.pool.take(key, schema: state.schema) {
             backend.owner = self
             return backend
         }
-        if !worker.hasRoom(member), !worker.pool.giveUp(member) {
+        if !worker.hasFreeConnectionSlot(member), !worker.pool.giveUp(member) {
             guard let backend = worker.lender(member)?.lend(member) else {
                 if job?.route == .main { retrySoon() }
                 return nil
@@ -133,12 +134,12 @@ extension Session {
     /// Closes a session that has used `GET_LOCK` when the writer changes. Otherwise, a second session could acquire the
     /// same lock on the new writer.
     func loseNamedLocks() {
-        guard state.leavings.contains(.namedLocks), let main, let user,
+        guard state.untrackedState.contains(.namedLocks), let main, let user,
             let wanted = worker.view.main(user.policy), wanted != main.member
         else { return }
         let names = "\(main.memberName) to \(worker.view.members[wanted].name)"
         fail(
-            ErrorAnswer(
+            ErrorPacket(
                 2013,
                 "08S01",
                 "trivet: the writer moved from \(names), and the session's named locks were lost"

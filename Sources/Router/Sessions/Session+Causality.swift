@@ -7,10 +7,10 @@ extension Session {
     /// Whether the request must wait until its database member is known to have applied the earlier writes.
     func waits(_ job: Job, for backend: BackendConnection) -> Bool {
         let isCurrent = job.currentMember == backend.member
-        if backend === main, !backend.hasArrived {
-            backend.hasArrived =
+        if backend === main, !backend.hasSessionWrites {
+            backend.hasSessionWrites =
                 isCurrent || written == 0 || backend.member == home || worker.hasReached(backend.member, written)
-            if !backend.hasArrived { return probe(job, backend) }
+            if !backend.hasSessionWrites { return probe(job, backend) }
         }
         guard state.waits, !isCurrent else { return false }
         let bypassesWait = worker.isLagging(backend.member) || backend.skipsSyncWait
@@ -83,8 +83,8 @@ extension Session {
     }
 
     /// Whether the statement timed out because its member began to lag, and can be retried without `wsrep_sync_wait`.
-    func timedOutBehindLag(_ error: ErrorAnswer, on backend: BackendConnection) -> Bool {
+    func timedOutBehindLag(_ error: ErrorPacket, on backend: BackendConnection) -> Bool {
         guard let job, error.isWaitTimeout, state.waits, worker.isLagging(backend.member) else { return false }
-        return job.isHarmless && !backend.skipsSyncWait && !state.isInTransaction && !asksForRowCount(job)
+        return job.isSafeToRetry && !backend.skipsSyncWait && !state.isInTransaction && !asksForRowCount(job)
     }
 }

@@ -2,14 +2,14 @@
 extension Session {
     /// Whether the outcome of an in-doubt write can be determined yet. The cluster must first evict the failed member,
     /// so that the write cannot arrive after the check.
-    func isTellable(_ marked: MarkedWrite) -> Bool {
-        if marked.stage == .tellable { return true }
+    func isResolvable(_ marked: MarkedWrite) -> Bool {
+        if marked.stage == .resolvable { return true }
         guard worker.view.members[marked.member].departures > marked.departures else { return false }
-        job?.marked?.stage = .tellable
+        job?.marked?.stage = .resolvable
         // Make the member apply all earlier writes before it is queried for the marker row.
         written = worker.wrote()
         home = nil
-        main?.hasArrived = false
+        main?.hasSessionWrites = false
         return true
     }
 
@@ -20,13 +20,13 @@ extension Session {
         backend.flush()
     }
 
-    func told(_ backend: BackendConnection, _ outcome: Expectation.Outcome?) {
+    func told(_ backend: BackendConnection, _ outcome: PendingResponse.Outcome?) {
         guard let job, let marked = job.marked, marked.stage == .asking else { return }
         switch outcome {
         case .ok(let answer) where answer.affected > 0: tookEffect(backend, marked)
         case .ok: hadNoEffect(marked)
         case .error(let error) where error.code == 1213 || error.code == 1047:
-            job.marked?.stage = marked.isClaimed ? .tellable : .inDoubt
+            job.marked?.stage = marked.isAcknowledged ? .resolvable : .inDoubt
             job.phase = .looking
             job.backend = nil
             retrySoon()
@@ -37,14 +37,14 @@ extension Session {
     private func tookEffect(_ backend: BackendConnection, _ marked: MarkedWrite) {
         worker.counts.told["it took effect", default: 0] += 1
         home = backend.member
-        if marked.kind == .commit { answer(OKAnswer(status: state.status.subtracting(.inTransaction))) }
-        certain(backend)
+        if marked.kind == .commit { answer(OKPacket(status: state.status.subtracting(.inTransaction))) }
+        completeMarkedWrite(backend)
     }
 
     private func hadNoEffect(_ marked: MarkedWrite) {
-        worker.counts.told[marked.isClaimed ? "it was lost by the member" : "it had none", default: 0] += 1
+        worker.counts.told[marked.isAcknowledged ? "it was lost by the member" : "it had none", default: 0] += 1
         // If markers of acknowledged commits keep vanishing, something is deleting them, and they prove nothing.
-        if marked.isClaimed, job?.attempts ?? 0 >= 4 { return inDoubt(marked.memberName) }
+        if marked.isAcknowledged, job?.attempts ?? 0 >= 4 { return inDoubt(marked.memberName) }
         job?.marked = nil
         if marked.kind == .commit { return rolledBack() }
         again()

@@ -3,7 +3,7 @@ import RouterProtocol
 
 extension Session {
     /// Sends an error to the client and closes the session.
-    func fail(_ error: ErrorAnswer, sequence: UInt8 = 1) {
+    func fail(_ error: ErrorPacket, sequence: UInt8 = 1) {
         var buffer = ByteBuffer()
         error.write(to: &buffer, sequence: sequence)
         write(buffer)

@@ -47,11 +47,11 @@ extension Session {
     }
 
     /// Handles the result of opening the router's transaction around a write.
-    func markOpened(_ outcome: Expectation.Outcome?) {
-        if case .error = outcome { job?.marked?.isBare = true }
+    func markOpened(_ outcome: PendingResponse.Outcome?) {
+        if case .error = outcome { job?.marked?.lacksTransaction = true }
     }
 
-    func markPut(_ backend: BackendConnection, _ outcome: Expectation.Outcome?) {
+    func markPut(_ backend: BackendConnection, _ outcome: PendingResponse.Outcome?) {
         guard let job, let marked = job.marked, marked.stage == .running else { return }
         if case .ok = outcome { job.marked?.isMarked = true } else { markFailed(outcome) }
         guard marked.kind == .commit else { return }
@@ -67,7 +67,7 @@ extension Session {
         backend.flush()
     }
 
-    private func markFailed(_ outcome: Expectation.Outcome?) {
+    private func markFailed(_ outcome: PendingResponse.Outcome?) {
         guard case .error(let error) = outcome, let database = user?.exactlyOnce else { return }
         switch error.code {
         case 1146: worker.marks.isMissing(in: database)
@@ -106,9 +106,9 @@ extension Session {
 
     /// Ends the router's transaction after the write has run: commits on success, and rolls back otherwise.
     func ranMarked(_ backend: BackendConnection, _ marked: MarkedWrite) {
-        if marked.isRefused || marked.isBare {
+        if marked.isRefused || marked.lacksTransaction {
             rollBack(backend)
-            return certain(backend)
+            return completeMarkedWrite(backend)
         }
         commit(backend)
         backend.send(Command.text(.query, WriteMark.commit), form: .results, for: .committed)
@@ -129,7 +129,7 @@ extension Session {
 
     /// Handles the result of restoring autocommit. On failure the connection is closed, because the client does not
     /// know that autocommit is off.
-    func closed(_ backend: BackendConnection, _ outcome: Expectation.Outcome?) {
+    func closed(_ backend: BackendConnection, _ outcome: PendingResponse.Outcome?) {
         if case .error = outcome, backend === main {
             main = nil
             last = nil
@@ -138,11 +138,11 @@ extension Session {
         if job?.isSent == false { run() }
     }
 
-    func committed(_ backend: BackendConnection, _ outcome: Expectation.Outcome?) {
+    func committed(_ backend: BackendConnection, _ outcome: PendingResponse.Outcome?) {
         guard let job, let marked = job.marked, marked.stage == .committing else { return }
         guard case .error(let error) = outcome else {
             close(backend)
-            return isDoubtful(marked) ? look(for: marked, backend) : certain(backend)
+            return isDoubtful(marked) ? verifyCommit(for: marked, backend) : completeMarkedWrite(backend)
         }
         rollBack(backend)
         if !job.hasAnswered, [1047, 1213].contains(error.code), job.attempts < 4 {
@@ -164,19 +164,19 @@ extension Session {
         return marked.isMarked && NIODeadline.now() - marked.committedAt >= limit
     }
 
-    private func look(for marked: MarkedWrite, _ backend: BackendConnection) {
-        job?.marked?.isClaimed = true
+    private func verifyCommit(for marked: MarkedWrite, _ backend: BackendConnection) {
+        job?.marked?.isAcknowledged = true
         written = worker.wrote()
         ask(marked, backend)
     }
 
     /// Sends the buffered response to the client once the write's outcome is known.
-    func certain(_ backend: BackendConnection) {
+    func completeMarkedWrite(_ backend: BackendConnection) {
         handOver()
         noteWrite(backend)
         // Maintain the marker table now, while there is no open transaction that this could commit implicitly.
-        if let chore = user?.exactlyOnce.flatMap({ worker.marks.chore(in: $0) }) {
-            backend.send(Command.text(.query, chore), form: .results, for: .nothing)
+        if let dueMaintenance = user?.exactlyOnce.flatMap({ worker.marks.dueMaintenance(in: $0) }) {
+            backend.send(Command.text(.query, dueMaintenance), form: .results, for: .nothing)
             backend.flush()
         }
         finish()

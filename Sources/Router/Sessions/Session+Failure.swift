@@ -3,7 +3,7 @@ import RouterProtocol
 
 /// Recovers a session after a database member or a connection to it has failed.
 extension Session {
-    func backendFailed(_ backend: BackendConnection, _ error: ErrorAnswer) {
+    func backendFailed(_ backend: BackendConnection, _ error: ErrorPacket) {
         if triesAnotherPassword(after: error, on: backend) {
             main = nil
             run()
@@ -69,14 +69,14 @@ extension Session {
             wasOpen: wasOpen,
             hasAutocommit: state.status.contains(.autocommit),
             isMovable: state.isMovable,
-            isHarmless: job.isHarmless,
+            isSafeToRetry: job.isSafeToRetry,
             isLong: job.isLong,
             marked: job.marked.map { marked in
                 Recovery.Marked(
                     kind: marked.kind,
                     stage: marked.stage,
                     isMarked: marked.isMarked,
-                    isBare: marked.isBare
+                    lacksTransaction: marked.lacksTransaction
                 )
             }
         )
@@ -90,7 +90,7 @@ extension Session {
         case .rolledBack: rolledBack()
         case .askOthers:
             job?.marked?.stage = .inDoubt
-            goElsewhere()
+            reroute()
         case .unknown: inDoubt(backend.memberName)
         case .cutShort: cutShort(backend, reason)
         case .end: cannotGoOn(backend, reason)
@@ -126,11 +126,11 @@ extension Session {
 
     func again() {
         worker.counts.retries += 1
-        goElsewhere()
+        reroute()
     }
 
     /// Detaches the current request from its connection and routes it again.
-    func goElsewhere() {
+    func reroute() {
         job?.phase = .looking
         job?.currentMember = nil
         job?.backend = nil
@@ -149,14 +149,14 @@ extension Session {
         flush()
     }
 
-    static let broken = ErrorAnswer(
+    static let broken = ErrorPacket(
         1213,
         "40001",
         "trivet: the transaction was rolled back because its database member was lost; try restarting transaction"
     )
 
     /// Fails the first statement after a lost transaction with a deadlock error. Returns true if it sent the error.
-    func tellOfBrokenTransaction(_ job: Job) -> Bool {
+    func reportLostTransaction(_ job: Job) -> Bool {
         guard job.command == .query || job.command == .execute else { return false }
         isTransactionBroken = false
         // `ROLLBACK` needs no error, because the transaction has already been rolled back.
@@ -168,7 +168,7 @@ extension Session {
     func inDoubt(_ member: String) {
         worker.counts.inDoubt += 1
         written = worker.wrote()
-        let error = ErrorAnswer(
+        let error = ErrorPacket(
             2013,
             "08007",
             "trivet: lost the connection to \(member) during the statement; whether it took effect is not known"
@@ -182,7 +182,7 @@ extension Session {
     /// Aborts a partly forwarded result. An error can only be sent at a packet boundary, so the session closes
     /// otherwise.
     private func cutShort(_ backend: BackendConnection, _ reason: String) {
-        let error = ErrorAnswer(
+        let error = ErrorPacket(
             2013,
             "08S01",
             "trivet: lost the connection to \(backend.memberName) while reading the result"
@@ -198,11 +198,11 @@ extension Session {
     }
 
     private func cannotGoOn(_ backend: BackendConnection, _ reason: String) {
-        let held = (state.leavings.names + (state.holdsTables ? ["locked tables"] : [])).joined(separator: ", ")
+        let held = (state.untrackedState.names + (state.holdsTables ? ["locked tables"] : [])).joined(separator: ", ")
         worker.counts.ended[held, default: 0] += 1
         guard job != nil else { return drop() }
         fail(
-            ErrorAnswer(
+            ErrorPacket(
                 2013,
                 "08S01",
                 "trivet: lost the connection to \(backend.memberName), and with it the session's \(held)"

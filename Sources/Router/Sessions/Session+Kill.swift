@@ -16,9 +16,9 @@ extension Session {
             .whenComplete { [self] result in
                 guard phase == .serving else { return }
                 switch result {
-                case .success(nil): answer(OKAnswer(status: state.status))
+                case .success(nil): answer(OKPacket(status: state.status))
                 case .success(let error?): answer(error)
-                case .failure(let error): answer(ErrorAnswer(1094, "HY000", "trivet: \(error)"))
+                case .failure(let error): answer(ErrorPacket(1094, "HY000", "trivet: \(error)"))
                 }
                 finish()
                 flush()
@@ -29,12 +29,12 @@ extension Session {
 
 extension RouterWorker {
     /// Kills a session or its running statement, by sending `KILL` to the database member that runs it.
-    func kill(_ id: UInt32, isQuery: Bool, by user: String) -> EventLoopFuture<ErrorAnswer?> {
+    func kill(_ id: UInt32, isQuery: Bool, by user: String) -> EventLoopFuture<ErrorPacket?> {
         guard let session = sessions[id] else {
-            return loop.makeSucceededFuture(ErrorAnswer(1094, "HY000", "Unknown thread id: \(id)"))
+            return loop.makeSucceededFuture(ErrorPacket(1094, "HY000", "Unknown thread id: \(id)"))
         }
         guard session.user?.name == user else {
-            return loop.makeSucceededFuture(ErrorAnswer(1095, "HY000", "You are not owner of thread \(id)"))
+            return loop.makeSucceededFuture(ErrorPacket(1095, "HY000", "You are not owner of thread \(id)"))
         }
         let backend = session.job?.backend
         let order = backend.map { "KILL \(isQuery ? "QUERY " : "")\($0.connection)" }
@@ -61,7 +61,7 @@ extension RouterWorker {
             defer { connection.close() }
             do {
                 _ = try await connection.ask(order, within: .seconds(2))
-            } catch let error as ErrorAnswer {
+            } catch let error as ErrorPacket {
                 // Error 1094 (unknown thread) means that the connection has already ended.
                 return error.code == 1094 ? nil : error
             }

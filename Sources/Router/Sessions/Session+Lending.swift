@@ -3,7 +3,7 @@ import RouterProtocol
 
 /// Lets busy sessions borrow the backend connections of idle sessions when the connection limit is reached.
 extension RouterWorker {
-    func hasRoom(_ member: Int) -> Bool {
+    func hasFreeConnectionSlot(_ member: Int) -> Bool {
         backends[member, default: 0] < max(1, rules.settings.limits.backends / fleet.workerCount)
     }
 
@@ -23,7 +23,7 @@ extension Session {
     func canLend(_ member: Int) -> NIODeadline? {
         guard phase == .serving, job == nil, user?.pool == true, inbound.readableBytes == 0, state.isMovable,
             !state.isInTransaction, state.characteristics.isEmpty,
-            !prepared.values.contains(where: { $0.longAt != nil })
+            !prepared.values.contains(where: { $0.longDataConnection != nil })
         else { return nil }
         return lendable(member)?.lastUse
     }

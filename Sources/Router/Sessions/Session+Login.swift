@@ -54,7 +54,7 @@ extension Session {
         state = SessionState(collation: request.collation)
         state.schema = request.database
         if user.causal == .estate { state.waitForAll() }
-        ClientLogin.proofWasEnough(request, sequence: sequence).map(write)
+        ClientLogin.fastAuthSuccess(request, sequence: sequence).map(write)
         phase = .serving
         start(Job(kind: .enter(sequence: sequence)))
     }
@@ -64,7 +64,7 @@ extension Session {
         var payload = request
         payload.moveReaderIndex(forwardBy: Packet.headerSize + 1)
         guard let change = LoginRequest(change: payload, capabilities: capabilities, collation: collation) else {
-            return fail(ErrorAnswer(1043, "08S01", "Bad handshake"))
+            return fail(ErrorPacket(1043, "08S01", "Bad handshake"))
         }
         release(main, isClean: state.isMovable)
         release(reader, isClean: state.isMovable)
@@ -80,7 +80,7 @@ extension Session {
     /// Completes the client's login once the main backend connection is ready and has selected the schema.
     func entered(_ sequence: UInt8) {
         state.status = main?.status ?? [.autocommit]
-        var answer = OKAnswer(status: state.status)
+        var answer = OKPacket(status: state.status)
         answer.message = login.certificateProof
         var buffer = ByteBuffer()
         answer.write(to: &buffer, sequence: sequence)
@@ -102,7 +102,7 @@ extension Session {
     var currentUser: RouterSettings.User? { user.map { worker.rules.users[$0.name] ?? $0 } }
 
     /// Whether a login that a member refused is worth repeating with another of the user's passwords.
-    func triesAnotherPassword(after error: ErrorAnswer, on backend: BackendConnection) -> Bool {
+    func triesAnotherPassword(after error: ErrorPacket, on backend: BackendConnection) -> Bool {
         guard error.isAccessDenied, let user = currentUser, user.passwords != [backend.password] else { return false }
         worker.memberPasswords.noteRefusal(of: backend.password, for: user, on: backend.member)
         guard let job, backend === main else { return false }

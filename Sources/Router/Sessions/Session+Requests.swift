@@ -8,11 +8,11 @@ extension Session {
         compression?.beginAnswer()
         let byte: UInt8 = request.getInteger(at: request.readerIndex + Packet.headerSize) ?? 0
         guard let command = Command(rawValue: byte), !command.isRefused else {
-            return answer(ErrorAnswer(1047, "08S01", "Unknown command"))
+            return answer(ErrorPacket(1047, "08S01", "Unknown command"))
         }
         switch command {
         case .quit: drop()
-        case .ping: answer(OKAnswer(status: state.status))
+        case .ping: answer(OKPacket(status: state.status))
         case .changeUser: changeUser(request)
         case .closeStatement: closeStatement(request)
         case .processKill: killProcess(request)
@@ -73,13 +73,13 @@ extension Session {
 
     // MARK: Requests that the router handles itself
 
-    func answer(_ answer: OKAnswer) {
+    func answer(_ answer: OKPacket) {
         var buffer = ByteBuffer()
         answer.write(to: &buffer, sequence: 1)
         write(buffer)
     }
 
-    func answer(_ error: ErrorAnswer) {
+    func answer(_ error: ErrorPacket) {
         var buffer = ByteBuffer()
         error.write(to: &buffer, sequence: 1)
         write(buffer)
@@ -101,15 +101,15 @@ extension Session {
 
     func settleCursors() {
         if prepared.values.contains(where: \.hasCursor) {
-            state.leavings.insert(.cursor)
+            state.untrackedState.insert(.cursor)
         } else {
-            state.leavings.remove(.cursor)
+            state.untrackedState.remove(.cursor)
         }
     }
 
     private func killProcess(_ request: ByteBuffer) {
         guard let number: UInt32 = request.getInteger(at: request.readerIndex + 5, endianness: .little) else {
-            return answer(ErrorAnswer(1047, "08S01", "Unknown command"))
+            return answer(ErrorPacket(1047, "08S01", "Unknown command"))
         }
         begin(Command.text(.query, "KILL \(number)"))
     }

@@ -12,18 +12,18 @@ extension Session {
     /// met.
     func run() {
         guard phase == .serving, let job, !job.isSent else { return }
-        if isTransactionBroken, tellOfBrokenTransaction(job) { return }
+        if isTransactionBroken, reportLostTransaction(job) { return }
         if let number = job.number, prepared[number] == nil { return unknownStatement(number) }
         if !isAdmitted {
             guard let user, worker.fleet.registry.admit(user) else { return retrySoon() }
             isAdmitted = true
         }
-        if let marked = job.marked, !isTellable(marked) { return wait() }
+        if let marked = job.marked, !isResolvable(marked) { return wait() }
         guard let backend = backend(for: job) else { return wait() }
         self.job?.backend = backend
         guard !waits(job, for: backend) else { return }
         self.job?.isWaiting = false
-        switch bring(backend, for: job) {
+        switch replayState(backend, for: job) {
         case .pending: return
         case .ready: break
         }
@@ -34,7 +34,7 @@ extension Session {
     private func unknownStatement(_ number: UInt32) {
         let command = job?.command ?? .execute
         if command.reply == nil { return finish() }
-        answer(ErrorAnswer(1243, "HY000", "Unknown prepared statement handler (\(number)) given to \(command.name)"))
+        answer(ErrorPacket(1243, "HY000", "Unknown prepared statement handler (\(number)) given to \(command.name)"))
         finish()
     }
 
@@ -53,7 +53,7 @@ extension Session {
         if !isAdmitted, case .enter(let sequence) = job?.kind, let user {
             let words =
                 "User '\(user.name)' has exceeded the 'max_user_connections' resource (current value: \(user.connections))"
-            return fail(ErrorAnswer(1226, "42000", words), sequence: sequence)
+            return fail(ErrorPacket(1226, "42000", words), sequence: sequence)
         }
         guard let user, let wanted = worker.view.main(user.policy) else {
             return giveUp("no database member is available: \(worker.view.states)")
@@ -71,7 +71,7 @@ extension Session {
                 state: "HY000"
             )
         }
-        if !worker.hasRoom(wanted) {
+        if !worker.hasFreeConnectionSlot(wanted) {
             let cause = worker.isAnyLagging ? ", and writes are waiting for a slow change. \(next)" : ""
             let words = "all connections to \(name) that limits.backends allows are in use\(cause)"
             return giveUp(words, code: 1040, state: "08004")
@@ -83,7 +83,7 @@ extension Session {
     /// Fails the current request. The session stays open, unless the request is a login or is being streamed.
     func giveUp(_ words: String, code: UInt16 = 1047, state: String = "08S01") {
         guard let job else { return }
-        let error = ErrorAnswer(code, state, "trivet: \(words)")
+        let error = ErrorPacket(code, state, "trivet: \(words)")
         if case .enter(let sequence) = job.kind { return fail(error, sequence: sequence) }
         if let marked = job.marked { return inDoubt(marked.memberName) }
         if job.isLong { return fail(error) }
@@ -97,9 +97,9 @@ extension Session {
 
     /// Replays the session's schema, variables and prepared statement on a connection. A request on the main connection
     /// waits for the result, because it may write. On the read connection, it follows immediately.
-    private func bring(_ backend: BackendConnection, for job: Job) -> Progress {
+    private func replayState(_ backend: BackendConnection, for job: Job) -> Progress {
         let isMain = backend === main
-        if backend.owes > 0, isMain { return .pending }
+        if backend.outstandingResponses > 0, isMain { return .pending }
         var isPending = false
         if let schema = state.schema, backend.schema != schema {
             backend.send(Command.text(.initDatabase, schema), form: .results, for: .schema(schema))
@@ -151,19 +151,21 @@ extension Session {
         last = ObjectIdentifier(backend)
         if backend === main { home = backend.member }
         if backend === reader { worker.counts.reads[backend.member] += 1 }
-        if command == .query || command == .execute { state.leavings.formUnion(job.statement.leaves) }
-        if command == .sendLongData, let number = job.number { prepared[number]?.longAt = ObjectIdentifier(backend) }
+        if command == .query || command == .execute { state.untrackedState.formUnion(job.statement.leaves) }
+        if command == .sendLongData, let number = job.number {
+            prepared[number]?.longDataConnection = ObjectIdentifier(backend)
+        }
     }
 
     /// Rewrites the request with the server's prepared statement ID, and adds parameter types if the server lacks them.
     private func address(_ job: Job, to backend: BackendConnection, _ number: UInt32) -> Bool {
         guard let there = backend.statements[number], let statement = prepared[number] else { return false }
-        if job.command == .execute { tellTypes(job, statement, backend, number) }
+        if job.command == .execute { addParameterTypes(job, statement, backend, number) }
         Prepared.Execution.setNumber(there, &job.request)
         return true
     }
 
-    private func tellTypes(_ job: Job, _ statement: Prepared, _ backend: BackendConnection, _ number: UInt32) {
+    private func addParameterTypes(_ job: Job, _ statement: Prepared, _ backend: BackendConnection, _ number: UInt32) {
         if let types = Prepared.Execution.types(job.request, parameters: statement.parameters) {
             prepared[number]?.types = types
             backend.typed.insert(number)
@@ -172,7 +174,7 @@ extension Session {
             job.request = typed ?? job.request
             backend.typed.insert(number)
         }
-        if statement.longAt != nil { prepared[number]?.longAt = nil }
+        if statement.longDataConnection != nil { prepared[number]?.longDataConnection = nil }
         let opens = Prepared.Execution.wantsCursor(job.request)
         guard statement.hasCursor != opens else { return }
         prepared[number]?.hasCursor = opens
@@ -181,13 +183,13 @@ extension Session {
 
     /// Completes the current request and starts the next buffered one.
     func finish() {
-        if let job { settleTime(job) }
+        if let job { recordDuration(job) }
         job = nil
         if worker.isDraining, !state.isInTransaction { return drop() }
         pump()
     }
 
-    private func settleTime(_ job: Job) {
+    private func recordDuration(_ job: Job) {
         guard job.isSent, let backend = job.backend else { return }
         let now = NIODeadline.now()
         backend.lastUse = now

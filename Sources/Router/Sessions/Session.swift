@@ -32,7 +32,7 @@ final class Session: ChannelDuplexHandler {
     /// The timer that closes the connection if the client does not log in.
     private var loginWatch: Scheduled<Void>?
     /// Whether the session counts towards its client address's limit of unauthenticated connections.
-    private var isStranger = false
+    private var isUnauthenticated = false
     /// Whether the session counts towards its client address's limit of queued connections.
     private var isWaiting = false
 
@@ -52,7 +52,7 @@ final class Session: ChannelDuplexHandler {
     /// The serial number that the worker assigned to the session's last write.
     var written: UInt64 = 0
     /// The state version that failed to replay on the read connection. Reads use the main connection until it changes.
-    var barred: Int?
+    var failedReplayVersion: Int?
     /// The session's row in the `trivet_writes` table, allocated at its first `exactly_once` write.
     var markRow: UInt64?
     /// Whether writing a marker row failed permanently, which disables `exactly_once` for this session.
@@ -63,17 +63,17 @@ final class Session: ChannelDuplexHandler {
     var context: ChannelHandlerContext?
     var inbound = ByteBuffer()
     /// Whether the channel to the client is writable.
-    private(set) var takesBytes = true
-    var outlet = Outlet()
+    private(set) var acceptsBytes = true
+    var outlet = SocketWriter()
     /// Whether the client connection uses neither TLS nor compression.
     var isPlain = true
     private var holdsRead = false
     private var isPumping = false
 
     /// The maximum number of input bytes to buffer while a request is in progress.
-    static let patience = 1 << 16
+    static let maxBufferedBytes = 1 << 16
     /// The size in bytes above which a request is streamed instead of being buffered and parsed completely.
-    static let scanned = 1 << 20
+    static let streamingThreshold = 1 << 20
 
     init(
         id: UInt32,
@@ -113,7 +113,7 @@ final class Session: ChannelDuplexHandler {
     /// Starts the login timeout, so that a silent client cannot occupy a connection slot indefinitely.
     func expectLogin() {
         loginWatch?.cancel()
-        loginWatch = later(in: Self.loginPatience) { session in
+        loginWatch = later(in: Self.loginTimeout) { session in
             guard session.phase == .login else { return }
             session.worker.counts.refused += 1
             session.drop()
@@ -133,8 +133,8 @@ final class Session: ChannelDuplexHandler {
     func settleLogin() {
         loginWatch?.cancel()
         loginWatch = nil
-        if isStranger { worker.fleet.registry.knows(client) }
-        isStranger = false
+        if isUnauthenticated { worker.fleet.registry.releaseLoginSlot(client) }
+        isUnauthenticated = false
         stopWaiting()
     }
 
@@ -143,7 +143,7 @@ final class Session: ChannelDuplexHandler {
         isWaiting = false
     }
 
-    static let loginPatience = TimeAmount.seconds(10)
+    static let loginTimeout = TimeAmount.seconds(10)
 
     /// Sends the server greeting, or queues the client if a connection limit is reached.
     private func admit() {
@@ -154,11 +154,11 @@ final class Session: ChannelDuplexHandler {
                 || worker.greeted < limits.connections / worker.fleet.workerCount
         else { return queue(limits.queue) }
         // Unauthenticated connections from this address can hold their slots until they time out, so retry slowly.
-        guard worker.fleet.registry.knocks(client, most: max(1, limits.connections / 4)) else {
+        guard worker.fleet.registry.reserveLoginSlot(client, most: max(1, limits.connections / 4)) else {
             return queue(limits.queue, pause: .milliseconds(250))
         }
         stopWaiting()
-        isStranger = true
+        isUnauthenticated = true
         phase = .login
         expectLogin()
         worker.greeted += 1
@@ -170,13 +170,13 @@ final class Session: ChannelDuplexHandler {
         readOn()
     }
 
-    private func queue(_ patience: Double, pause: TimeAmount = .milliseconds(25)) {
+    private func queue(_ maxBufferedBytes: Double, pause: TimeAmount = .milliseconds(25)) {
         if !isWaiting {
             isWaiting = worker.fleet.registry.waits(client, most: max(100, worker.rules.settings.limits.connections))
         }
-        guard isWaiting, (NIODeadline.now() - arrived).nanoseconds < Int64(patience * 1e9) else {
+        guard isWaiting, (NIODeadline.now() - arrived).nanoseconds < Int64(maxBufferedBytes * 1e9) else {
             worker.counts.refused += 1
-            return fail(ErrorAnswer(1040, "08004", "Too many connections"), sequence: 0)
+            return fail(ErrorPacket(1040, "08004", "Too many connections"), sequence: 0)
         }
         later(in: pause) { $0.admit() }
     }
@@ -184,7 +184,7 @@ final class Session: ChannelDuplexHandler {
     func channelInactive(context: ChannelHandlerContext) { end() }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        if let answer = error as? ErrorAnswer, phase != .over { return fail(answer) }
+        if let answer = error as? ErrorPacket, phase != .over { return fail(answer) }
         end()
         context.close(promise: nil)
     }
@@ -198,9 +198,9 @@ final class Session: ChannelDuplexHandler {
         guard phase != .queued else { return false }
         guard let job else { return true }
         if job.upload != nil {
-            return job.isSent ? job.backend?.takesBytes ?? false : inbound.readableBytes < Self.patience
+            return job.isSent ? job.backend?.acceptsBytes ?? false : inbound.readableBytes < Self.maxBufferedBytes
         }
-        return inbound.readableBytes < Self.patience
+        return inbound.readableBytes < Self.maxBufferedBytes
     }
 
     func readOn() {
@@ -216,8 +216,8 @@ final class Session: ChannelDuplexHandler {
     }
 
     func channelWritabilityChanged(context: ChannelHandlerContext) {
-        takesBytes = context.channel.isWritable
-        guard takesBytes else { return }
+        acceptsBytes = context.channel.isWritable
+        guard acceptsBytes else { return }
         main?.resume()
         reader?.resume()
     }
@@ -272,12 +272,12 @@ final class Session: ChannelDuplexHandler {
             return false
         }
         let whole = Packet.headerSize + length
-        if inbound.readableBytes >= whole, length < Packet.greatest {
+        if inbound.readableBytes >= whole, length < Packet.upperLimit {
             guard let request = inbound.readSlice(length: whole) else { return false }
             begin(request)
             return true
         }
-        guard length > Self.scanned, inbound.readableBytes >= Self.patience else { return false }
+        guard length > Self.streamingThreshold, inbound.readableBytes >= Self.maxBufferedBytes else { return false }
         guard let head = inbound.readSlice(length: min(whole, inbound.readableBytes)) else { return false }
         begin(head, rest: Upload(length: length, sent: head.readableBytes - Packet.headerSize))
         return true
@@ -285,7 +285,7 @@ final class Session: ChannelDuplexHandler {
 
     /// Forwards the buffered part of a streamed request or file. Returns true if it made progress.
     private func passUpload() -> Bool {
-        guard var upload = job?.upload, job?.isSent == true, let backend = job?.backend, backend.takesBytes else {
+        guard var upload = job?.upload, job?.isSent == true, let backend = job?.backend, backend.acceptsBytes else {
             return false
         }
         let count = upload.take(inbound)

@@ -8,7 +8,7 @@ final class SessionRegistry: Sendable {
         var sessions: [UInt32: Int] = [:]
         var users: [String: Int] = [:]
         /// The number of connections that have not authenticated yet, by client address.
-        var strangers: [String: Int] = [:]
+        var unauthenticated: [String: Int] = [:]
         /// The number of connections that are queued for the handshake, by client address.
         var waiting: [String: Int] = [:]
         var next: UInt32 = 0
@@ -34,12 +34,12 @@ final class SessionRegistry: Sendable {
 
     /// Reserves a login slot for a client address, or returns false if it has `most` already. The limit keeps one
     /// address from locking out all others.
-    func knocks(_ client: String, most: Int) -> Bool {
-        state.withLock { Self.raise(&$0.strangers, client, most: most) }
+    func reserveLoginSlot(_ client: String, most: Int) -> Bool {
+        state.withLock { Self.raise(&$0.unauthenticated, client, most: most) }
     }
 
     /// Releases a login slot after the client has authenticated or disconnected.
-    func knows(_ client: String) { state.withLock { Self.lower(&$0.strangers, client) } }
+    func releaseLoginSlot(_ client: String) { state.withLock { Self.lower(&$0.unauthenticated, client) } }
 
     /// Reserves a place in the handshake queue for a client address, or returns false if it has `most` already.
     func waits(_ client: String, most: Int) -> Bool {

@@ -77,11 +77,14 @@ final class SyncProbe: BackendOwner {
     }
 
     func backendIsReady(_ backend: BackendConnection) { if !asked.isEmpty { send(backend) } }
-    func backendFailed(_ backend: BackendConnection, _ error: ErrorAnswer) { failed() }
+    func backendFailed(_ backend: BackendConnection, _ error: ErrorPacket) { failed() }
     func backendIsLost(_ backend: BackendConnection, _ reason: String) { failed() }
 
-    func backendAnswered(_ backend: BackendConnection, _ purpose: Expectation.Purpose, _ outcome: Expectation.Outcome?)
-    {
+    func backendResponded(
+        _ backend: BackendConnection,
+        _ purpose: PendingResponse.Purpose,
+        _ outcome: PendingResponse.Outcome?
+    ) {
         guard purpose == .probe else { return }
         // Error 1193 means that the server has no `wsrep_sync_wait`. It is standalone, and so always up to date.
         if case .error(let error) = outcome, error.code != 1193 { tell(false) } else { tell(true) }
@@ -93,5 +96,5 @@ final class SyncProbe: BackendOwner {
     func backend(_ backend: BackendConnection, passed bytes: ByteBuffer) {}
     func backendFlushes(_ backend: BackendConnection) {}
     func backendCanTakeMore(_ backend: BackendConnection) {}
-    var takesBytes: Bool { true }
+    var acceptsBytes: Bool { true }
 }

@@ -2,11 +2,11 @@ import Synchronization
 
 /// Gives thread-safe access to the current settings, for tasks that run outside the workers' event loops.
 final class CurrentSettings: Sendable {
-    private let current: Mutex<Rules>
+    private let current: Mutex<LoadedRouterSettings>
 
-    init(_ rules: Rules) { current = Mutex(rules) }
+    init(_ rules: LoadedRouterSettings) { current = Mutex(rules) }
 
-    var rules: Rules { current.withLock { $0 } }
+    var rules: LoadedRouterSettings { current.withLock { $0 } }
 
-    func put(_ rules: Rules) { current.withLock { $0 = rules } }
+    func put(_ rules: LoadedRouterSettings) { current.withLock { $0 = rules } }
 }

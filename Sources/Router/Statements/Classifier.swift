@@ -40,7 +40,7 @@ struct Classifier {
             take(token, before, text)
             before = token
         }
-        if hidesQuotes, lexer.hasForeignBytes { return .unscanned }
+        if hidesQuotes, lexer.hasNonASCIIBytes { return .unscanned }
         return verdict()
     }
 

@@ -2,14 +2,14 @@ import NIOCore
 
 /// Replaces the literals in a statement with `?`, so that the slow query log and session lists reveal no user data.
 enum Digest {
-    static let greatest = 1000
+    static let upperLimit = 1000
 
     static func of(_ text: ByteBuffer, mode: Lexer.Mode = []) -> String {
         var lexer = Lexer(mode: mode)
         var result: [UInt8] = []
         let span = text.readableBytesUInt8Span
         var mayFollow = false
-        loop: while result.count < greatest {
+        loop: while result.count < upperLimit {
             let token = lexer.next(in: span)
             switch token {
             case .end: break loop
@@ -29,7 +29,7 @@ enum Digest {
                 mayFollow = isWord || byte == UInt8(ascii: ")")
             case .word, .quotedName, .userVariable, .systemVariable:
                 separate(&result, mayFollow || result.last == UInt8(ascii: ","))
-                for index in lexer.start..<min(lexer.index, lexer.start + greatest) { result.append(span[index]) }
+                for index in lexer.start..<min(lexer.index, lexer.start + upperLimit) { result.append(span[index]) }
                 mayFollow = token != .systemVariable
             }
         }

@@ -28,7 +28,7 @@ struct Lexer {
     /// Whether the input so far contained an executable comment (`/*! … */`).
     private(set) var hasExecutableComment = false
     /// Whether the input so far contained a non-ASCII byte.
-    private(set) var hasForeignBytes = false
+    private(set) var hasNonASCIIBytes = false
 
     init(mode: Mode = []) { self.mode = mode }
 
@@ -107,7 +107,7 @@ struct Lexer {
             at += 1
         }
         index = at
-        if all >= 0x80 { hasForeignBytes = true }
+        if all >= 0x80 { hasNonASCIIBytes = true }
         return .word(hash)
     }
 
@@ -137,7 +137,7 @@ struct Lexer {
             let byte = text[index]
             index += 1
             if byte >= 0x80 {
-                hasForeignBytes = true
+                hasNonASCIIBytes = true
             } else if byte == UInt8(ascii: "\\"), escapes {
                 index = min(index + 1, text.count)
             } else if byte == quote {

@@ -27,13 +27,13 @@ struct Statement: Sendable, Equatable {
 
     var kind = Kind.other
     var place = Place.writer
-    var leaves: Leavings = []
+    var leaves: UntrackedState = []
 
     static let unscanned = Statement(kind: .other, place: .writer, leaves: .unscanned)
 }
 
 /// The kinds of session state that MariaDB does not report, and that the router thus cannot restore on another member.
-struct Leavings: OptionSet, Sendable, Hashable {
+struct UntrackedState: OptionSet, Sendable, Hashable {
     let rawValue: UInt16
 
     static let userVariables = Self(rawValue: 1 << 0)
@@ -62,7 +62,7 @@ struct Leavings: OptionSet, Sendable, Hashable {
     /// The names of the contained kinds, for metric labels and session lists.
     var names: [String] { Self.named.filter { contains($0.0) }.map(\.1) }
 
-    static let named: [(Leavings, String)] = [
+    static let named: [(UntrackedState, String)] = [
         (.userVariables, "user variables"), (.temporaryTables, "temporary tables"), (.locks, "locks"),
         (.preparedByName, "statements prepared by name"), (.handlers, "handlers"), (.role, "role"),
         (.distributedTransaction, "distributed transaction"), (.procedure, "procedure"), (.tracking, "tracking"),

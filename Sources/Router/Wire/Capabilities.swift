@@ -50,7 +50,7 @@ struct Capabilities: OptionSet, Sendable, Hashable {
     ]
 
     /// The capabilities that affect the server's responses. They must match for a session to reuse a connection.
-    static let forming: Self = [
+    static let affectingResponses: Self = [
         .foundRows, .noSchema, .odbc, .localFiles, .ignoreSpace, .interactive, .multiStatements, .multiResults,
         .preparedMultiResults, .expiredPasswords, .deprecateEOF, .progress, .bulkOperations, .extendedMetadata,
         .transactions, .longFlag,

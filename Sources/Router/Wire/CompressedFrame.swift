@@ -8,9 +8,9 @@ import NIOCore
 enum CompressedFrame {
     static let headerSize = 7
     /// The smallest payload that is worth compressing, in bytes. Servers use the same threshold.
-    static let leastPacked = 50
+    static let minCompressedSize = 50
     /// The maximum number of bytes to compress or decompress at once.
-    static let greatestPiece = 1 << 16
+    static let maxChunkSize = 1 << 16
 
     struct Header: Equatable {
         /// The number of bytes that follow the header.
@@ -33,8 +33,8 @@ enum CompressedFrame {
     static func pack(_ bytes: ByteBuffer, sequence: inout UInt8) -> ByteBuffer {
         var bytes = bytes
         var frames = ByteBuffer()
-        while let piece = bytes.readSlice(length: min(bytes.readableBytes, greatestPiece)), piece.readableBytes > 0 {
-            if piece.readableBytes >= leastPacked, let packed = deflated(piece),
+        while let piece = bytes.readSlice(length: min(bytes.readableBytes, maxChunkSize)), piece.readableBytes > 0 {
+            if piece.readableBytes >= minCompressedSize, let packed = deflated(piece),
                 packed.readableBytes < piece.readableBytes
             {
                 write(packed, sequence, unpacked: piece.readableBytes, to: &frames)

@@ -21,12 +21,12 @@ struct LoginRequest: Sendable, Equatable {
     init?(payload: ByteBuffer) {
         var fields = Fields(payload)
         guard let common: UInt32 = fields.integer(), common & Capabilities.protocol41.common != 0,
-            let greatest: UInt32 = fields.integer(), let collation: UInt8 = fields.integer(), fields.skip(19) != nil,
+            let upperLimit: UInt32 = fields.integer(), let collation: UInt8 = fields.integer(), fields.skip(19) != nil,
             let mariaDB: UInt32 = fields.integer()
         else { return nil }
         // A MySQL client sets bit 0, and does not send MariaDB's extended capabilities.
         capabilities = Capabilities(common: common | 1, mariaDB: common & 1 == 0 ? mariaDB : 0)
-        greatestPacket = greatest
+        greatestPacket = upperLimit
         self.collation = collation
         guard fields.count > 0 else {
             if capabilities.contains(.tls) { return }

@@ -4,7 +4,7 @@ import NIOCore
 /// the maximum length continues in the next packet.
 enum Packet {
     static let headerSize = 4
-    static let greatest = 0xFF_FFFF
+    static let upperLimit = 0xFF_FFFF
 
     struct Header {
         var length: Int

@@ -49,7 +49,7 @@ struct ReplyTracker: Sendable {
     }
 
     let form: Form
-    let endsAreDeprecated: Bool
+    let isEOFDeprecated: Bool
     private var phase: Phase
     /// The number of bytes left in the packet that is being passed through.
     private var remaining = 0
@@ -59,11 +59,11 @@ struct ReplyTracker: Sendable {
     private(set) var sequence: UInt8 = 0
 
     /// The size limit for a control packet such as OK or ERR, in bytes.
-    static let greatestMeaning = 1 << 20
+    static let maxControlPacketSize = 1 << 20
 
-    init(_ form: Form, endsAreDeprecated: Bool) {
+    init(_ form: Form, isEOFDeprecated: Bool) {
         self.form = form
-        self.endsAreDeprecated = endsAreDeprecated
+        self.isEOFDeprecated = isEOFDeprecated
         phase = form == .rows ? .rows : .first
     }
 
@@ -97,12 +97,12 @@ struct ReplyTracker: Sendable {
             guard end - index > Packet.headerSize else { break }
             let length = Int(bytes[index]) | Int(bytes[index + 1]) << 8 | Int(bytes[index + 2]) << 16
             let first = bytes[index + Packet.headerSize]
-            guard length > 0, length < Packet.greatest else { break }
+            guard length > 0, length < Packet.upperLimit else { break }
             switch phase {
             case .columns(let left):
-                phase = left > 1 ? .columns(left - 1) : endsAreDeprecated ? .rows : .columnsEnd
+                phase = left > 1 ? .columns(left - 1) : isEOFDeprecated ? .rows : .columnsEnd
             case .rows where first < 0xFE: break
-            case .rows where first == 0xFE && length == 5 && !endsAreDeprecated && form == .results,
+            case .rows where first == 0xFE && length == 5 && !isEOFDeprecated && form == .results,
                 .columnsEnd where first == 0xFE && length == 5 && form == .results:
                 guard end - index >= Packet.headerSize + 5 else { return (index - start, nil) }
                 if index > start { return (0, .pass(index - start)) }
@@ -142,7 +142,7 @@ struct ReplyTracker: Sendable {
             // Do not wait for a first payload byte here, because a continuation packet may be empty.
             self.sequence = header.sequence
             if !isContinued { passed() }
-            isContinued = header.length == Packet.greatest
+            isContinued = header.length == Packet.upperLimit
             remaining = header.length
             index += Packet.headerSize
         }
@@ -155,7 +155,7 @@ struct ReplyTracker: Sendable {
         case .columns, .definitions: return !isEndOfDefinitions
         case .rows:
             guard length > 0, let first: UInt8 = buffer.getInteger(at: index + Packet.headerSize) else { return false }
-            return first != 0xFF && !(first == 0xFE && length < Packet.greatest && (endsAreDeprecated || length < 9))
+            return first != 0xFF && !(first == 0xFE && length < Packet.upperLimit && (isEOFDeprecated || length < 9))
         default: return false
         }
     }
@@ -172,7 +172,7 @@ struct ReplyTracker: Sendable {
 
     private mutating func passed() {
         switch phase {
-        case .columns(1): phase = endsAreDeprecated ? .rows : .columnsEnd
+        case .columns(1): phase = isEOFDeprecated ? .rows : .columnsEnd
         case .columns(let left): phase = .columns(left - 1)
         case .definitions(let parameters, let columns) where parameters > 0:
             settle(parameters == 1 ? afterDefinitions : parameters - 1, columns)
@@ -182,7 +182,7 @@ struct ReplyTracker: Sendable {
         }
     }
 
-    private var afterDefinitions: Int { endsAreDeprecated ? Self.none : Self.end }
+    private var afterDefinitions: Int { isEOFDeprecated ? Self.none : Self.end }
 
     private mutating func settle(_ parameters: Int, _ columns: Int) {
         let isOver = parameters == Self.none && columns == Self.none
@@ -194,7 +194,7 @@ struct ReplyTracker: Sendable {
         // First report the pass-through bytes that precede this packet.
         if index > start { return .pass(index - start) }
         guard length == 0 || buffer.writerIndex > index + Packet.headerSize else { return .wait }
-        guard length > 0 || form == .line, length < Self.greatestMeaning else {
+        guard length > 0 || form == .line, length < Self.maxControlPacketSize else {
             return length == 0 ? .broken : long(buffer, index, length)
         }
         guard let payload = buffer.getSlice(at: index + Packet.headerSize, length: length) else { return .wait }
@@ -212,7 +212,7 @@ struct ReplyTracker: Sendable {
         guard phase == .rows, let first: UInt8 = buffer.getInteger(at: index + Packet.headerSize), first != 0xFF else {
             return .broken
         }
-        isContinued = length == Packet.greatest
+        isContinued = length == Packet.upperLimit
         remaining = length
         sequence = buffer.getInteger(at: index + 3) ?? 0
         remaining -= min(remaining, buffer.writerIndex - index - Packet.headerSize)
@@ -232,8 +232,8 @@ struct ReplyTracker: Sendable {
         switch payload.firstByte {
         case 0xFF: return failure(payload)
         case 0x00 where form == .prepared: return prepared(payload)
-        case 0x00: return OKAnswer(payload: payload, isTracked: false).map { over($0.status, .ok) }
-        case 0xFE where payload.readableBytes < 9: return EndAnswer(payload: payload).map { over($0.status, .end) }
+        case 0x00: return OKPacket(payload: payload, isTracked: false).map { over($0.status, .ok) }
+        case 0xFE where payload.readableBytes < 9: return EOFPacket(payload: payload).map { over($0.status, .end) }
         case 0xFB:
             phase = .upload
             return .upload
@@ -246,7 +246,7 @@ struct ReplyTracker: Sendable {
     }
 
     private mutating func prepared(_ payload: ByteBuffer) -> Meaning? {
-        guard let numbers = PreparedAnswer(payload: payload) else { return nil }
+        guard let numbers = PrepareOKPacket(payload: payload) else { return nil }
         settle(
             numbers.parameters > 0 ? numbers.parameters : Self.none,
             numbers.columns > 0 ? numbers.columns : Self.none
@@ -257,10 +257,10 @@ struct ReplyTracker: Sendable {
     private mutating func end(_ payload: ByteBuffer) -> Meaning? {
         switch payload.firstByte {
         case 0xFF: return failure(payload)
-        case 0xFE where endsAreDeprecated && phase == .rows && payload.readableBytes >= 7:
-            return OKAnswer(payload: payload, isTracked: false).map { over($0.status, .ok) }
+        case 0xFE where isEOFDeprecated && phase == .rows && payload.readableBytes >= 7:
+            return OKPacket(payload: payload, isTracked: false).map { over($0.status, .ok) }
         case 0xFE where payload.readableBytes < 9:
-            guard let answer = EndAnswer(payload: payload) else { return nil }
+            guard let answer = EOFPacket(payload: payload) else { return nil }
             let isOpen = form == .opening && answer.status.contains(.cursorExists)
             guard phase == .columnsEnd, !isOpen else { return over(answer.status, .end) }
             status = answer.status
@@ -271,7 +271,7 @@ struct ReplyTracker: Sendable {
     }
 
     private mutating func endOfDefinitions(_ payload: ByteBuffer, _ parameters: Int, _ columns: Int) -> Meaning? {
-        guard payload.firstByte == 0xFE, EndAnswer(payload: payload) != nil else { return nil }
+        guard payload.firstByte == 0xFE, EOFPacket(payload: payload) != nil else { return nil }
         if parameters == Self.end { settle(Self.none, columns) } else { settle(parameters, Self.none) }
         return .end
     }
@@ -283,7 +283,7 @@ struct ReplyTracker: Sendable {
     }
 
     private mutating func failure(_ payload: ByteBuffer) -> Meaning? {
-        guard let error = ErrorAnswer(payload: payload) else { return nil }
+        guard let error = ErrorPacket(payload: payload) else { return nil }
         if error.isProgress { return .progress }
         phase = .done
         return .error
@@ -294,7 +294,7 @@ struct ReplyTracker: Sendable {
 }
 
 /// The first packet of a successful response to `COM_STMT_PREPARE`.
-struct PreparedAnswer: Sendable, Equatable {
+struct PrepareOKPacket: Sendable, Equatable {
     var statement: UInt32
     var columns: Int
     var parameters: Int

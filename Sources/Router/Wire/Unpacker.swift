@@ -58,7 +58,7 @@ struct Unpacker: ~Copyable {
         let there = min(length, input.readableBytes)
         guard let source = input.getSlice(at: input.readerIndex, length: there) else { return .wait }
         // Allow one extra byte of output, to detect a frame that is longer than its header declares.
-        let room = min(left + 1, CompressedFrame.greatestPiece)
+        let room = min(left + 1, CompressedFrame.maxChunkSize)
         let output = inflater.next(source, room: room)
         input.moveReaderIndex(forwardBy: output.taken)
         length -= output.taken

@@ -27,7 +27,7 @@ package struct AgentSettings: Sendable, Equatable, Codable {
     /// The HTTP port on which Caddy serves the routes.
     package var edgePort: Int
     /// The ingress settings, or nil if the estate has neither HTTPS nor a tunnel.
-    package var wayIn: WayIn?
+    package var wayIn: IngressSettings?
     /// The addresses of the Alertmanagers, or nil if monitoring is off.
     package var alertmanagers: [String]?
     package var prometheuses: [String]?
@@ -55,7 +55,7 @@ package struct AgentSettings: Sendable, Equatable, Codable {
         port: Int = 9740,
         peers: [Peer],
         edgePort: Int,
-        wayIn: WayIn? = nil,
+        wayIn: IngressSettings? = nil,
         alertmanagers: [String]? = nil,
         prometheuses: [String]? = nil,
         console: String? = nil,

@@ -50,7 +50,7 @@ package enum AgentsSystem: System {
 
     static func settings(for host: Host, of estate: Estate, facts: Facts? = nil) -> String {
         let peers = estate.hosts.filter { $0.name != host.name }
-        let wayIn = WayIn(estate)
+        let wayIn = IngressSettings(estate)
         var settings = AgentSettings(
             estate: estate.name,
             host: host.name,
@@ -70,7 +70,6 @@ package enum AgentsSystem: System {
         if let ports = facts?.otherSSHPorts, !ports.isEmpty { settings.otherSSHPorts = ports }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // Encoding strings and numbers cannot fail.
         return encoder.text(settings) + "\n"
     }
 

@@ -41,9 +41,9 @@ extension BackupCommands {
                 "NAME": origin,
                 "ONLY": "\(pattern).%",
                 "TABLE": restore.table ?? "",
-                "TABLE_QUESTION": restore.table.map(question) ?? "",
+                "TABLE_QUESTION": restore.table.map(existenceQuery) ?? "",
                 "ORIGIN": "CREATE DATABASE \(Quote.sqlName(origin)) CHARACTER SET utf8mb4",
-                "FILL": load(origin, aside),
+                "FILL": load(origin, temporaryServerLogin),
             ]
         )
     }
@@ -57,7 +57,7 @@ extension BackupCommands {
             ["\(BackupItem(.database, name))", rows.map(String.init) ?? ""],
             values: [
                 "FILE": "\(name).sql",
-                "LOAD": load("proof", aside),
+                "LOAD": load("proof", temporaryServerLogin),
                 "MARK": DatabaseLoad.mark,
                 "COUNT": """
                 SET SESSION group_concat_max_len = 67108864;
@@ -72,7 +72,7 @@ extension BackupCommands {
     }
 
     /// The client options for logging in to the temporary server.
-    private static let aside = ["--user=root", "--socket=/var/lib/trivet/proof/socket"]
+    private static let temporaryServerLogin = ["--user=root", "--socket=/var/lib/trivet/proof/socket"]
 
     private static func load(_ name: String, _ login: [String]) -> String {
         let options =
@@ -80,7 +80,7 @@ extension BackupCommands {
         return DatabaseLoad.backupScript(into: Command("mariadb", options))
     }
 
-    private static func question(of table: String) -> String {
+    private static func existenceQuery(of table: String) -> String {
         """
         SELECT 1 FROM information_schema.tables WHERE table_type <> 'VIEW' AND table_name = \(Quote.sqlString(table)) \
         AND table_schema NOT IN (\(ownDatabases))

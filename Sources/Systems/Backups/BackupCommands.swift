@@ -10,7 +10,7 @@ package enum BackupCommands {
         package static let missing = 84
         package static let present = 85
         /// The dump was incomplete, so nothing was saved.
-        package static let brokenOff = 90
+        package static let incompleteDump = 90
         /// The host's database member is not synced.
         package static let behind = 91
         package static let noRoom = 92
@@ -19,7 +19,7 @@ package enum BackupCommands {
         /// The host's binary logs do not reach back to the backup.
         package static let noChanges = 94
         /// There are expired backups, but the repository is append-only for hosts.
-        package static let untidy = 95
+        package static let needsPruning = 95
         /// A backup is dated in the future.
         package static let ahead = 96
         /// The repository could not be read for a restore or a restore test.

@@ -168,12 +168,12 @@ package struct BackupRecord: Sendable, Equatable, Codable {
             switch status {
             case BackupCommands.Status.missing: "the requested data does not exist"
             case BackupCommands.Status.present: "the target name is already in use"
-            case BackupCommands.Status.brokenOff: "the dump was incomplete, so nothing was saved"
+            case BackupCommands.Status.incompleteDump: "the dump was incomplete, so nothing was saved"
             case BackupCommands.Status.noRoom: "there is not enough free disk space"
             case BackupCommands.Status.differs: "the restored data does not match the original"
             case BackupCommands.Status.noChanges: "the host's binary logs do not have all changes since the backup"
             case BackupCommands.Status.away: "the backup repository did not respond"
-            case BackupCommands.Status.untidy:
+            case BackupCommands.Status.needsPruning:
                 "the repository is append-only for hosts; run `trivet backup prune` to remove expired backups"
             case BackupCommands.Status.ahead:
                 "a backup is dated in the future, which would make all others expire. Find it with `trivet backup list`, and remove it with `trivet backup prune ID`"

@@ -6,11 +6,11 @@ extension BackupRecord {
     static let partialStatus = 3
     private static let longestCause = 500
     /// The prefixes of lines that restic prints with an error but that do not explain its cause.
-    private static let asides = [
+    private static let noisePrefixes = [
         "Is there a repository at", "storage ID ", "the `unlock` command", "Warning: at least one source file",
     ]
 
-    var isProof: Bool { if case .prove = job { true } else { false } }
+    var isRestoreTest: Bool { if case .prove = job { true } else { false } }
     var isCheck: Bool { if case .check = job { true } else { false } }
     private var isSave: Bool { if case .save = job { true } else { false } }
 
@@ -26,7 +26,7 @@ extension BackupRecord {
 
     /// Joins all lines of an error message, because the last one is often only a consequence of the first.
     static func oneLine(_ text: String) -> String {
-        let lines = text.splitBytes(at: "\n").filter { line in !asides.contains { line.hasBytePrefix($0) } }
+        let lines = text.splitBytes(at: "\n").filter { line in !noisePrefixes.contains { line.hasBytePrefix($0) } }
         let joined = lines.joined(separator: "; ")
         guard joined.count > longestCause else { return joined }
         return "\(joined.prefix(longestCause / 2)) … \(joined.suffix(longestCause / 2))"

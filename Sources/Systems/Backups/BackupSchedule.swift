@@ -3,7 +3,7 @@ package import FoundationEssentials
 /// Decides which host backs up what next, from the repository's contents and the running jobs. It performs no I/O.
 /// See docs/internals/backups.md, "What is saved next".
 package struct BackupSchedule: Sendable {
-    package struct Order: Sendable, Equatable {
+    package struct JobAssignment: Sendable, Equatable {
         package var host: String
         package var job: BackupJob
 
@@ -23,24 +23,24 @@ package struct BackupSchedule: Sendable {
     }
 
     /// The time of the day's first backups (02:30), in seconds after midnight.
-    private static let begin = 2.5 * 3600
+    private static let dailyStart = 2.5 * 3600
     /// The seconds before a failed backup is retried, so that an unreachable repository is not contacted constantly.
-    private static let pause = 900.0
+    private static let retryDelay = 900.0
     /// The seconds before another host retries a failed backup. It is short enough to succeed before an alert is sent.
     private static let handOverPause = 120.0
     /// The maximum number of times that the retry delay doubles after partial backups. A file may stay unreadable, and
     /// each attempt reads the whole volume again.
     private static let mostDoublings = 5
     /// The seconds before maintenance is retried after a host crash. It is short enough to come before an alert.
-    private static let rest = 240.0
+    private static let crashRetryDelay = 240.0
     /// The seconds before the first maintenance, so that new hosts can restore from a large repository first.
-    private static let start = 6 * 3600.0
+    private static let firstMaintenanceDelay = 6 * 3600.0
     private static let day = 86400.0
 
     /// Returns the most recent time at which a backup of the item was scheduled.
     package func slot(_ item: BackupItem, now: Date) -> Date {
         let every = Double(settings.every(item))
-        let shift = Self.begin - Double(zone)
+        let shift = Self.dailyStart - Double(zone)
         return Date(timeIntervalSince1970: ((now.timeIntervalSince1970 - shift) / every).rounded(.down) * every + shift)
     }
 
@@ -52,7 +52,7 @@ package struct BackupSchedule: Sendable {
         }
         if let retry = retryTime(of: item, in: estate) { return now >= retry }
         // A backup that succeeded but is not in the repository must not be repeated without a pause.
-        if let tried, (saved ?? .distantPast) < tried, now.timeIntervalSince(tried) < Self.pause { return false }
+        if let tried, (saved ?? .distantPast) < tried, now.timeIntervalSince(tried) < Self.retryDelay { return false }
         return saved.map { $0 < slot(item, now: now) } ?? true
     }
 
@@ -66,7 +66,7 @@ package struct BackupSchedule: Sendable {
             return last + Self.handOverPause
         }
         let doublings = min(Self.mostDoublings, max(0, partials.count - able.count))
-        return last + min(Self.pause * Double(1 << doublings), Double(settings.every(item)))
+        return last + min(Self.retryDelay * Double(1 << doublings), Double(settings.every(item)))
     }
 
     /// Returns the least loaded hosts that have not failed to back up the item. If all have failed, they take turns.
@@ -87,7 +87,7 @@ package struct BackupSchedule: Sendable {
     }
 
     /// Returns the jobs to start now. Each job goes to a least loaded host, and waits if that host is running another.
-    package func next(_ estate: EstateBackups, now: Date) -> [Order] {
+    package func next(_ estate: EstateBackups, now: Date) -> [JobAssignment] {
         // A repository that cannot be read cannot be written either.
         guard let shelf = estate.shelf, shelf.problem == nil,
             // Pruning and checking need exclusive access to the repository.
@@ -95,7 +95,7 @@ package struct BackupSchedule: Sendable {
         else { return [] }
         var busy = Set(estate.records.filter(\.isRunning).map(\.host))
         let running = Set(estate.records.filter(\.isRunning).compactMap(\.job.item))
-        var orders: [Order] = []
+        var orders: [JobAssignment] = []
         let due = estate.items.filter { !running.contains($0) && isDue($0, in: estate, now: now) }
         let ages = due.map { (saved: estate.saved($0) ?? .distantPast, item: $0) }
         for (_, item) in ages.sorted(by: { ($0.saved, $0.item) < ($1.saved, $1.item) }) {
@@ -103,23 +103,23 @@ package struct BackupSchedule: Sendable {
                 continue
             }
             busy.insert(host)
-            orders.append(Order(host: host, job: .save(item)))
+            orders.append(JobAssignment(host: host, job: .save(item)))
         }
-        guard due.isEmpty, busy.isEmpty, let job = chore(estate, now: now) else { return orders }
+        guard due.isEmpty, busy.isEmpty, let job = maintenanceJob(estate, now: now) else { return orders }
         let able = estate.hosts.filter { host in job.item.map(host.offers.contains) ?? true }
-        return able.min { $0.burden < $1.burden }.map { [Order(host: $0.host, job: job)] } ?? []
+        return able.min { $0.burden < $1.burden }.map { [JobAssignment(host: $0.host, job: job)] } ?? []
     }
 
     /// Returns the maintenance job that is due while no backup runs: pruning, a repository check or a restore test.
-    private func chore(_ estate: EstateBackups, now: Date) -> BackupJob? {
+    private func maintenanceJob(_ estate: EstateBackups, now: Date) -> BackupJob? {
         guard !estate.items.isEmpty else { return nil }
         let first = estate.records.map(\.began).min() ?? now
         func isDue(_ every: Double, _ isMeant: (BackupJob) -> Bool) -> Bool {
             let last = estate.records.filter { isMeant($0.job) }.max { $0.began < $1.began }
             return last.map { last in
-                let again = last.wasInterrupted ? Self.rest : last.problem == nil ? every : Self.day / 4
+                let again = last.wasInterrupted ? Self.crashRetryDelay : last.problem == nil ? every : Self.day / 4
                 return now.timeIntervalSince(last.began) > again
-            } ?? (now.timeIntervalSince(first) > Self.start)
+            } ?? (now.timeIntervalSince(first) > Self.firstMaintenanceDelay)
         }
         if isDue(7 * Self.day, { $0 == .tidy }) { return .tidy }
         if isDue(Self.day, { if case .check = $0 { true } else { false } }) {

@@ -40,7 +40,6 @@ package struct BackupSettings: Sendable, Equatable, Codable {
     var text: String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // Encoding strings and numbers cannot fail.
         return encoder.text(self) + "\n"
     }
 }

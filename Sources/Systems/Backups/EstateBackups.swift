@@ -4,7 +4,7 @@ package import FoundationEssentials
 /// One host's report on its backup jobs and the items that it can back up.
 package struct HostBackups: Sendable, Equatable, Codable {
     /// The repository's contents, as the Swarm leader's agent last listed them.
-    package struct Shelf: Sendable, Equatable, Codable {
+    package struct RepositoryListing: Sendable, Equatable, Codable {
         package var at: Date
         /// Each item's snapshots back to its last complete one, and the marker snapshots of partial backups.
         package var snapshots: [Restic.Snapshot]
@@ -24,7 +24,7 @@ package struct HostBackups: Sendable, Equatable, Codable {
     }
 
     /// A request to back up an item now.
-    package struct Wish: Sendable, Equatable, Codable {
+    package struct BackupRequest: Sendable, Equatable, Codable {
         package var item: BackupItem
         package var since: Date
 
@@ -41,8 +41,8 @@ package struct HostBackups: Sendable, Equatable, Codable {
     package var burden: Int
     /// The last job of each kind.
     package var records: [BackupRecord]
-    package var wishes: [Wish]
-    package var shelf: Shelf?
+    package var wishes: [BackupRequest]
+    package var shelf: RepositoryListing?
     /// The start time of the oldest binary log on the host's database member.
     package var changes: Date?
 
@@ -51,8 +51,8 @@ package struct HostBackups: Sendable, Equatable, Codable {
         offers: [BackupItem] = [],
         burden: Int = 0,
         records: [BackupRecord] = [],
-        wishes: [Wish] = [],
-        shelf: Shelf? = nil,
+        wishes: [BackupRequest] = [],
+        shelf: RepositoryListing? = nil,
         changes: Date? = nil
     ) {
         self.host = host
@@ -82,7 +82,7 @@ package struct EstateBackups: Sendable, Equatable, Codable {
     }
 
     package var records: [BackupRecord] { hosts.flatMap(\.records) }
-    package var shelf: HostBackups.Shelf? { hosts.compactMap(\.shelf).max { $0.at < $1.at } }
+    package var shelf: HostBackups.RepositoryListing? { hosts.compactMap(\.shelf).max { $0.at < $1.at } }
 
     /// All items that at least one host can back up.
     package var items: [BackupItem] { Set(hosts.flatMap(\.offers)).sorted() }
@@ -141,7 +141,7 @@ package struct EstateBackups: Sendable, Equatable, Codable {
 
     /// Returns the item's last finished restore test.
     package func proof(of item: BackupItem) -> BackupRecord? {
-        records.filter { $0.isProof && $0.job.item == item && !$0.isRunning }.max { $0.began < $1.began }
+        records.filter { $0.isRestoreTest && $0.job.item == item && !$0.isRunning }.max { $0.began < $1.began }
     }
 
     package func running(_ item: BackupItem) -> BackupRecord? { records.first { $0.isRunning && $0.job.item == item } }

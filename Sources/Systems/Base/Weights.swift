@@ -7,7 +7,7 @@ enum Weights {
 
     /// Background units that get no extra priority and keep their own weight or the default. `apt-` matches all units
     /// with that prefix.
-    private static let patient = ["apt-", "cron", "logrotate", "man-db", "trivet-backup", "trivet-upgrade"]
+    private static let backgroundUnits = ["apt-", "cron", "logrotate", "man-db", "trivet-backup", "trivet-upgrade"]
 
     /// The systemd drop-ins that set the weights. A unit's own drop-in masks the general one of the same name, which
     /// exempts the background units. The low number lets other drop-ins and `systemctl set-property` override them.
@@ -15,7 +15,7 @@ enum Weights {
     /// Template units, such as Ceph's, run in their own slices. Those slices compete with the containers, so they get
     /// the weights too.
     static let resources =
-        patient.map { drop("\($0).service", "# Work that can wait.\n") } + [
+        backgroundUnits.map { drop("\($0).service", "# Work that can wait.\n") } + [
             drop("system-.slice", "[Slice]\n\(weights)"), drop("service", "[Service]\n\(weights)"),
         ]
 

@@ -9,16 +9,16 @@ package enum DatabaseCommands {
     /// The timeout in seconds for work that grows with the amount of data. It is only a last resort, because
     /// `member.sh` already gives up on a server that makes no progress, and killing a client would not end its
     /// statement.
-    package static let longWork = 7 * 86_400
+    package static let longWorkTimeout = 7 * 86_400
 
     /// Creates the first Galera cluster, from a fresh installation or from the data of a standalone server.
-    package static let bootstrap = call("bootstrap", timeout: longWork)
+    package static let bootstrap = call("bootstrap", timeout: longWorkTimeout)
 
     /// Bootstraps the cluster again from this host's data. The command fails if it starts after `deadline`.
     ///
     /// - Parameter forks: the forks known to any member, including this one. Every remaining member records them.
     package static func recover(noting forks: [HostDatabase.Fork], until deadline: Date) -> Command {
-        call("recover", text(forks), "\(Int(deadline.timeIntervalSince1970))", timeout: longWork)
+        call("recover", text(forks), "\(Int(deadline.timeIntervalSince1970))", timeout: longWorkTimeout)
     }
     /// Makes a running member that lost its quorum accept writes again. The command fails if the member is no longer at
     /// `position`, or if `deadline` has passed.
@@ -35,16 +35,16 @@ package enum DatabaseCommands {
 
     /// Starts the member so that it joins the cluster. The command does not wait for the join to finish.
     package static func join(donors: [String]) -> Command {
-        call("join_cluster", donors.joined(separator: ","), timeout: longWork)
+        call("join_cluster", donors.joined(separator: ","), timeout: longWorkTimeout)
     }
 
-    package static let restartAlone = call("restart_server", timeout: longWork)
+    package static let restartStandalone = call("restart_server", timeout: longWorkTimeout)
     package static func restart(donors: [String]) -> Command {
-        call("restart", donors.joined(separator: ","), timeout: longWork)
+        call("restart", donors.joined(separator: ","), timeout: longWorkTimeout)
     }
 
     /// Stops the server, and kills it if the shutdown makes no progress.
-    package static let stop = call("stop", timeout: longWork)
+    package static let stop = call("stop", timeout: longWorkTimeout)
 
     /// Kills a member that blocks the cluster. Such a member cannot do the writes of a clean shutdown, and the others
     /// would wait for it. All transactions that it acknowledged are already on disk.
@@ -58,7 +58,7 @@ package enum DatabaseCommands {
     /// Renames MariaDB's data directory and creates an empty one.
     ///
     /// - Parameter stamp: the suffix of the renamed directory, such as `20261126-101500`.
-    package static func setAside(_ stamp: String) -> Command { call("set_aside", stamp, timeout: longWork) }
+    package static func setAside(_ stamp: String) -> Command { call("set_aside", stamp, timeout: longWorkTimeout) }
 
     /// Runs SQL statements on the host's server, passing them on standard input.
     package static func run(within seconds: Int = 10, _ statements: Secret) -> Command {
@@ -71,10 +71,10 @@ package enum DatabaseCommands {
     }
 
     /// Upgrades MariaDB's system tables if they are older than the server.
-    package static let upgradeTables = call("upgrade_tables", timeout: longWork)
+    package static let upgradeTables = call("upgrade_tables", timeout: longWorkTimeout)
 
     /// Finds the last committed transaction after an unclean shutdown. This can take as long as starting the server.
-    package static let findPosition = call("find_position", timeout: longWork)
+    package static let findPosition = call("find_position", timeout: longWorkTimeout)
     /// The exit status of ``findPosition`` while another process is recovering the data.
     package static let recoveryInProgress: Int32 = 75
 
@@ -85,7 +85,6 @@ package enum DatabaseCommands {
     private static func text(_ forks: [HostDatabase.Fork]) -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        // Encoding strings and numbers cannot fail.
         return forks.isEmpty ? "" : encoder.text(forks)
     }
 

@@ -2,14 +2,14 @@ import Estate
 package import Planning
 
 /// The observed state of the database members, and the databases and accounts on them.
-package struct DatabaseSeen: Sendable, Equatable {
-    package var members: GaleraSeen
+package struct ObservedDatabases: Sendable, Equatable {
+    package var members: GaleraState
     /// The databases and accounts, or nil if no member responded.
     package var contents: DatabaseContents?
     /// Whether every host of the estate was reached.
     package var isWhole: Bool
 
-    package init(members: GaleraSeen, contents: DatabaseContents?, isWhole: Bool = true) {
+    package init(members: GaleraState, contents: DatabaseContents?, isWhole: Bool = true) {
         self.members = members
         self.contents = contents
         self.isWhole = isWhole
@@ -33,7 +33,7 @@ package struct DatabaseFormation: Sendable {
 
     package init(goal: DatabaseGoal) { self.goal = goal }
 
-    package func decision(_ seen: DatabaseSeen) -> Decision<DatabaseAction> {
+    package func decision(_ seen: ObservedDatabases) -> Decision<DatabaseAction> {
         var decision = goal.cluster.engine == .galera ? members(seen) : Decision()
         let isNew = decision.actions.contains { if case .member(.bootstrap) = $0 { true } else { false } }
         if let contents = seen.contents ?? (isNew || isFresh(seen) ? DatabaseContents() : nil) {
@@ -42,7 +42,7 @@ package struct DatabaseFormation: Sendable {
         return decision
     }
 
-    private func members(_ seen: DatabaseSeen) -> Decision<DatabaseAction> {
+    private func members(_ seen: ObservedDatabases) -> Decision<DatabaseAction> {
         var decision = Decision<DatabaseAction>()
         switch GaleraFormation(goal: goal.cluster, isApply: true).decision(seen.members) {
         case .act(let actions): decision.actions = actions.map { .member($0) }
@@ -61,7 +61,7 @@ package struct DatabaseFormation: Sendable {
 
     /// Whether a standalone MariaDB has yet to be installed or started. The plan then assumes that it is empty, and
     /// `apply` checks it again before changing anything.
-    private func isFresh(_ seen: DatabaseSeen) -> Bool {
+    private func isFresh(_ seen: ObservedDatabases) -> Bool {
         guard goal.cluster.engine == .mariadb, let member = goal.cluster.members.first else { return false }
         return seen.members.hosts[member.host].map { $0.unit == .absent || $0.unit == .stopped } ?? false
     }

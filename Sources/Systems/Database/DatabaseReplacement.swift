@@ -30,7 +30,7 @@ package struct DatabaseReplacement: Sendable, Equatable {
         let text = Quote.sqlString
         let tables = "information_schema.tables WHERE table_type <> 'VIEW'\(andIsChosenTable("table_name"))"
         return DatabaseCommands.run(
-            within: DatabaseCommands.longWork,
+            within: DatabaseCommands.longWorkTimeout,
             Secret(
                 """
                 DELIMITER //

@@ -45,7 +45,7 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
         members = cluster.members.map { Member(host: $0.host, state: hosts[$0.host]) }
         if cluster.engine == .galera {
             let formation = GaleraFormation(goal: cluster, isApply: false)
-            switch formation.decision(GaleraSeen(hosts: hosts, leaderless: leaderless)) {
+            switch formation.decision(GaleraState(hosts: hosts, leaderless: leaderless)) {
             case .act: break
             case .wait(let words): waiting = words
             case .decide(let failure): decision = failure.description
@@ -92,7 +92,7 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
                 ?? waiting.map { "; waiting for \($0)" } ?? ""
             problems.insert(how + why, at: 0)
         } else if decision != nil,
-            members.contains(where: { $0.state?.isPrimary == true && $0.state?.isLoose == false })
+            members.contains(where: { $0.state?.isPrimary == true && $0.state?.isStandalone == false })
         {
             problems.insert(
                 "split brain: two database clusters accept writes; manual action is required, see `trivet db status`",
@@ -125,7 +125,7 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
         guard let state = member.state else { return nil }
         if let trouble = state.trouble, state.unit != .absent {
             return state.isDown
-                ? "MariaDB on \(member.host) has left the cluster: \(trouble); it rejoins automatically once \(ByteCount.text(HostDatabase.enoughRoom)) are free"
+                ? "MariaDB on \(member.host) has left the cluster: \(trouble); it rejoins automatically once \(ByteCount.text(HostDatabase.rejoinFreeBytes)) are free"
                 : "MariaDB on \(member.host) cannot continue: \(trouble)"
         }
         switch state.unit {

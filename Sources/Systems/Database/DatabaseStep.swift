@@ -14,14 +14,14 @@ package struct DatabaseStep: ClusterStep {
     }
     package var patience: Duration { .seconds(240) }
 
-    package func observe(_ hosts: any HostAccess) async -> DatabaseSeen { await DatabaseWork(goal, hosts).see() }
+    package func observe(_ hosts: any HostAccess) async -> ObservedDatabases { await DatabaseDriver(goal, hosts).see() }
 
-    package func decide(_ seen: DatabaseSeen) -> Decision<DatabaseAction> {
+    package func decide(_ seen: ObservedDatabases) -> Decision<DatabaseAction> {
         DatabaseFormation(goal: goal).decision(seen)
     }
 
-    package func perform(_ action: DatabaseAction, _ seen: DatabaseSeen, _ work: StepWork) async throws {
-        let database = DatabaseWork(goal, work.hosts, time: work.time)
+    package func perform(_ action: DatabaseAction, _ seen: ObservedDatabases, _ work: StepContext) async throws {
+        let database = DatabaseDriver(goal, work.hosts, time: work.time)
         switch action {
         case .member(.restart(let host, _)) where seen.members.hosts.values.contains(where: \.isBusy):
             try await database.awaitWork(of: { _ in true }, isStopping: work.isStopping, report: work.report)
@@ -33,7 +33,7 @@ package struct DatabaseStep: ClusterStep {
         try await database.perform(action, seen)
     }
 
-    package func expecting(_ steps: [Plan.Step], in state: DatabaseSeen) -> DatabaseSeen {
+    package func expecting(_ steps: [Plan.Step], in state: ObservedDatabases) -> ObservedDatabases {
         var state = state
         state.expect(steps)
         return state
@@ -47,7 +47,7 @@ package struct DatabaseStep: ClusterStep {
 }
 
 /// Queries and controls the database members, directly and through their hosts' agents.
-package struct DatabaseWork: Sendable {
+package struct DatabaseDriver: Sendable {
     let goal: DatabaseGoal
     let hosts: any HostAccess
     private let time: Stopwatch
@@ -59,7 +59,7 @@ package struct DatabaseWork: Sendable {
     }
 
     /// Reads the state of every member, and the databases and accounts of the first synced member that responds.
-    package func see() async -> DatabaseSeen {
+    package func see() async -> ObservedDatabases {
         let hosts = hosts
         let members = hosts.reachable.filter { host in goal.cluster.members.contains { $0.host == host } }
         let seen = await hosts.each(members) { host in
@@ -70,13 +70,13 @@ package struct DatabaseWork: Sendable {
             contents = (try? await hosts.run(DatabaseObservation.contents, on: host))
                 .flatMap(DatabaseObservation.contents)
         }
-        return DatabaseSeen(members: GaleraSeen(hosts: seen), contents: contents, isWhole: hosts.failures.isEmpty)
+        return ObservedDatabases(members: GaleraState(hosts: seen), contents: contents, isWhole: hosts.failures.isEmpty)
     }
 }
 
 /// Performs the planned actions on members, databases and accounts.
-extension DatabaseWork {
-    func perform(_ action: DatabaseAction, _ seen: DatabaseSeen) async throws {
+extension DatabaseDriver {
+    func perform(_ action: DatabaseAction, _ seen: ObservedDatabases) async throws {
         switch action {
         case .member(.bootstrap(let host)): try await bootstrap(host)
         case .member(.join(let host, let donors)):
@@ -99,7 +99,7 @@ extension DatabaseWork {
             guard let host = goal.cluster.members.first(where: { seen.members.hosts[$0.host]?.isSynced == true }) else {
                 throw Failure(.unreachable, "no database member accepts writes", next: "trivet db status")
             }
-            try await say(DatabaseStatements.make(action), on: host.host)
+            try await runSQL(DatabaseStatements.make(action), on: host.host)
         }
     }
 
@@ -107,22 +107,27 @@ extension DatabaseWork {
     private func bootstrap(_ host: String) async throws {
         try await on(host, DatabaseCommands.bootstrap, "bootstrapping the Galera cluster failed")
         for account in goal.accounts where account.login == .socket {
-            try await say(DatabaseStatements.make(.grant(account, reasons: [], resetsRights: false)), on: host)
+            try await runSQL(DatabaseStatements.make(.grant(account, reasons: [], resetsRights: false)), on: host)
         }
     }
 
     /// Requests a recovery from the host's agent, which collects votes just as it does for an automatic recovery.
     private func recover(_ host: String, without missing: [String]) async throws {
-        try await Self.recover(DatabaseOrder(without: missing, isForced: false, who: "apply"), host, of: hosts)
+        try await Self.recover(
+            DatabaseRecoveryRequest(without: missing, isForced: false, who: "apply"),
+            host,
+            of: hosts
+        )
     }
 
     /// Requests that a host's agent recover the cluster from that host's data.
-    package static func recover(_ order: DatabaseOrder, _ host: String, of hosts: any HostAccess) async throws {
+    package static func recover(_ order: DatabaseRecoveryRequest, _ host: String, of hosts: any HostAccess) async throws
+    {
         let reply = try await hosts.ask(
             DatabaseAPI.recover,
             order,
             of: [host],
-            within: Double(DatabaseCommands.longWork)
+            within: Double(DatabaseCommands.longWorkTimeout)
         )
         if let failure = reply.failure { throw failure }
     }
@@ -135,7 +140,7 @@ extension DatabaseWork {
             try await awaitWork(of: { _ in true }, report: report)
         }
         let seen = try await refuseUnlessOthersAreSynced(host, "restarted")
-        try await start(host, seen, writer: try await makeWay(host, seen))
+        try await start(host, seen, writer: try await moveWriterAway(host, seen))
     }
 
     /// Waits until the chosen members have finished their work, or make no more progress with it.
@@ -156,7 +161,7 @@ extension DatabaseWork {
     /// Moves the writer role to another member before this one stops.
     ///
     /// - Returns: the new writer, or nil if this member is not running or no router has reported one.
-    func makeWay(_ host: String, _ seen: GaleraSeen) async throws -> String? {
+    func moveWriterAway(_ host: String, _ seen: GaleraState) async throws -> String? {
         guard goal.cluster.engine == .galera, seen.hosts[host]?.unit == .running else { return nil }
         return try await leave(host)
     }
@@ -164,12 +169,12 @@ extension DatabaseWork {
     /// Starts or restarts one member, and waits until it is synced.
     ///
     /// - Parameter writer: the current writer, which is chosen as donor only if no other member can be.
-    func start(_ host: String, _ seen: GaleraSeen, writer: String?) async throws {
+    func start(_ host: String, _ seen: GaleraState, writer: String?) async throws {
         if goal.cluster.engine == .galera {
             let donors = donors(for: host, seen, writer: writer)
             try await on(host, DatabaseCommands.restart(donors: donors), "restarting MariaDB failed")
         } else {
-            try await on(host, DatabaseCommands.restartAlone, "restarting MariaDB failed")
+            try await on(host, DatabaseCommands.restartStandalone, "restarting MariaDB failed")
         }
         try await time.poll(within: .seconds(600), every: .milliseconds(400)) {
             let members = await see().members.hosts
@@ -192,7 +197,7 @@ extension DatabaseWork {
         return reply.writer
     }
 
-    private func donors(for host: String, _ seen: GaleraSeen, writer: String?) -> [String] {
+    private func donors(for host: String, _ seen: GaleraState, writer: String?) -> [String] {
         var seen = seen
         seen.writer = writer ?? seen.writer
         return GaleraFormation(goal: goal.cluster, isApply: true).donors(for: host, seen)
@@ -200,7 +205,7 @@ extension DatabaseWork {
 
     /// - Returns: the current state of all members.
     @discardableResult
-    func refuseUnlessOthersAreSynced(_ host: String, _ what: String) async throws -> GaleraSeen {
+    func refuseUnlessOthersAreSynced(_ host: String, _ what: String) async throws -> GaleraState {
         let seen = await see().members
         let behind = goal.cluster.members.map(\.host).filter { $0 != host && seen.hosts[$0]?.isSynced != true }
         guard behind.isEmpty else {
@@ -213,7 +218,7 @@ extension DatabaseWork {
         return seen
     }
 
-    private func say(_ statements: Secret, on host: String) async throws {
+    private func runSQL(_ statements: Secret, on host: String) async throws {
         try await on(host, DatabaseCommands.run(statements), "MariaDB rejected the statement")
     }
 

@@ -43,7 +43,7 @@ package enum DatabaseSystem: System {
         resources += certificate(on: host, in: design)
         resources += [
             .file(File(DatabaseNames.settings, SealedText(settings))),
-            .file(File(DatabaseNames.dropIn, SealedText(spec.engine == .galera ? member : alone))),
+            .file(File(DatabaseNames.dropIn, SealedText(spec.engine == .galera ? memberDropIn : standaloneDropIn))),
             config(of: design.estate, spec),
             .file(File(renewalPath, SealedText(renewal(factor: design.estate.timeoutFactor)))),
             .unit(
@@ -113,7 +113,7 @@ package enum DatabaseSystem: System {
 
     /// The systemd drop-in for a Galera member. Only the agent may start a member, because an automatic restart could
     /// discard data that no other member has. There is no start timeout, because a state transfer can take very long.
-    private static let member = """
+    private static let memberDropIn = """
         [Unit]
         StartLimitIntervalSec=0
 
@@ -126,7 +126,7 @@ package enum DatabaseSystem: System {
 
         """
 
-    private static let alone = """
+    private static let standaloneDropIn = """
         [Unit]
         StartLimitIntervalSec=0
 
@@ -157,7 +157,6 @@ package enum DatabaseSystem: System {
     private static func config(of estate: Estate, _ spec: DatabaseSpec) -> Resource {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // Encoding strings and numbers cannot fail.
         let text = encoder.text(cluster(of: estate, spec))
         return .file(File(DatabaseNames.config, SealedText(text + "\n")))
     }
@@ -179,12 +178,12 @@ package enum DatabaseSystem: System {
         return DatabaseGoal(
             cluster: cluster(of: design.estate, spec),
             databases: spec.databases.map(\.name),
-            accounts: own(design) + users
+            accounts: internalAccounts(design) + users
         )
     }
 
     /// Returns Trivet's own accounts, for state transfers, the routers' health checks and metrics.
-    private static func own(_ design: Design) -> [DatabaseGoal.Account] {
+    private static func internalAccounts(_ design: Design) -> [DatabaseGoal.Account] {
         let transfer = [
             "BINLOG MONITOR", "CONNECTION ADMIN", "LOCK TABLES", "PROCESS", "RELOAD", "REPLICATION SLAVE ADMIN",
             "SLAVE MONITOR",

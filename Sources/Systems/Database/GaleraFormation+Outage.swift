@@ -5,7 +5,7 @@ extension GaleraFormation {
     /// The seconds that a starting member gets to find the other members by itself.
     static let grace = 15
 
-    func leaderless(_ seen: GaleraSeen) -> Decision {
+    func leaderless(_ seen: GaleraState) -> Decision {
         let known = goal.members.filter { seen.hosts[$0.host] != nil }
         // Wait for members in crash recovery, because one of them may have the newest data.
         let recovering = known.map(\.host).filter { seen.hosts[$0]?.isRecovering == true }
@@ -15,11 +15,13 @@ extension GaleraFormation {
             return host?.unit == .stopping || (host?.unit == .starting && host?.isBootstrapping == true)
         }
         if !busy.isEmpty { return .wait("\(Self.list(busy.map(\.host))) to start or stop") }
-        let vain = known.filter { seen.hosts[$0.host]?.unit == .starting }.map(\.host)
-        if !vain.isEmpty {
-            guard seen.leaderless >= Self.grace else { return .wait("\(Self.list(vain)) to find the other members") }
-            let idle = vain.filter { seen.hosts[$0]?.hasJustProgressed == false }
-            guard !idle.isEmpty else { return .wait("\(Self.list(vain)) to start") }
+        let startingHosts = known.filter { seen.hosts[$0.host]?.unit == .starting }.map(\.host)
+        if !startingHosts.isEmpty {
+            guard seen.leaderless >= Self.grace else {
+                return .wait("\(Self.list(startingHosts)) to find the other members")
+            }
+            let idle = startingHosts.filter { seen.hosts[$0]?.hasJustProgressed == false }
+            guard !idle.isEmpty else { return .wait("\(Self.list(startingHosts)) to start") }
             return .act(idle.map { .stop(host: $0, reason: "it is waiting to join a cluster that has no quorum") })
         }
         let holders = known.compactMap { member in
@@ -35,10 +37,10 @@ extension GaleraFormation {
     }
 
     /// Plans the first cluster, when no reachable host has ever been a Galera member.
-    private func bootstrap(_ seen: GaleraSeen) -> Decision {
+    private func bootstrap(_ seen: GaleraState) -> Decision {
         let unseen = goal.members.map(\.host).filter { seen.hosts[$0] == nil }
         guard isApply else { return .wait("`trivet apply`, which forms the cluster") }
-        guard unseen.isEmpty else { return .decide(mayLive(on: unseen)) }
+        guard unseen.isEmpty else { return .decide(clusterMayExist(on: unseen)) }
         // The data of an existing standalone server becomes the data of the cluster.
         let full = goal.members.map(\.host).filter { seen.hosts[$0]?.loose.isEmpty == false }
         guard full.count < 2 else { return .decide(twoSources(full, seen)) }
@@ -49,7 +51,7 @@ extension GaleraFormation {
 
     /// Restarts the cluster from the member with the newest data. This is safe if all members are reachable, if that
     /// member was the last to stop, or if the reachable members were a majority.
-    private func recovery(_ seen: GaleraSeen, _ holders: [Candidate]) -> Decision {
+    private func recovery(_ seen: GaleraState, _ holders: [Candidate]) -> Decision {
         guard let newest = newest(holders, seen), let host = seen.hosts[newest.host] else { return .act([]) }
         // Agents leave a member alone that was stopped on purpose, or because its host is shutting down.
         guard isApply || !host.isHeld else { return .wait("`trivet apply`: MariaDB on \(newest.host) was stopped") }
@@ -71,7 +73,8 @@ extension GaleraFormation {
             ? resume(newest.host, host, without: missing, seen) : .wait("the agents to recover the cluster")
     }
 
-    private func resume(_ name: String, _ host: HostDatabase, without missing: [String], _ seen: GaleraSeen) -> Decision
+    private func resume(_ name: String, _ host: HostDatabase, without missing: [String], _ seen: GaleraState)
+        -> Decision
     {
         if host.unit == .running { return .act([.revive(host: name, without: missing)]) }
         // Members that run without a quorum would not join the new cluster, so stop them first.
@@ -84,7 +87,7 @@ extension GaleraFormation {
 
     /// Returns the member with the newest data. Ties go to a running member, then to the last one to stop, then to the
     /// first in the estate file.
-    private func newest(_ holders: [Candidate], _ seen: GaleraSeen) -> Candidate? {
+    private func newest(_ holders: [Candidate], _ seen: GaleraState) -> Candidate? {
         func rank(_ candidate: Candidate) -> (Int, Int, Int) {
             let host = seen.hosts[candidate.host]
             return (candidate.position.change, host?.unit == .running ? 1 : 0, host?.wasLast == true ? 1 : 0)
@@ -97,7 +100,7 @@ extension GaleraFormation {
 
     /// Whether these hosts are a majority of the last cluster membership that they recorded. If so, no other members
     /// can have accepted writes since.
-    func isMajority(_ hosts: [String], _ seen: GaleraSeen) -> Bool {
+    func isMajority(_ hosts: [String], _ seen: GaleraState) -> Bool {
         let views = hosts.compactMap { seen.hosts[$0]?.view }
         guard let last = views.max(by: { $0.number < $1.number }), !last.members.isEmpty else { return false }
         // Different membership views with the same number would belong to two clusters.
@@ -113,7 +116,7 @@ extension GaleraFormation {
 
 /// The situations that require manual action, and their error messages.
 extension GaleraFormation {
-    func obstacle(_ seen: GaleraSeen) -> Failure? {
+    func obstacle(_ seen: GaleraState) -> Failure? {
         let hosts = goal.members.compactMap { member in seen.hosts[member.host].map { (member.host, $0) } }
         let primaries = hosts.filter(\.1.isPrimary)
         let clusters = Set(primaries.compactMap { $0.1.live?.position.cluster })
@@ -162,7 +165,7 @@ extension GaleraFormation {
         )
     }
 
-    func mayLive(on unseen: [String]) -> Failure {
+    func clusterMayExist(on unseen: [String]) -> Failure {
         Failure(
             .unreachable,
             "cannot create the database cluster, because one may already exist on \(Self.list(unseen)), which cannot be reached",
@@ -170,7 +173,7 @@ extension GaleraFormation {
         )
     }
 
-    func twoSources(_ hosts: [String], _ seen: GaleraSeen) -> Failure {
+    func twoSources(_ hosts: [String], _ seen: GaleraState) -> Failure {
         let words = hosts.map { "\($0): \(Self.list(seen.hosts[$0]?.loose ?? []))" }
         return Failure(
             .refused,

@@ -1,7 +1,7 @@
 package import Planning
 
 /// The state of the Galera members, as observed by an agent or by `apply`.
-package struct GaleraSeen: Sendable, Equatable {
+package struct GaleraState: Sendable, Equatable {
     /// The state of each member, by host name. Unreachable hosts are omitted.
     package var hosts: [String: HostDatabase]
     /// The seconds for which no member has been seen to accept writes.
@@ -55,9 +55,9 @@ package struct GaleraFormation: Sendable {
         case decide(Failure)
     }
 
-    package func decision(_ all: GaleraSeen) -> Decision {
+    package func decision(_ all: GaleraState) -> Decision {
         var seen = all
-        for (name, host) in all.hosts where host.isLoose {
+        for (name, host) in all.hosts where host.isStandalone {
             seen.hosts[name]?.unit = .stopped
             seen.hosts[name]?.live = nil
         }
@@ -72,7 +72,7 @@ package struct GaleraFormation: Sendable {
     }
 
     /// Returns the fork records that are still needed, dropping the members that are synced again.
-    package func current(_ forks: [HostDatabase.Fork], _ seen: GaleraSeen) -> [HostDatabase.Fork] {
+    package func current(_ forks: [HostDatabase.Fork], _ seen: GaleraState) -> [HostDatabase.Fork] {
         forks.compactMap { fork in
             var fork = fork
             fork.without.removeAll { seen.hosts[$0]?.isSynced == true }
@@ -84,7 +84,7 @@ package struct GaleraFormation: Sendable {
 
     /// Removes a member that is frozen or out of disk space, because it blocks all writes. Members leave one at a time,
     /// and only if the others remain a majority.
-    private func leaves(_ seen: GaleraSeen) -> [Action] {
+    private func leaves(_ seen: GaleraState) -> [Action] {
         let running = goal.members.map(\.host).filter { seen.hosts[$0]?.isPrimary == true }
         guard !isApply, let name = running.first(where: { mustLeave($0, seen) }),
             let host = seen.hosts[name],
@@ -97,15 +97,15 @@ package struct GaleraFormation: Sendable {
 
     /// Whether the member is out of disk space or frozen. A frozen member stays while another one is stuck at the same
     /// transaction, because removing it would not help.
-    private func mustLeave(_ name: String, _ seen: GaleraSeen) -> Bool {
+    private func mustLeave(_ name: String, _ seen: GaleraState) -> Bool {
         guard let host = seen.hosts[name] else { return false }
-        if host.lackOfRoom != nil { return true }
+        if host.lowSpaceProblem != nil { return true }
         return host.isFrozen && !seen.hosts.contains { $0.key != name && $0.value.waitsAtSameChange(as: host) }
     }
 
     /// Stops members that run outside the working cluster, so that they rejoin on their next start. The agent delays
     /// this action, because such a member often reconnects by itself.
-    private func strays(_ seen: GaleraSeen) -> [Action] {
+    private func strays(_ seen: GaleraState) -> [Action] {
         guard !isApply else { return [] }
         return goal.members.map(\.host).compactMap { name in
             guard let host = seen.hosts[name], host.unit == .running, host.live?.isPrimary == false else { return nil }
@@ -120,7 +120,7 @@ package struct GaleraFormation: Sendable {
 
     /// Starts the members that are down. Those that need a full state transfer join one at a time, because a donor
     /// serves only one transfer at once and is slower meanwhile.
-    private func joins(_ seen: GaleraSeen, _ lead: HostDatabase.Live) -> [Action] {
+    private func joins(_ seen: GaleraState, _ lead: HostDatabase.Live) -> [Action] {
         var isBusy = goal.members.contains { member in
             guard let host = seen.hosts[member.host] else { return false }
             return host.unit == .starting && !host.isBootstrapping && host.isRecovering != true
@@ -130,10 +130,10 @@ package struct GaleraFormation: Sendable {
             guard let host = seen.hosts[member.host], host.isDown || host.unit == .absent, isApply || !host.isHeld,
                 isApply || host.unit != .absent, host.trouble == nil
             else { continue }
-            let surplus = surplus(host, member.host, seen, lead)
-            let needsAll = surplus != nil || host.position.map { $0.change + 1 < lead.keptFrom } ?? true
+            let divergence = divergence(host, member.host, seen, lead)
+            let needsAll = divergence != nil || host.position.map { $0.change + 1 < lead.keptFrom } ?? true
             if needsAll, isBusy { continue }
-            if let surplus { actions.append(.setAside(host: member.host, reason: surplus)) }
+            if let divergence { actions.append(.setAside(host: member.host, reason: divergence)) }
             isBusy = isBusy || needsAll
             actions.append(.join(host: member.host, donors: donors(for: member.host, seen)))
         }
@@ -141,7 +141,8 @@ package struct GaleraFormation: Sendable {
     }
 
     /// Explains why a returning member may have data that the cluster lacks. Returns nil if it has no such data.
-    private func surplus(_ host: HostDatabase, _ name: String, _ seen: GaleraSeen, _ lead: HostDatabase.Live) -> String?
+    private func divergence(_ host: HostDatabase, _ name: String, _ seen: GaleraState, _ lead: HostDatabase.Live)
+        -> String?
     {
         if let words = host.unreadable { return "its Galera position cannot be read: \(words)" }
         guard let position = host.position else {
@@ -161,14 +162,14 @@ package struct GaleraFormation: Sendable {
         return "it is at transaction \(position.change), but the cluster is only at \(lead.position.change)"
     }
 
-    private func forks(_ seen: GaleraSeen) -> [HostDatabase.Fork] {
+    private func forks(_ seen: GaleraState) -> [HostDatabase.Fork] {
         goal.members.compactMap { seen.hosts[$0.host] }.flatMap(\.forks)
     }
 
     /// Returns the preferred donors for a joining member. The writer is listed only if no other member is healthy,
     /// because Galera ignores the order of the list for an incremental transfer. A member that stalls the cluster is
     /// omitted, since it would not respond. If no listed donor is available, Galera may choose any member.
-    package func donors(for joiner: String, _ seen: GaleraSeen) -> [String] {
+    package func donors(for joiner: String, _ seen: GaleraState) -> [String] {
         let synced = goal.members.map(\.host).filter { name in
             guard name != joiner, let host = seen.hosts[name] else { return false }
             return host.isSynced && host.trouble == nil && host.holdsUp != true
@@ -178,7 +179,7 @@ package struct GaleraFormation: Sendable {
         return readers.isEmpty ? synced : readers
     }
 
-    private func joining(_ seen: GaleraSeen) -> String? {
+    private func joining(_ seen: GaleraState) -> String? {
         let names = goal.members.map(\.host).filter { name in
             guard let host = seen.hosts[name] else { return false }
             return host.unit == .starting || (host.unit == .running && !host.isSynced) || host.unit == .stopping
@@ -187,7 +188,7 @@ package struct GaleraFormation: Sendable {
     }
 
     /// Restarts members whose configuration changed, the writer last. Each restart requires all members to be synced.
-    private func restarts(_ seen: GaleraSeen) -> [Action] {
+    private func restarts(_ seen: GaleraState) -> [Action] {
         guard isApply else { return [] }
         let stale = goal.members.map(\.host).filter { !(seen.hosts[$0]?.stale.isEmpty ?? true) }
         guard !stale.isEmpty, goal.members.allSatisfy({ seen.hosts[$0.host]?.isSynced == true }) else { return [] }

@@ -172,22 +172,22 @@ package struct HostDatabase: Sendable, Equatable, Codable {
     }
 
     /// The free bytes below which a member leaves the cluster, because it would soon stall.
-    package static let leastRoom = 64 << 20
+    package static let minimumFreeBytes = 64 << 20
     /// The free bytes that a member needs to rejoin the cluster.
-    package static let enoughRoom = 256 << 20
+    package static let rejoinFreeBytes = 256 << 20
 
     /// The reason why the member cannot be in the cluster now: it is out of disk space or frozen. Otherwise nil.
-    package var trouble: String? { lackOfRoom ?? (isFrozen ? "it is frozen and blocks the other members" : nil) }
+    package var trouble: String? { lowSpaceProblem ?? (isFrozen ? "it is frozen and blocks the other members" : nil) }
 
-    var lackOfRoom: String? {
-        guard let room, room < (isDown ? Self.enoughRoom : Self.leastRoom) else { return nil }
+    var lowSpaceProblem: String? {
+        guard let room, room < (isDown ? Self.rejoinFreeBytes : Self.minimumFreeBytes) else { return nil }
         return "only \(ByteCount.text(room)) are free in \(DatabaseNames.data)"
     }
 
     var isFrozen: Bool { holdsUp == true && unit == .running && !hasJustProgressed }
 
     /// Whether the server runs without Galera. It then counts as down, because it needs a restart to join a cluster.
-    package var isLoose: Bool { isPrimary && live?.position.cluster.isEmpty == true }
+    package var isStandalone: Bool { isPrimary && live?.position.cluster.isEmpty == true }
 
     package var isPrimary: Bool { unit == .running && live?.isPrimary == true }
     package var isSynced: Bool { unit == .running && live?.isSynced == true }

@@ -47,7 +47,7 @@ struct PasswordRetirement: CleanupStep {
 
     func observe(_ hosts: any HostAccess) async -> State {
         async let tasks = OutdatedTasks.read(from: hosts, for: design)
-        async let database = DatabaseWork(DatabaseSystem.goal(of: design, spec), hosts).see()
+        async let database = DatabaseDriver(DatabaseSystem.goal(of: design, spec), hosts).see()
         var now = design
         // A router that cannot be read now counts as unchanged, so that its failure is reported.
         now.routerPasswords.merge(await PasswordChange.read(from: hosts, of: design.estate)) { $1 }
@@ -84,7 +84,7 @@ struct PasswordRetirement: CleanupStep {
     }
 
     /// Rewrites and reloads each router's settings. If it is interrupted in between, the next plan includes the reload.
-    func perform(_ action: Action, _ state: State, _ work: StepWork) async throws {
+    func perform(_ action: Action, _ state: State, _ work: StepContext) async throws {
         var final = design
         final.routerPasswords = [:]
         for host in design.estate.hosts where state.routers.contains(host.name) {

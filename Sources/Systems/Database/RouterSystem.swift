@@ -137,7 +137,6 @@ extension RouterSystem {
     private static func sealed(_ settings: RouterSettings, _ passwords: [NamedPassword]) -> SealedText {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // Encoding strings and numbers cannot fail.
         let text = encoder.text(settings) + "\n"
         return SealedText(
             parts: text.split(separator: "?").map { part in

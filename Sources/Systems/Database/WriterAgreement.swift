@@ -7,7 +7,7 @@ package import RouterProtocol
 /// takes precedence over the last assignment, and the leader's new assignment confirms their choice.
 /// See docs/internals/database.md, "One writer".
 package struct WriterAgreement: Sendable {
-    package struct Seen: Sendable, Equatable {
+    package struct ObservedRouters: Sendable, Equatable {
         /// Members in the order in which they become writer.
         package var order: [String]
         /// The report of each router, by host. Routers that do not respond are omitted.
@@ -40,7 +40,7 @@ package struct WriterAgreement: Sendable {
 
     /// - Parameter now: the seconds on a monotonic clock.
     /// - Returns: the writer assignment. It is unchanged if it is still correct or no member is known to be usable.
-    package mutating func next(_ seen: Seen, now: Int) -> WriterAssignment? {
+    package mutating func next(_ seen: ObservedRouters, now: Int) -> WriterAssignment? {
         // Ignore routers that have just started and have not checked the members yet.
         let routers = seen.routers.filter { $0.value.isInformed }.sorted { $0.key < $1.key }.map(\.value)
         let usable = seen.order.filter { member in routers.contains { $0.canUse(member) } }
@@ -66,7 +66,7 @@ package struct WriterAgreement: Sendable {
     }
 
     /// Returns the writer that most routers use. A tie goes to the assigned writer.
-    private func present(_ seen: Seen, _ routers: [RouterReport]) -> String? {
+    private func present(_ seen: ObservedRouters, _ routers: [RouterReport]) -> String? {
         let uses = Dictionary(grouping: routers.compactMap(\.writer)) { $0 }.mapValues(\.count)
         guard let most = uses.values.max() else { return seen.standing?.writer }
         let first = seen.order.filter { uses[$0] == most }
@@ -84,7 +84,7 @@ package struct WriterAgreement: Sendable {
     ///
     /// A new epoch is higher than any that routers and agents have seen, so no leader has to store it. Two leaders may
     /// briefly give the same epoch to different members. The next check detects this and issues a new epoch.
-    private func assignment(_ writer: String, _ seen: Seen, _ routers: [RouterReport]) -> WriterAssignment {
+    private func assignment(_ writer: String, _ seen: ObservedRouters, _ routers: [RouterReport]) -> WriterAssignment {
         if let standing = seen.standing, standing.writer == writer {
             let isIgnored = routers.contains { router in
                 guard let told = router.assignment, told.epoch >= standing.epoch else { return false }

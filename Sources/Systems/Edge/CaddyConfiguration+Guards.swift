@@ -6,7 +6,7 @@ extension CaddyConfiguration {
     private static let loopback = "127.0.0.0/8"
 
     /// Hides applications' metrics, private names, and names that need a login at Cloudflare.
-    static func guards(_ wayIn: WayIn, _ table: RoutingTable) -> [Route] {
+    static func guards(_ wayIn: IngressSettings, _ table: RoutingTable) -> [Route] {
         let login = refusal(of: wayIn.protectedNames, by: loginRequired, exceptFrom: [loopback])
         guard wayIn.isPublic else { return login }
         let near = (wayIn.hasTunnel ? [] : [loopback]) + (wayIn.inside.map { [$0] } ?? [])
@@ -19,7 +19,7 @@ extension CaddyConfiguration {
     ///
     /// - Parameter table: the routes that the server may request. Other names get 421, which tells `trivet move` that
     ///   the edge is not ready.
-    static func oldServerGuards(_ wayIn: WayIn, _ table: RoutingTable) -> [Route] {
+    static func oldServerGuards(_ wayIn: IngressSettings, _ table: RoutingTable) -> [Route] {
         let names = table.routes.map(\.host)
         let otherNames = Route(
             handle: [plain(status: 421, body: "This name is not forwarded from an old server.\n")],

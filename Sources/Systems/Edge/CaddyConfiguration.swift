@@ -16,7 +16,7 @@ package enum CaddyConfiguration {
         port: Int,
         resolverPort: Int,
         adminSocket: String = "/run/caddy/admin.sock",
-        wayIn: WayIn = WayIn(),
+        wayIn: IngressSettings = IngressSettings(),
         certificates: EdgeCertificates = EdgeCertificates(),
         console: String? = nil,
         updateToken: String? = nil,
@@ -30,7 +30,7 @@ package enum CaddyConfiguration {
             "edge": server(
                 at: ":\(port)",
                 table,
-                guards + challenges(certificates) + own(console) + securely(wayIn)
+                guards + challenges(certificates) + internalAPIRoutes(console) + consoleRedirect(wayIn)
                     + redirects((certificates.led ?? certificates.names).sorted())
                     + served
             )
@@ -65,7 +65,7 @@ package enum CaddyConfiguration {
     private static func secure(
         _ table: RoutingTable,
         _ routes: [Route],
-        _ wayIn: WayIn,
+        _ wayIn: IngressSettings,
         _ certificates: EdgeCertificates
     ) -> Server {
         var secure = server(at: ":443", table, routes)
@@ -104,7 +104,7 @@ package enum CaddyConfiguration {
     }
 
     /// The console and application routes that follow the access rules, for both HTTP and HTTPS.
-    private static func served(_ table: RoutingTable, _ resolverPort: Int, _ wayIn: WayIn) -> [Route] {
+    private static func served(_ table: RoutingTable, _ resolverPort: Int, _ wayIn: IngressSettings) -> [Route] {
         let resolver = Resolver(addresses: ["udp/127.0.0.1:\(resolverPort)"])
         let routes = table.routes.flatMap { route in
             route.isPaused == true
@@ -219,7 +219,7 @@ package enum CaddyConfiguration {
 
     /// The route for heartbeats and Prometheus queries that containers send to the service address, which every host
     /// has.
-    private static func own(_ address: String?) -> [Route] {
+    private static func internalAPIRoutes(_ address: String?) -> [Route] {
         guard let address else { return [] }
         let match = Route.Match(host: [address], path: relayed, remote: .init(ranges: privateRanges))
         return [Route(handle: [console], match: [match], terminal: true)]
@@ -243,7 +243,7 @@ package enum CaddyConfiguration {
 
     /// Redirects the console to HTTPS, so that logins never use plain HTTP. Behind the tunnel, Cloudflare provides
     /// HTTPS instead.
-    private static func securely(_ wayIn: WayIn) -> [Route] {
+    private static func consoleRedirect(_ wayIn: IngressSettings) -> [Route] {
         guard let name = wayIn.consoleName, wayIn.acme != nil || wayIn.internalNames.contains(name) else { return [] }
         return [Route(handle: [toHTTPS], match: [.init(host: [name])], terminal: true)]
     }

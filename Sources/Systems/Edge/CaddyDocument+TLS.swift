@@ -41,7 +41,7 @@ extension CaddyConfiguration {
         var automation: Automation?
         var certificates: Certificates?
 
-        init(_ wayIn: WayIn, _ loaded: EdgeCertificates) {
+        init(_ wayIn: IngressSettings, _ loaded: EdgeCertificates) {
             if let acme = wayIn.acme, loaded.source == .here {
                 let roots = acme.root.map { [$0] }
                 automation = Automation(

@@ -70,7 +70,7 @@ package struct OldServerLinks: ClusterStep {
         return decision
     }
 
-    package func perform(_ action: Action, _ state: [String: [String]], _ work: StepWork) async throws {
+    package func perform(_ action: Action, _ state: [String: [String]], _ work: StepContext) async throws {
         guard let host = action.host else { return }
         try await work.hosts.run(Self.restriction(in: estate), on: host, "restricting \(subject) failed", next: hint)
     }

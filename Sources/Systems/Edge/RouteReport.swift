@@ -4,7 +4,7 @@ package import FoundationEssentials
 /// A diagnosis of one route, from DNS through certificates and Caddy to the service's tasks.
 package struct RouteReport: Sendable, Equatable, Codable {
     /// The result of probing the route from the operator's machine.
-    package struct Look: Sendable, Equatable {
+    package struct ExternalProbe: Sendable, Equatable {
         /// The addresses to which the host name resolves.
         package var addresses: [String]
         /// The HTTP status code from each address that responded.
@@ -46,7 +46,7 @@ package struct RouteReport: Sendable, Equatable, Codable {
         of estate: Estate,
         edges: [EdgeStatus],
         tunnels: [TunnelStatus] = [],
-        look: Look?
+        look: ExternalProbe?
     ) {
         name = route.host
         service = route.service
@@ -91,12 +91,12 @@ package struct RouteReport: Sendable, Equatable, Codable {
         return ["no certificate on \(without.joined(separator: ", ")): \(next)"]
     }
 
-    private static func outside(_ look: Look, name: String, way: Way, _ estate: Estate) -> [String] {
+    private static func outside(_ look: ExternalProbe, name: String, way: Way, _ estate: Estate) -> [String] {
         guard !look.addresses.isEmpty else {
             return [
                 way == .tunnel
                     ? "the name does not resolve in DNS: run `trivet apply` to create its record"
-                    : WayIn.missingRecord(to: estate.publicAddresses)
+                    : IngressSettings.missingRecord(to: estate.publicAddresses)
             ]
         }
         let broken = look.answers.filter { (502...504).contains($0.value) }

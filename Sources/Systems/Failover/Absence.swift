@@ -13,7 +13,7 @@ package enum Absence: String, Sendable, Codable {
 }
 
 /// One agent's view of which other hosts are reachable.
-package struct Neighbourhood: Sendable, Equatable, Codable {
+package struct PeerReachability: Sendable, Equatable, Codable {
     /// The hosts whose agents have stopped responding.
     package var silent: Set<String>
     /// The Swarm node state of each host. Only a manager with a quorum reports this.
@@ -28,14 +28,14 @@ package struct Neighbourhood: Sendable, Equatable, Codable {
     }
 }
 
-extension Neighbourhood {
+extension PeerReachability {
     /// Returns the host that all remaining agents report as down, provided that they form a majority. Several hosts
     /// failing at once suggest a network problem, and are left to Swarm.
     ///
     /// - Parameters:
     ///   - others: the views of the reachable peers, with nil for a peer that did not respond.
     ///   - known: the hosts that were already declared lost.
-    package func lost(others: [Neighbourhood?], hosts: Int, known: Set<String>) -> String? {
+    package func lost(others: [PeerReachability?], hosts: Int, known: Set<String>) -> String? {
         let new = (gone ?? []).subtracting(known)
         guard new.count == 1, let host = new.first, (others.count + 1) * 2 > hosts else { return nil }
         return others.allSatisfy { $0?.gone?.contains(host) == true } ? host : nil
@@ -47,8 +47,8 @@ extension Absence {
     /// - Parameter hosts: the number of hosts in the estate.
     package static func judge(
         _ host: String,
-        own: Neighbourhood,
-        others: [Neighbourhood],
+        own: PeerReachability,
+        others: [PeerReachability],
         hosts: Int
     ) -> Absence {
         let all = [own] + others

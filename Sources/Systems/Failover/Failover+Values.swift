@@ -120,7 +120,7 @@ extension Failover {
     package enum Event: Sendable {
         case done
         /// Each peer's view of the other hosts, or nil for a peer that has not responded.
-        case votes([Neighbourhood?])
+        case votes([PeerReachability?])
         /// The node list, or nil if the awaited condition was not met in time.
         case nodes([Node]?)
     }

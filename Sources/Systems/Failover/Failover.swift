@@ -16,7 +16,7 @@ package struct Failover: Sendable {
 
     private enum State {
         case watching
-        case voting(own: Neighbourhood, known: Set<String>)
+        case voting(own: PeerReachability, known: Set<String>)
         case losing(LostHost, Step)
         case checkingLeaderAfterReturn
         case endingRound
@@ -74,7 +74,7 @@ package struct Failover: Sendable {
         lost.formIntersection(gone)
         pause = now - changed < Timeouts.alertPeriod ? Timeouts.alertPause : Timeouts.idlePause
         guard gone.isSubset(of: known) else {
-            return enter(.voting(own: Neighbourhood(silent: gone, gone: gone), known: known), .askPeers)
+            return enter(.voting(own: PeerReachability(silent: gone, gone: gone), known: known), .askPeers)
         }
         // A manager that returns with a higher Raft term unseats the leader but cannot win itself. The others may not
         // notice for 10 s.
@@ -84,7 +84,7 @@ package struct Failover: Sendable {
         return enter(.checkingLeaderAfterReturn, .awaitNodes(.hasLeader, within: timeout))
     }
 
-    private mutating func count(_ event: Event, own: Neighbourhood, known: Set<String>, _ view: View, now: Duration)
+    private mutating func count(_ event: Event, own: PeerReachability, known: Set<String>, _ view: View, now: Duration)
         -> Action?
     {
         guard case .votes(let votes) = event, let name = own.lost(others: votes, hosts: peers.count + 1, known: known),

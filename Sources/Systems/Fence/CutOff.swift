@@ -4,7 +4,7 @@
 /// A missing Swarm leader alone does not count. Nothing is scheduled during an election, and the hosts still reach each
 /// other.
 package struct CutOff: Sendable, Equatable {
-    package struct Seen: Sendable, Equatable {
+    package struct Connectivity: Sendable, Equatable {
         /// Whether this host is a Swarm manager with a quorum.
         package var hasQuorum: Bool
         /// The number of hosts whose agents respond, including this one.
@@ -30,7 +30,7 @@ package struct CutOff: Sendable, Equatable {
     /// Returns true once this host has been without a majority for the whole timeout, until it reaches one again.
     ///
     /// - Parameter now: time since any fixed moment.
-    package mutating func next(_ seen: Seen, now: Duration) -> Bool {
+    package mutating func next(_ seen: Connectivity, now: Duration) -> Bool {
         guard seen.isAlone else {
             since = nil
             return false

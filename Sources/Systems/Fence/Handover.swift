@@ -28,7 +28,7 @@ package struct Handover: Sendable, Equatable {
     }
 
     /// The response of the holder's agent to a request to release a volume.
-    package enum Answer: String, Sendable, Codable {
+    package enum ReleaseResult: String, Sendable, Codable {
         /// The holder no longer uses the volume and has released the lock.
         case letGo
         case held
@@ -52,7 +52,7 @@ package struct Handover: Sendable, Equatable {
         case refuse(Refusal)
     }
 
-    private enum Sight: Sendable, Equatable {
+    private enum LockState: Sendable, Equatable {
         case nothing, free
         case locked(Lock)
     }
@@ -62,13 +62,13 @@ package struct Handover: Sendable, Equatable {
     private let client: String
     /// The locker ID of a lock that this host tried to release without getting a confirmation.
     private let doubtful: String?
-    private var sight = Sight.nothing
+    private var lockState = LockState.nothing
     private var last: Lock?
-    private var answer: Answer?
+    private var answer: ReleaseResult?
     private var absence: Absence?
     private var isConfirmed: Bool?
     private var triedToBlocklist = false
-    private var promises = 0
+    private var releaseResponses = 0
     private var isDone = false
     private var trouble: Refusal?
 
@@ -81,7 +81,7 @@ package struct Handover: Sendable, Equatable {
     package func next() -> Step {
         if let trouble { return .refuse(trouble) }
         if isDone { return .done }
-        switch sight {
+        switch lockState {
         case .nothing: return .look
         case .free: return .take(client)
         case .locked(let lock): return lock.host == host ? own(lock) : foreign(lock)
@@ -96,7 +96,7 @@ package struct Handover: Sendable, Equatable {
 
     private func foreign(_ lock: Lock) -> Step {
         switch answer {
-        case nil, .letGo?: return promises < 3 ? .ask(lock.host) : .refuse(.held(lock.host))
+        case nil, .letGo?: return releaseResponses < 3 ? .ask(lock.host) : .refuse(.held(lock.host))
         case .held: return .refuse(.held(lock.host))
         case .unsure: return .refuse(.unsure(lock.host))
         case .silent: break
@@ -119,26 +119,26 @@ package struct Handover: Sendable, Equatable {
 extension Handover {
     /// Records the volume's current lock, which is nil if the volume is unlocked.
     package mutating func saw(_ lock: Lock?) {
-        if lock != last { promises = 0 }
+        if lock != last { releaseResponses = 0 }
         last = lock
         answer = nil
         absence = nil
         isConfirmed = nil
         triedToBlocklist = false
-        sight = lock.map(Sight.locked) ?? .free
+        lockState = lock.map(LockState.locked) ?? .free
     }
 
     /// Records the result of taking the lock. `isOurs` is false if another host took it first.
     package mutating func took(_ isOurs: Bool) {
         isDone = isOurs
-        sight = .nothing
+        lockState = .nothing
     }
 
-    package mutating func heard(_ answer: Answer) {
+    package mutating func heard(_ answer: ReleaseResult) {
         self.answer = answer
         guard answer == .letGo else { return }
-        promises += 1
-        sight = .nothing
+        releaseResponses += 1
+        lockState = .nothing
     }
 
     package mutating func judged(_ absence: Absence) { self.absence = absence }
@@ -154,7 +154,7 @@ extension Handover {
     /// - Parameter blocked: the clients on the Ceph monitors' blocklist.
     /// - Parameter mounted: the holder's clients that still have CephFS mounted, or nil if they are unknown.
     package mutating func confirmed(blocked: Set<String>, mounted: Set<String>?) {
-        guard case .locked(let lock) = sight else { return }
+        guard case .locked(let lock) = lockState else { return }
         // If this host holds the lock, only the client named in it must be blocklisted, not the current one.
         var all = lock.host == host ? [] : mounted ?? []
         if let client = lock.client { all.insert(client) }
@@ -164,7 +164,7 @@ extension Handover {
     }
 
     /// Records that the lock no longer exists. The next step tries to take it, which another host may do first.
-    package mutating func broke() { sight = .free }
+    package mutating func broke() { lockState = .free }
 
     package mutating func failed(_ refusal: Refusal) { trouble = refusal }
 }

@@ -5,15 +5,15 @@
 /// Tuning each engine instead would leave them disagreeing about which host is down.
 /// See docs/internals/swarm.md, "Two hosts that cannot reach each other".
 package struct Isolation: Sendable, Equatable {
-    package struct Seen: Sendable, Equatable {
+    package struct Connectivity: Sendable, Equatable {
         /// The hosts that this host cannot reach at all, not even their kernel.
         package var unseen: Set<String>
         /// The connectivity that each responding peer reports.
-        package var others: [String: Neighbourhood]
+        package var others: [String: PeerReachability]
         /// The number of hosts in the estate.
         package var hosts: Int
 
-        package init(unseen: Set<String>, others: [String: Neighbourhood], hosts: Int) {
+        package init(unseen: Set<String>, others: [String: PeerReachability], hosts: Int) {
             self.unseen = unseen
             self.others = others
             self.hosts = hosts
@@ -21,28 +21,28 @@ package struct Isolation: Sendable, Equatable {
     }
 
     /// The number of consecutive checks that must agree, because peers do not all notice a returning host at once.
-    private static let certainty = 3
+    private static let requiredChecks = 3
     /// The unreachable host that made this host isolate itself, or nil if this host is not isolated.
     package private(set) var cause: String?
-    private var contrary = 0
+    private var disagreeingChecks = 0
 
     package init() {}
 
-    package mutating func next(_ seen: Seen, on host: String) {
+    package mutating func next(_ seen: Connectivity, on host: String) {
         guard !seen.unseen.isEmpty else {
             self = Isolation()
             return
         }
-        let found = seen.unseen.sorted().first { $0 < host && Self.goOn(with: $0, without: host, seen) }
-        contrary = (found == nil) == (cause == nil) ? 0 : contrary + 1
-        guard contrary >= Self.certainty else { return }
+        let found = seen.unseen.sorted().first { $0 < host && Self.canContinue(with: $0, without: host, seen) }
+        disagreeingChecks = (found == nil) == (cause == nil) ? 0 : disagreeingChecks + 1
+        guard disagreeingChecks >= Self.requiredChecks else { return }
         cause = found
-        contrary = 0
+        disagreeingChecks = 0
     }
 
     /// Whether the estate can continue with `other` and without `host`. The peers that reach `other` must form a
     /// majority with it, and each of them must itself reach a majority.
-    private static func goOn(with other: String, without host: String, _ seen: Seen) -> Bool {
+    private static func canContinue(with other: String, without host: String, _ seen: Connectivity) -> Bool {
         let whole = seen.others.values.filter { neighbourhood in
             let missing = neighbourhood.silent.union([host])
             return !neighbourhood.silent.contains(other) && (seen.hosts - missing.count) * 2 > seen.hosts

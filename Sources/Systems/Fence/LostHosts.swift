@@ -2,19 +2,19 @@
 ///
 /// Each loss is reported only once, because a live OSD shuts down if it is marked down five times in ten minutes.
 package struct LostHosts: Sendable, Equatable {
-    private var told: Set<String> = []
+    private var reported: Set<String> = []
 
     package init() {}
 
     /// Returns the hosts to report now, given the verdict on each host whose agent does not respond.
     package mutating func next(_ absences: [String: Absence]) -> [String] {
         // Forget hosts that respond or are ready again, so that their next loss is reported too.
-        told = told.filter { absences[$0] != nil && absences[$0] != .present }
-        let due = absences.filter { $0.value == .gone && !told.contains($0.key) }.keys.sorted()
-        told.formUnion(due)
+        reported = reported.filter { absences[$0] != nil && absences[$0] != .present }
+        let due = absences.filter { $0.value == .gone && !reported.contains($0.key) }.keys.sorted()
+        reported.formUnion(due)
         return due
     }
 
     /// Records that reporting the host failed, so that it is retried.
-    package mutating func failed(_ host: String) { told.remove(host) }
+    package mutating func failed(_ host: String) { reported.remove(host) }
 }

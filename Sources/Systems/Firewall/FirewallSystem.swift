@@ -44,7 +44,7 @@ package enum FirewallSystem: System {
             \(vpnRules(estate.network, interfaces: facts?.vpnInterfaces ?? []))\
             \(ssh(estate.network, ports: sshPorts))\
             \(estate.edge.acme == nil ? "" : "\t\ttcp dport \(set(web)) accept\n")\
-            \(visitors(estate) { "\($0.transport) dport \($0.numbers)" })\
+            \(openPortRules(estate) { "\($0.transport) dport \($0.numbers)" })\
             \t\tiifname \(containers) ip daddr \(estate.network.service) tcp dport \(RouterSystem.port) accept
             \t\tiifname \(containers) tcp dport \(ports) accept
             \(builders(estate.registry))\
@@ -55,7 +55,7 @@ package enum FirewallSystem: System {
             \t\tct state established,related accept
             \t\tiifname { "docker0", "docker_gwbridge", "br-*", "veth*" } jump containers
             \(inside.map { "\t\tiifname \"\($0)\" ip saddr @hosts accept\n" } ?? "")\
-            \(visitors(estate) { "meta l4proto \($0.transport) ct status dnat ct original proto-dst \($0.numbers)" })\
+            \(openPortRules(estate) { "meta l4proto \($0.transport) ct status dnat ct original proto-dst \($0.numbers)" })\
             \t}
 
             \tchain containers {
@@ -89,7 +89,7 @@ package enum FirewallSystem: System {
     ///
     /// Only IPv4 is allowed, because Docker hides the address of IPv6 clients. A mail server would treat them as local
     /// and become an open relay.
-    private static func visitors(_ estate: Estate, _ match: (OpenPorts) -> String) -> String {
+    private static func openPortRules(_ estate: Estate, _ match: (OpenPorts) -> String) -> String {
         estate.network.open.map { open in
             let from = open.sources.map { "ip saddr { \($0.map(\.description).joined(separator: ", ")) }" }
             return "\t\t\(from ?? "meta nfproto ipv4") \(match(open)) accept\n"

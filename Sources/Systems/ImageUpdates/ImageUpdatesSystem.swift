@@ -13,7 +13,6 @@ package enum ImageUpdatesSystem: System {
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {
         guard design.estate.hasUpdates else { return [] }
-        // Encoding strings and numbers cannot fail.
         let rules = design.stacks.compactMap { StackUpdates($0, in: design.estate) }.map {
             File(
                 "\(directory)/\($0.stack).json",
@@ -27,7 +26,7 @@ package enum ImageUpdatesSystem: System {
         return [.directory(Directory(directory))] + (secrets + rules).map(Resource.file)
     }
 
-    package static func isOfStacks(_ resource: Resource) -> Bool { true }
+    package static func isAppliedByDeploy(_ resource: Resource) -> Bool { true }
 
     /// Builds a command that removes image copies from the estate's registry, except those of `images`.
     package static func tidy(keeping images: [String], root: String? = nil) -> Command {

@@ -26,5 +26,5 @@ package struct RestorePoint: Sendable, Equatable, Codable {
         return own.enumerated().filter { position, name in position >= 10 || name < limit }.map(\.element)
     }
 
-    private static func snapshot(at time: Date) -> String { "before-update-\(SnapshotRota.stamp(time))" }
+    private static func snapshot(at time: Date) -> String { "before-update-\(SnapshotRotation.stamp(time))" }
 }

@@ -1,7 +1,7 @@
 /// A group of services that share an image, and the newer image that is available for them.
 package struct UpdateCandidate: Sendable {
     package var unit: UpdateUnit
-    package var offer: UpdateMemory.Offer
+    package var offer: ImageUpdateState.Offer
 
     /// Orders updates by priority: manual requests, then the operator's own images, then stateless services, then the
     /// longest wait.

@@ -24,7 +24,7 @@ package struct UpdateChoice: Sendable {
     /// The default update window, 02:00 to 05:00, for services that have downtime during an update.
     private static let nightWindow = DaySpan(from: 2 * 60, to: 5 * 60)
 
-    package var memory: UpdateMemory
+    package var memory: ImageUpdateState
     package var now: Date
     /// The minutes since midnight in the hosts' time zone.
     package var minute: Int
@@ -37,7 +37,7 @@ package struct UpdateChoice: Sendable {
     /// The services in which a task has started within the last ten minutes.
     package var young: Set<String> = []
 
-    package init(memory: UpdateMemory, now: Date, zone: Int) {
+    package init(memory: ImageUpdateState, now: Date, zone: Int) {
         self.memory = memory
         self.now = now
         minute = (Int(now.timeIntervalSince1970) + zone) / 60 % 1440
@@ -74,7 +74,7 @@ package struct UpdateChoice: Sendable {
     }
 
     /// Returns the reason why an update must wait, or nil if it may start now.
-    package func reason(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer) -> String? {
+    package func reason(_ unit: UpdateUnit, _ offer: ImageUpdateState.Offer) -> String? {
         if let delay = delay(unit, offer) { return delay }
         if offer.isAsked { return nil }
         if let reason = caution(unit, offer) ?? gate { return reason }
@@ -87,7 +87,7 @@ package struct UpdateChoice: Sendable {
     }
 
     /// Returns a reason to delay the update that can be found without reading the estate's status, or nil.
-    package func delay(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer) -> String? {
+    package func delay(_ unit: UpdateUnit, _ offer: ImageUpdateState.Offer) -> String? {
         func isWithin(_ seconds: Double, _ time: Date?) -> Bool {
             time.map { (0..<seconds).contains(now.timeIntervalSince($0)) } ?? false
         }
@@ -115,7 +115,7 @@ package struct UpdateChoice: Sendable {
     }
 
     /// Returns the reason why an update needs the operator's approval, or nil.
-    package func caution(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer) -> String? {
+    package func caution(_ unit: UpdateUnit, _ offer: ImageUpdateState.Offer) -> String? {
         if let risk = risk(unit, offer) { return risk }
         if let mount = unit.written.first(where: { !restorable.contains(BackupItem(.volume, $0.source ?? "")) }) {
             return "\(mount.source ?? "its volume") has neither snapshots nor a backup from the last day"
@@ -125,7 +125,7 @@ package struct UpdateChoice: Sendable {
         }
     }
 
-    private func risk(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer) -> String? {
+    private func risk(_ unit: UpdateUnit, _ offer: ImageUpdateState.Offer) -> String? {
         guard !unit.written.isEmpty || !unit.settings.databases.isEmpty else { return nil }
         guard let old = ImageFacts.major(offer.old, offer.from), let new = ImageFacts.major(offer.new, offer.image)
         else {

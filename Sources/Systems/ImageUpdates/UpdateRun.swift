@@ -35,7 +35,7 @@ package struct UpdateRun: Sendable, Equatable, Codable {
     package var stack: String
     package var services: [String]
     package var routes: [String]
-    package var offer: UpdateMemory.Offer
+    package var offer: ImageUpdateState.Offer
     /// The reference of the new image for Swarm. It may point to a copy in the estate's registry.
     package var image: String
     /// The reference of the previous image, for a rollback. It may point to a copy in the estate's registry.
@@ -58,7 +58,7 @@ package struct UpdateRun: Sendable, Equatable, Codable {
     /// Whether the previous image failed too after the rollback.
     package var isStranded = false
 
-    package init(_ unit: UpdateUnit, _ offer: UpdateMemory.Offer, image: String, before: String, now: Date) {
+    package init(_ unit: UpdateUnit, _ offer: ImageUpdateState.Offer, image: String, before: String, now: Date) {
         stack = unit.settings.stack
         services = unit.services.map(\.spec.name)
         routes = unit.routes
@@ -105,7 +105,7 @@ package struct UpdateRun: Sendable, Equatable, Codable {
         // A job may be retried, so only its latest attempts count.
         let decisive = service.isJob ? newTasks.newest : newTasks
         if let task = decisive.first(where: { [.failed, .rejected].contains($0.status?.state) }) {
-            let reason = task.cause == .unhealthy ? "its health check failed" : task.defeat
+            let reason = task.cause == .unhealthy ? "its health check failed" : task.terminalFailure
             return .failed("\(name): \(reason ?? "it failed")", isSure: task.status?.state == .failed)
         }
         guard !service.mayEnd, newTasks.count(where: \.isComplete) >= endedTasksLimit else { return nil }
@@ -120,7 +120,9 @@ package struct UpdateRun: Sendable, Equatable, Codable {
         let failed = tasks.filter { task in
             task.status?.state == .failed && task.image != image && !known.contains(task.id)
         }
-        if failed.count >= Self.endedTasksLimit { return .failed(failed[0].defeat ?? "it fails", isSure: true) }
+        if failed.count >= Self.endedTasksLimit {
+            return .failed(failed[0].terminalFailure ?? "it fails", isSure: true)
+        }
         return services.first { !Self.isDone($0, tasks) }.map { .wait("\($0.spec.name) is rolling back") } ?? .serving
     }
 

@@ -85,7 +85,7 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
 }
 
 /// The operator's request to run, skip or roll back an image update.
-package struct UpdateOrder: Sendable, Codable {
+package struct ImageUpdateRequest: Sendable, Codable {
     package enum Verb: String, Sendable, Codable { case now, skip, back }
 
     package var verb: Verb

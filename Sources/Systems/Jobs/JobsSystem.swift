@@ -11,7 +11,6 @@ package enum JobsSystem: System {
         guard !design.estate.jobs.isEmpty else { return [] }
         let encoder = StatusCoding.encoder()
         encoder.outputFormatting.insert(.prettyPrinted)
-        // Encoding strings and numbers cannot fail.
         let text = encoder.text(design.estate.jobs)
         return [.file(File(path, SealedText(text + "\n")))]
     }

@@ -78,7 +78,7 @@ package struct AlertsReport: Sendable, Equatable, Codable {
 }
 
 /// The request body of `POST /v1/alerts/silences`.
-package struct SilenceOrder: Sendable, Equatable, Codable {
+package struct SilenceRequest: Sendable, Equatable, Codable {
     /// The Prometheus label that the silence matches.
     package enum Label: String, Sendable, Codable {
         case alert = "alertname"

@@ -28,7 +28,6 @@ package struct FreshnessWatch: Sendable, Equatable, Codable {
         }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // Encoding strings and numbers cannot fail.
         return encoder.text(watches) + "\n"
     }
 }

@@ -25,7 +25,7 @@ extension AlertsReport.Watch {
     }
 
     /// Returns the URLs that sent no HTTP status at all. The blackbox exporter does not report why.
-    package static func silentPages(_ samples: [Prometheus.Sample]) -> [String] {
+    package static func unresponsivePages(_ samples: [Prometheus.Sample]) -> [String] {
         samples.filter { $0.name == "probe_http_status_code" && !($0.value > 0) }.compactMap { $0.labels["target"] }
     }
 

@@ -40,7 +40,7 @@ package enum RegistryListing {
         in registry: OwnRegistry,
         ask: (Command) async throws -> CommandResult
     ) async throws -> [Image] {
-        func get(_ paths: [String]) async throws -> [Answer] {
+        func get(_ paths: [String]) async throws -> [RegistryResponse] {
             guard !paths.isEmpty else { return [] }
             let result = try await ask(command(paths, of: registry))
             guard result.succeeded else {
@@ -70,7 +70,7 @@ package enum RegistryListing {
         }
     }
 
-    private struct Answer {
+    private struct RegistryResponse {
         var body: Substring
         var isGood: Bool
         var digest: String
@@ -94,11 +94,11 @@ package enum RegistryListing {
         )
     }
 
-    private static func answers(in text: String) -> [Answer] {
+    private static func answers(in text: String) -> [RegistryResponse] {
         let parts = text.split(separator: mark, omittingEmptySubsequences: false)
         return stride(from: 0, to: parts.count - 1, by: 2).map { index in
             let said = parts[index + 1].split(separator: " ")
-            return Answer(
+            return RegistryResponse(
                 body: parts[index],
                 isGood: said.first == "200",
                 digest: said.dropFirst().first.map(String.init) ?? ""

@@ -8,7 +8,7 @@ package protocol Cloud: Sendable {
     func catalogue() async throws -> CloudCatalogue
     /// Creates a server, its network and its volumes if they are missing. Starts the server unless Trivet has already
     /// set it up.
-    func provide(_ order: ServerOrder) async throws -> CloudServer
+    func provide(_ order: ProvisioningRequest) async throws -> CloudServer
     /// Records that the server has its permanent SSH host key, and how many of its volumes are linked.
     func note(entered server: CloudServer) async throws
     /// Powers a server off and frees its name and addresses for a replacement.
@@ -103,7 +103,7 @@ package struct CloudAddress: Sendable, Equatable {
     }
 }
 
-package struct ServerOrder: Sendable {
+package struct ProvisioningRequest: Sendable {
     /// The private network to join, and the server's address in it.
     package struct PrivateNetwork: Sendable {
         package var range: AddressRange

@@ -4,7 +4,7 @@ import Planning
 /// Finds the reasons why a server must not be provisioned.
 extension ServerPlan {
     static func obstacle(
-        to order: ServerOrder,
+        to order: ProvisioningRequest,
         _ server: CloudServer?,
         among servers: [CloudServer],
         _ catalogue: CloudCatalogue,
@@ -60,9 +60,9 @@ extension ServerPlan {
 
     /// Rejects a server in a different network zone, which would be billed but could not join the private network.
     static func otherZone(
-        of order: ServerOrder,
+        of order: ProvisioningRequest,
         than servers: [CloudServer],
-        _ earlier: [ServerOrder],
+        _ earlier: [ProvisioningRequest],
         _ catalogue: CloudCatalogue
     ) -> Failure? {
         let members =

@@ -7,7 +7,7 @@ package struct ServerPlan: Sendable {
     private static let estimatedImageGigabytes = 2.0
 
     package private(set) var plan: Plan
-    package private(set) var orders: [ServerOrder] = []
+    package private(set) var orders: [ProvisioningRequest] = []
     /// The differences from the estate file that the plan does not remove.
     package private(set) var notes: [String] = []
     /// The monthly price of everything that the plan provisions.
@@ -77,8 +77,8 @@ package struct ServerPlan: Sendable {
         in estate: Estate,
         _ cloud: CloudSpec,
         _ catalogue: CloudCatalogue
-    ) -> ServerOrder {
-        var order = ServerOrder(
+    ) -> ProvisioningRequest {
+        var order = ProvisioningRequest(
             name: name(of: host.name, in: estate),
             host: host.name,
             type: spec.type ?? cloud.type,
@@ -87,15 +87,18 @@ package struct ServerPlan: Sendable {
             volumes: spec.volumes
         )
         if let range = estate.network.privateRange, range.contains(host.address) {
-            order.network = ServerOrder.PrivateNetwork(range: range, address: host.address)
+            order.network = ProvisioningRequest.PrivateNetwork(range: range, address: host.address)
         }
         let offer = catalogue.offer(order.type, at: order.location)
         if let image = catalogue.image, image.disk <= (offer?.disk ?? 0) { order.image = image.id }
         return order
     }
 
-    private mutating func noteDifferences(of order: ServerOrder, from server: CloudServer?, _ catalogue: CloudCatalogue)
-    {
+    private mutating func noteDifferences(
+        of order: ProvisioningRequest,
+        from server: CloudServer?,
+        _ catalogue: CloudCatalogue
+    ) {
         if let note = catalogue.retirementNote(of: order.type, at: order.location), !notes.contains(note) {
             notes.append(note)
         }
@@ -112,7 +115,7 @@ package struct ServerPlan: Sendable {
     /// - Parameter server: the server that exists already and lacks only volumes or its first login.
     /// - Returns: the monthly price of the new resources.
     private mutating func add(
-        _ order: ServerOrder,
+        _ order: ProvisioningRequest,
         completing server: CloudServer?,
         _ cloud: CloudSpec,
         _ catalogue: CloudCatalogue
@@ -139,15 +142,15 @@ package struct ServerPlan: Sendable {
         return cost
     }
 
-    package struct ImageOrder: Sendable {
-        package var server: ServerOrder
+    package struct ServerImageRequest: Sendable {
+        package var server: ProvisioningRequest
         package var summary: String
     }
 
     /// Chooses the server on which an image is prepared. It has the smallest disk on offer, because an image fits
     /// only servers whose disks are at least as large.
     package static func imageOrder(_ estate: Estate, _ cloud: CloudSpec, _ catalogue: CloudCatalogue) throws
-        -> ImageOrder
+        -> ServerImageRequest
     {
         let available = catalogue.offers.filter { offer in offer.isAvailable && offer.location == cloud.location }
         guard let offer = available.min(by: { ($0.disk, $0.price) < ($1.disk, $1.price) }) else {
@@ -157,8 +160,8 @@ package struct ServerPlan: Sendable {
                 next: "check `location`, or try again later"
             )
         }
-        return ImageOrder(
-            server: ServerOrder(
+        return ServerImageRequest(
+            server: ProvisioningRequest(
                 name: "image.of.\(estate.name)",
                 type: offer.type,
                 location: offer.location,

@@ -15,11 +15,11 @@ package struct RollOut: Sendable {
         case done
         /// The roll-out is in progress. The text follows "waiting for" in the progress line.
         case waiting(String)
-        case failed(Defeat)
+        case failed(StartFailure)
     }
 
     /// Describes a service that failed to start.
-    package struct Defeat: Sendable, Equatable {
+    package struct StartFailure: Sendable, Equatable {
         package var service: String
         package var reason: String
         /// The ID of the failed task whose log has the details.
@@ -36,7 +36,7 @@ package struct RollOut: Sendable {
     }
 
     /// The number of failed tasks at which a service's roll-out counts as failed.
-    private static let patience = 2
+    private static let failedTaskLimit = 2
 
     package func follows(_ service: Docker.Service) -> Bool {
         switch subject {
@@ -67,7 +67,7 @@ package struct RollOut: Sendable {
             switch judge(service, swarm.tasks(of: service), earlier: earlier) {
             case .done: continue
             case .waiting(let what): missing.append(what)
-            case .failed(let defeat): return .failed(defeat)
+            case .failed(let terminalFailure): return .failed(terminalFailure)
             }
         }
         return missing.isEmpty ? .done : .waiting(missing.joined(separator: ", "))
@@ -87,29 +87,29 @@ package struct RollOut: Sendable {
 
     /// Returns the latest error of each service's failed or pending tasks. Swarm soon discards old tasks, so the caller
     /// should keep the results.
-    package func complaints(_ swarm: SwarmListing, earlier: Set<String>) -> [String: Complaint] {
+    package func complaints(_ swarm: SwarmListing, earlier: Set<String>) -> [String: TaskError] {
         swarm.tasks.reversed().reduce(into: [:]) { all, task in
             guard !earlier.contains(task.id), !task.error.isEmpty else { return }
-            let complaint = Complaint(task: task.id, node: task.host, words: task.error)
+            let complaint = TaskError(task: task.id, node: task.host, words: task.error)
             all[short(task.service)] = all[short(task.service)]?.followed(by: complaint) ?? complaint
         }
     }
 
     /// Returns the tasks that are starting. Swarm serves no logs for them yet, and discards those that fail to start.
-    package func young(_ swarm: SwarmListing, earlier: Set<String>) -> [Young] {
+    package func young(_ swarm: SwarmListing, earlier: Set<String>) -> [StartingTask] {
         swarm.tasks.filter { !earlier.contains($0.id) && $0.state == .starting }
-            .map { Young(service: short($0.service), task: $0.id, node: $0.host) }
+            .map { StartingTask(service: short($0.service), task: $0.id, node: $0.host) }
     }
 
     /// A starting task and the host name of its node.
-    package struct Young: Sendable, Equatable {
+    package struct StartingTask: Sendable, Equatable {
         package var service: String
         package var task: String
         package var node: String
     }
 
     /// The diagnostic output of a task that fails to start.
-    package struct Said: Sendable, Equatable {
+    package struct TaskOutput: Sendable, Equatable {
         /// The last lines of the task's log.
         package var lines: String?
         /// The output of the task's latest health check.
@@ -122,7 +122,7 @@ package struct RollOut: Sendable {
 
         /// Merges in newer output. Keeps the earlier output if there is none, for example because the container is
         /// gone.
-        package mutating func take(_ new: Said?) {
+        package mutating func take(_ new: TaskOutput?) {
             lines = new?.lines ?? lines
             check = new?.check ?? check
         }
@@ -155,7 +155,7 @@ package struct RollOut: Sendable {
     }
 
     /// A task's error message, with its ID and the host name of its node.
-    package struct Complaint: Sendable, Equatable {
+    package struct TaskError: Sendable, Equatable {
         package var task: String
         package var node: String
         package var words: String
@@ -168,7 +168,7 @@ package struct RollOut: Sendable {
 
         /// Returns the newer error, unless that task is still unscheduled. The error of a task that reached a node is
         /// more useful.
-        package func followed(by next: Complaint) -> Complaint { next.node.isEmpty && !node.isEmpty ? self : next }
+        package func followed(by next: TaskError) -> TaskError { next.node.isEmpty && !node.isEmpty ? self : next }
     }
 
     private func judge(_ service: Docker.Service, _ tasks: [SwarmListing.Task], earlier: Set<String>) -> Judgement {
@@ -182,7 +182,7 @@ package struct RollOut: Sendable {
             let reason = words ?? service.updateStatus?.message ?? "Swarm gives no reason"
             let isRolledBack = state != .paused && state != .rollbackPaused
             return .failed(
-                Defeat(
+                StartFailure(
                     service: name,
                     reason: "\(ending): \(reason)",
                     task: failed.first?.id,
@@ -190,7 +190,7 @@ package struct RollOut: Sendable {
                 )
             )
         }
-        let running = tasks.filter { ($0.isServing || $0.hasFinished) && isAsked($0, earlier) }
+        let running = tasks.filter { ($0.isServing || $0.hasFinished) && satisfiesChange($0, earlier) }
         let count = running.count
         let wanted = service.wanted(among: tasks)
         if state == .updating {
@@ -205,8 +205,8 @@ package struct RollOut: Sendable {
             guard wanted == 0, case .service = subject, isEnding else { return .done }
             return .waiting("\(name) to stop")
         }
-        if failed.count >= Self.patience {
-            return .failed(Defeat(service: name, reason: words ?? "its tasks fail", task: failed.first?.id))
+        if failed.count >= Self.failedTaskLimit {
+            return .failed(StartFailure(service: name, reason: words ?? "its tasks fail", task: failed.first?.id))
         }
         return .waiting("\(name) \(count) of \(wanted)\(Self.complaint(tasks))")
     }
@@ -226,7 +226,7 @@ package struct RollOut: Sendable {
     }
 
     /// Whether a running task satisfies the change: it is new after a restart, or on the target host after a move.
-    private func isAsked(_ task: SwarmListing.Task, _ earlier: Set<String>) -> Bool {
+    private func satisfiesChange(_ task: SwarmListing.Task, _ earlier: Set<String>) -> Bool {
         switch subject {
         case .service(_, .restart): !earlier.contains(task.id)
         case .service(_, .move(let host)): task.host == host

@@ -27,7 +27,7 @@ package enum StacksSystem: System {
     /// estate's registry or in one with a login. On Docker Hub, only images under the login's user name count.
     private static func isFollowed(_ image: String, in design: Design) -> Bool {
         let server = ImageReference.server(of: image)
-        if design.isOfOneStack || server == design.estate.registry?.server { return true }
+        if design.isSingleStack || server == design.estate.registry?.server { return true }
         guard let login = design.estate.registries.first(where: { $0.server == server }) else { return false }
         return server != ImageReference.hub || ImageReference(image).path.hasBytePrefix("\(login.user)/")
     }

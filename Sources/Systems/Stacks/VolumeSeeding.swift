@@ -63,7 +63,7 @@ package struct VolumeSeeding: ClusterStep {
         return Decision(actions)
     }
 
-    package func perform(_ action: Action, _ state: [String: [String]], _ work: StepWork) async throws {
+    package func perform(_ action: Action, _ state: [String: [String]], _ work: StepContext) async throws {
         guard let host = design.estate.host(named: action.receiver), let seed = action.volume.seed,
             let send = design.send
         else { return }

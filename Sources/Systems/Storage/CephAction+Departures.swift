@@ -2,7 +2,7 @@ import Estate
 import Planning
 
 /// The plan's descriptions of the actions that remove OSDs and hosts.
-extension CephFormation.Action {
+extension CephPlanner.Action {
     var departure: Change {
         switch self {
         case .removeOSD(let osd, let host, _, let reason):
@@ -44,7 +44,7 @@ extension CephFormation.Action {
     }
 }
 
-extension CephFormation.Reason {
+extension CephPlanner.Reason {
     fileprivate func words(_ host: String) -> String {
         switch self {
         case .newDisk(let path): "the empty disk \(path) replaces it"

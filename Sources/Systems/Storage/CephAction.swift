@@ -24,7 +24,7 @@ package enum CephServer: String, Sendable, Equatable, CaseIterable {
     }
 }
 
-extension CephFormation {
+extension CephPlanner {
     package enum Action: ClusterAction, Equatable {
         /// Bootstraps all monitors at once. `seed` is a host that still has the keys from an earlier attempt.
         case create(monitors: [String], seed: String?)
@@ -63,7 +63,7 @@ extension CephFormation {
     }
 }
 
-extension CephFormation.Action {
+extension CephPlanner.Action {
     /// The host on which the action runs, or nil if it affects the whole cluster.
     package var host: String? {
         switch self {

@@ -6,11 +6,11 @@ extension CephCluster {
     /// The monitor commands that together return the cluster's state.
     package static let questions = ["status", "mon dump", "osd dump", "fs dump", "config dump", "auth ls", "osd tree"]
         .map {
-            CephOrder($0, ["format": .text("json")])
+            CephRequest($0, ["format": .text("json")])
         }
 
     /// Decodes the responses to ``questions``. Returns nil if any of them is missing, failed or malformed.
-    package init?(_ answers: [CephAnswer]) {
+    package init?(_ answers: [CephResponse]) {
         guard answers.count == Self.questions.count, answers.allSatisfy(\.succeeded) else { return nil }
         do {
             self.init(
@@ -27,7 +27,7 @@ extension CephCluster {
         }
     }
 
-    private static func decode<Value: Decodable>(_ answer: CephAnswer) throws -> Value {
+    private static func decode<Value: Decodable>(_ answer: CephResponse) throws -> Value {
         try JSONDecoder().decode(Value.self, from: Data(answer.output.utf8))
     }
 

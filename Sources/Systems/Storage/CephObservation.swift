@@ -13,17 +13,17 @@ package struct CephObservation: Sendable, Codable {
     private var heard: CommandResult?
 
     /// The monitors' responses, or nil if there is no quorum or no command was sent.
-    var answers: [CephAnswer]? { heard.flatMap(CephSpeaker.answers) }
+    var answers: [CephResponse]? { heard.flatMap(CephMonitorClient.answers) }
 
     package init(host: HostCeph, heard: CommandResult?) {
         self.host = host
         self.heard = heard
     }
 
-    package init(disks: [String], asking orders: [CephOrder] = [], on host: String, of hosts: any HostAccess)
+    package init(disks: [String], asking orders: [CephRequest] = [], on host: String, of hosts: any HostAccess)
         async throws
     {
-        var question = Question(disks: disks, speech: orders.isEmpty ? nil : CephSpeaker.command(orders))
+        var question = Question(disks: disks, speech: orders.isEmpty ? nil : CephMonitorClient.command(orders))
         question.speech?.timeout = 30
         let body = String(decoding: try JSONEncoder().encode(question), as: UTF8.self)
         let answer = try await hosts.agent(AgentRequest("GET", "", body: body, to: .ceph), on: host, within: 40)

@@ -2,8 +2,8 @@ import Estate
 import Planning
 
 /// Performs the planned Ceph actions.
-extension CephWork {
-    func perform(_ action: CephFormation.Action) async throws {
+extension CephExecutor {
+    func perform(_ action: CephPlanner.Action) async throws {
         switch action {
         case .create(let monitors, let seed): try await create(monitors, seed: seed)
         case .seal(let hosts):
@@ -24,7 +24,7 @@ extension CephWork {
         case .serve(let server, let host): try await serve(server, on: host)
         case .remove(let server, let host):
             try await on(host, CephCommands.remove(server, on: host), "stopping \(server.unit(host)) failed")
-            try await order([CephOrder("auth del", ["entity": .text(server.entity(host))])])
+            try await order([CephRequest("auth del", ["entity": .text(server.entity(host))])])
         case .prepare(let disk, let host, _): try await prepare(disk, on: host)
         case .adopt(let osd, let disk, let host): try await adopt(osd, disk, on: host)
         case .removeOSD(let osd, let host, let isReachable, _): try await purge(osd, on: isReachable ? host : nil)
@@ -44,7 +44,7 @@ extension CephWork {
         for host in monitors where host != first {
             try await on(host, CephCommands.putSeed(keys), "copying the cluster's keys failed")
         }
-        try await sideBySide(monitors) { host in
+        try await inParallel(monitors) { host in
             try await on(host, CephCommands.create(host, goal), "creating the Ceph monitor failed")
         }
         try await waitForQuorum(of: Set(monitors))
@@ -52,7 +52,7 @@ extension CephWork {
 
     private func addMonitor(_ host: String) async throws {
         guard let member = goal.member(host) else { return }
-        let map = try await order([CephOrder("mon getmap")])[0].output
+        let map = try await order([CephRequest("mon getmap")])[0].output
         let key = try await key(of: "mon.")
         try await on(
             host,
@@ -63,16 +63,16 @@ extension CephWork {
     }
 
     private func removeMonitor(_ name: String, _ host: String?) async throws {
-        try await order([CephOrder("mon remove", ["name": .text(name)])])
+        try await order([CephRequest("mon remove", ["name": .text(name)])])
         if let host { try await on(host, CephCommands.removeMonitor(host), "removing the monitor's data failed") }
     }
 
     private func start(_ unit: String, on host: String) async throws {
         try await on(host, CephCommands.start(unit: unit), "starting \(unit) failed")
-        guard unit == CephFormation.monitorUnit(host) else { return }
+        guard unit == CephPlanner.monitorUnit(host) else { return }
         // There may be no quorum while other monitors are stopped, so wait only after starting the last one.
         let seen = await see()
-        if seen.cluster == nil, CephFormation(goal: goal).isAwake(seen) { try await waitForQuorum(of: [host]) }
+        if seen.cluster == nil, CephPlanner(goal: goal).isAwake(seen) { try await waitForQuorum(of: [host]) }
     }
 
     private func serve(_ server: CephServer, on host: String) async throws {
@@ -83,7 +83,7 @@ extension CephWork {
     private func prepare(_ disk: String, on host: String) async throws {
         let begun = try await on(host, CephCommands.beginOSD(on: disk), "the disk \(disk) is not empty any more")
         let uuid = begun.lines.first ?? ""
-        let answer = try await order([CephOrder("osd new", ["uuid": .text(uuid)])])[0]
+        let answer = try await order([CephRequest("osd new", ["uuid": .text(uuid)])])[0]
         guard let id = Int(answer.output.filter { !$0.isWhitespace }) else {
             throw Failure(.failed, "Ceph returned no ID for the new OSD", words: answer.output)
         }
@@ -103,10 +103,10 @@ extension CephWork {
 
     /// Returns a Ceph user's key. If `capabilities` is given, a missing user is created with them.
     private func key(of user: String, making capabilities: [String: String]? = nil) async throws -> Secret {
-        var orders = [CephOrder("auth get-key", ["entity": .text(user)])]
+        var orders = [CephRequest("auth get-key", ["entity": .text(user)])]
         if let capabilities {
-            let making = ["entity": CephOrder.Value.text(user), "caps": .list(capabilities.asCaps)]
-            orders.insert(CephOrder("auth get-or-create", making), at: 0)
+            let making = ["entity": CephRequest.Value.text(user), "caps": .list(capabilities.asCaps)]
+            orders.insert(CephRequest("auth get-or-create", making), at: 0)
         }
         return Secret(try await order(orders).last?.output.filter { !$0.isWhitespace } ?? "")
     }
@@ -117,7 +117,7 @@ extension CephWork {
         return try await hosts.run(command, on: host, what, next: next)
     }
 
-    private func sideBySide(_ hosts: [String], _ body: @escaping @Sendable (String) async throws -> Void) async throws {
+    private func inParallel(_ hosts: [String], _ body: @escaping @Sendable (String) async throws -> Void) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             for host in hosts { group.addTask { try await body(host) } }
             try await group.waitForAll()
@@ -130,36 +130,36 @@ extension [String: String] {
     fileprivate var asCaps: [String] { sorted { $0.key < $1.key }.flatMap { [$0.key, $0.value] } }
 }
 
-extension CephFormation.Action {
+extension CephPlanner.Action {
     /// The monitor commands that perform this action.
-    fileprivate var orders: [CephOrder] {
+    fileprivate var orders: [CephRequest] {
         switch self {
         case .configure(let settings):
             settings.map {
-                CephOrder("config set", ["who": .text($0.who), "name": .text($0.name), "value": .text($0.value)])
+                CephRequest("config set", ["who": .text($0.who), "name": .text($0.name), "value": .text($0.value)])
             }
         case .limit(let ratios):
             [("full", ratios.full), ("backfillfull", ratios.backfillFull), ("nearfull", ratios.nearFull)].map {
-                CephOrder("osd set-\($0.0)-ratio", ["ratio": .decimal($0.1)])
+                CephRequest("osd set-\($0.0)-ratio", ["ratio": .decimal($0.1)])
             }
-        case .mute(let code, _): [CephOrder("health mute", ["code": .text(code), "sticky": .flag(true)])]
+        case .mute(let code, _): [CephRequest("health mute", ["code": .text(code), "sticky": .flag(true)])]
         case .grant(let users):
             users.flatMap { user in
                 [
-                    CephOrder("auth get-or-create", ["entity": .text(user.name)]),
-                    CephOrder("auth caps", ["entity": .text(user.name), "caps": .list(user.capabilities.asCaps)]),
+                    CephRequest("auth get-or-create", ["entity": .text(user.name)]),
+                    CephRequest("auth caps", ["entity": .text(user.name), "caps": .list(user.capabilities.asCaps)]),
                 ]
             }
-        case .readmit(let osd, _): [CephOrder("osd in", ["ids": .list(["\(osd)"])])]
+        case .readmit(let osd, _): [CephRequest("osd in", ["ids": .list(["\(osd)"])])]
         case .removeHost(let host, let users):
-            users.map { CephOrder("auth rm", ["entity": .text($0)]) }
-                + [CephOrder("osd crush rm", ["name": .text(host)])]
+            users.map { CephRequest("auth rm", ["entity": .text($0)]) }
+                + [CephRequest("osd crush rm", ["name": .text(host)])]
         case .makePool(let pool): Self.make(pool)
         case .growPool(let pool):
-            [CephOrder("osd pool set", Self.setting("pool", pool.name, "pg_num", pool.placementGroups))]
+            [CephRequest("osd pool set", Self.setting("pool", pool.name, "pg_num", pool.placementGroups))]
         case .makeFileSystem(let files):
             [
-                CephOrder(
+                CephRequest(
                     "fs new",
                     [
                         "fs_name": .text(files.name), "metadata": .text(files.metadataPool),
@@ -172,23 +172,26 @@ extension CephFormation.Action {
         }
     }
 
-    private static func make(_ pool: CephGoal.Pool) -> [CephOrder] {
-        let making = CephOrder("osd pool create", ["pool": .text(pool.name), "pg_num": .number(pool.placementGroups)])
+    private static func make(_ pool: CephGoal.Pool) -> [CephRequest] {
+        let making = CephRequest(
+            "osd pool create",
+            ["pool": .text(pool.name), "pg_num": .number(pool.placementGroups)]
+        )
         guard let application = pool.application else { return [making] }
         return [
             making,
-            CephOrder("osd pool application enable", ["pool": .text(pool.name), "app": .text(application)]),
+            CephRequest("osd pool application enable", ["pool": .text(pool.name), "app": .text(application)]),
         ]
     }
 
-    private static func set(_ files: CephGoal.FileSystem) -> [CephOrder] {
+    private static func set(_ files: CephGoal.FileSystem) -> [CephRequest] {
         files.settings.sorted { $0.key < $1.key }.map { name, value in
-            CephOrder("fs set", setting("fs_name", files.name, name, value))
+            CephRequest("fs set", setting("fs_name", files.name, name, value))
         }
     }
 
     private static func setting(_ key: String, _ name: String, _ variable: String, _ value: Int) -> [String:
-        CephOrder.Value]
+        CephRequest.Value]
     {
         [key: .text(name), "var": .text(variable), "val": .text("\(value)")]
     }

@@ -1,28 +1,28 @@
 import Planning
 
 /// Removes OSDs from the cluster.
-extension CephWork {
+extension CephExecutor {
     /// Stops an OSD, marks it down and purges it. Ceph refuses to purge an OSD that is up.
     ///
     /// - Parameter host: the OSD's host, or nil if that host is unreachable.
     func purge(_ osd: Int, on host: String?) async throws {
         if let host { try await on(host, CephCommands.stopOSD(osd), "stopping osd.\(osd) failed") }
         try await order([
-            CephOrder("osd down", ["ids": .list(["\(osd)"])]),
-            CephOrder("osd purge-actual", ["id": .number(osd), "yes_i_really_mean_it": .flag(true)]),
+            CephRequest("osd down", ["ids": .list(["\(osd)"])]),
+            CephRequest("osd purge-actual", ["id": .number(osd), "yes_i_really_mean_it": .flag(true)]),
         ])
         if let host { try await on(host, CephCommands.removeOSD(osd), "removing the directory of osd.\(osd) failed") }
     }
 
     /// Empties and then purges an OSD. It keeps running until it is empty, because Ceph copies data from it.
     func retire(_ osd: Int, on host: String) async throws {
-        try await order([CephOrder("osd out", ["ids": .list(["\(osd)"])])])
-        try await waitUntilSpare(osd, of: host)
+        try await order([CephRequest("osd out", ["ids": .list(["\(osd)"])])])
+        try await waitUntilSafeToDestroy(osd, of: host)
         try await purge(osd, on: host)
     }
 
     /// Waits until the OSD is safe to destroy. It times out only after ten minutes without progress.
-    private func waitUntilSpare(_ osd: Int, of host: String) async throws {
+    private func waitUntilSafeToDestroy(_ osd: Int, of host: String) async throws {
         var left = Int.max
         try await work.time.poll(within: .seconds(600), every: .seconds(1), telling: work.report) {
             guard !work.isStopping() else {

@@ -1,6 +1,6 @@
 package import Planning
 
-/// The apply step that sets up the Ceph cluster as ``CephFormation`` plans it, and waits until CephFS is usable.
+/// The apply step that sets up the Ceph cluster as ``CephPlanner`` plans it, and waits until CephFS is usable.
 package struct CephStep: ClusterStep {
     package let goal: CephGoal
 
@@ -9,11 +9,11 @@ package struct CephStep: ClusterStep {
     package var subject: String { "Ceph" }
     package var hint: String { "see `ceph status` on a monitor's host, then run `trivet apply` again" }
 
-    package func observe(_ hosts: any HostAccess) async -> CephSeen { await CephWork(goal, hosts).see() }
+    package func observe(_ hosts: any HostAccess) async -> ObservedCephState { await CephExecutor(goal, hosts).see() }
 
-    package func decide(_ seen: CephSeen) -> Decision<CephFormation.Action> {
-        let formation = CephFormation(goal: goal)
-        var decision: Decision<CephFormation.Action>
+    package func decide(_ seen: ObservedCephState) -> Decision<CephPlanner.Action> {
+        let formation = CephPlanner(goal: goal)
+        var decision: Decision<CephPlanner.Action>
         switch formation.actions(seen) {
         case .success(let actions):
             decision = Decision(actions)
@@ -29,28 +29,28 @@ package struct CephStep: ClusterStep {
         return decision
     }
 
-    package func perform(_ action: CephFormation.Action, _ seen: CephSeen, _ work: StepWork) async throws {
-        try await CephWork(goal, work).perform(action)
+    package func perform(_ action: CephPlanner.Action, _ seen: ObservedCephState, _ work: StepContext) async throws {
+        try await CephExecutor(goal, work).perform(action)
     }
 }
 
 /// Runs the commands on the Ceph monitors and hosts for ``CephStep``.
-struct CephWork: Sendable {
+struct CephExecutor: Sendable {
     let goal: CephGoal
-    let work: StepWork
+    let work: StepContext
     var hosts: any HostAccess { work.hosts }
 
-    init(_ goal: CephGoal, _ work: StepWork) {
+    init(_ goal: CephGoal, _ work: StepContext) {
         self.goal = goal
         self.work = work
     }
 
-    init(_ goal: CephGoal, _ hosts: any HostAccess) { self.init(goal, StepWork(hosts: hosts)) }
+    init(_ goal: CephGoal, _ hosts: any HostAccess) { self.init(goal, StepContext(hosts: hosts)) }
 
     /// Reads each host's Ceph state and the cluster's state. Any monitor in the quorum can report the latter.
-    func see() async -> CephSeen {
+    func see() async -> ObservedCephState {
         let goal = goal
-        let speaker = speakers.first
+        let speaker = monitorHosts.first
         let hosts = hosts
         let looks = await hosts.each { name in
             let disks = goal.member(name)?.disks ?? []
@@ -59,11 +59,11 @@ struct CephWork: Sendable {
         }.byHost
         let read = looks.mapValues(\.host)
         var cluster = speaker.flatMap { looks[$0]?.answers }.flatMap { CephCluster($0) }
-        for name in speakers.dropFirst() where cluster == nil && !(read[name]?.monitors.isEmpty ?? true) {
+        for name in monitorHosts.dropFirst() where cluster == nil && !(read[name]?.monitors.isEmpty ?? true) {
             cluster = await Self.ask(CephCluster.questions, name, of: hosts, patience: 5).flatMap { CephCluster($0) }
         }
-        var seen = CephSeen(hosts: read, cluster: cluster)
-        let leaving = CephFormation(goal: goal).leaving(seen)
+        var seen = ObservedCephState(hosts: read, cluster: cluster)
+        let leaving = CephPlanner(goal: goal).leaving(seen)
         if !leaving.isEmpty, let usage = await usage(of: leaving) {
             for id in leaving { seen.cluster?.osds[id]?.used = usage.loads[id]?.bytes }
         }
@@ -72,18 +72,20 @@ struct CephWork: Sendable {
 }
 
 /// Queries and commands for the Ceph monitors.
-extension CephWork {
+extension CephExecutor {
     /// The reachable monitor hosts, in the order of the estate file. Only they can send admin commands.
-    private var speakers: [String] { hosts.reachable.filter { goal.member($0)?.isMonitor ?? false } }
+    private var monitorHosts: [String] { hosts.reachable.filter { goal.member($0)?.isMonitor ?? false } }
 
-    fileprivate static func ask(_ orders: [CephOrder], _ host: String, of hosts: any HostAccess, patience: Int) async
-        -> [CephAnswer]?
+    fileprivate static func ask(_ orders: [CephRequest], _ host: String, of hosts: any HostAccess, patience: Int) async
+        -> [CephResponse]?
     {
-        (try? await hosts.run(CephSpeaker.command(orders, patience: patience), on: host)).flatMap(CephSpeaker.answers)
+        (try? await hosts.run(CephMonitorClient.command(orders, patience: patience), on: host)).flatMap(
+            CephMonitorClient.answers
+        )
     }
 
     func cluster() async -> CephCluster? {
-        for host in speakers {
+        for host in monitorHosts {
             if let answers = await Self.ask(CephCluster.questions, host, of: hosts, patience: 5) {
                 return CephCluster(answers)
             }
@@ -93,7 +95,7 @@ extension CephWork {
 
     /// Returns the usage of the OSDs, or nil if no Ceph manager responds.
     func usage(of osds: [Int]) async -> CephUsage? {
-        for host in speakers {
+        for host in monitorHosts {
             if let answers = await Self.ask(CephUsage.questions(of: osds), host, of: hosts, patience: 5) {
                 return CephUsage(answers, of: osds)
             }
@@ -105,8 +107,8 @@ extension CephWork {
     ///
     /// - Throws: a ``Failure`` with Ceph's message if it rejects a command.
     @discardableResult
-    func order(_ orders: [CephOrder]) async throws -> [CephAnswer] {
-        try await Self.order(orders, through: hosts, speakers)
+    func order(_ orders: [CephRequest]) async throws -> [CephResponse] {
+        try await Self.order(orders, through: hosts, monitorHosts)
     }
 
     /// Waits until the named monitors are in the quorum, and throws after 60 s.
@@ -128,24 +130,24 @@ package enum CephMonitors {
     /// Returns the cluster's state, or nil if there is no quorum or no Ceph cluster.
     package static func cluster(through hosts: any HostAccess) async -> CephCluster? {
         for host in hosts.reachable {
-            if let answers = await CephWork.ask(CephCluster.questions, host, of: hosts, patience: 5) {
+            if let answers = await CephExecutor.ask(CephCluster.questions, host, of: hosts, patience: 5) {
                 return CephCluster(answers)
             }
         }
         return nil
     }
 
-    package static func order(_ orders: [CephOrder], through hosts: any HostAccess) async throws {
-        _ = try await CephWork.order(orders, through: hosts, hosts.reachable)
+    package static func order(_ orders: [CephRequest], through hosts: any HostAccess) async throws {
+        _ = try await CephExecutor.order(orders, through: hosts, hosts.reachable)
     }
 }
 
-extension CephWork {
-    fileprivate static func order(_ orders: [CephOrder], through hosts: any HostAccess, _ speakers: [String])
+extension CephExecutor {
+    fileprivate static func order(_ orders: [CephRequest], through hosts: any HostAccess, _ monitorHosts: [String])
         async throws
-        -> [CephAnswer]
+        -> [CephResponse]
     {
-        for host in speakers {
+        for host in monitorHosts {
             guard let answers = await ask(orders, host, of: hosts, patience: 10) else { continue }
             for (order, answer) in zip(orders, answers) where !answer.succeeded {
                 throw Failure(

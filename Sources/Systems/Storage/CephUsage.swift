@@ -18,13 +18,13 @@ package struct CephUsage: Sendable, Equatable {
     /// The OSDs that Ceph reports as safe to destroy.
     package var spare: Set<Int>
 
-    package static func questions(of osds: [Int]) -> [CephOrder] {
-        [CephOrder("osd df", ["format": .text("json")])]
-            + osds.map { CephOrder("osd safe-to-destroy", ["ids": .list(["\($0)"]), "format": .text("json")]) }
+    package static func questions(of osds: [Int]) -> [CephRequest] {
+        [CephRequest("osd df", ["format": .text("json")])]
+            + osds.map { CephRequest("osd safe-to-destroy", ["ids": .list(["\($0)"]), "format": .text("json")]) }
     }
 
     /// Decodes the responses to ``questions(of:)``. Returns nil if no Ceph manager responded.
-    package init?(_ answers: [CephAnswer], of osds: [Int]) {
+    package init?(_ answers: [CephResponse], of osds: [Int]) {
         guard let first = answers.first, first.succeeded, answers.count == osds.count + 1,
             let table = try? JSONDecoder().decode(Table.self, from: Data(first.output.utf8))
         else { return nil }

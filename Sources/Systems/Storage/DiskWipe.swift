@@ -16,7 +16,7 @@ package enum DiskWipe {
         }
     }
 
-    package struct Portrait: Sendable, Equatable {
+    package struct DiskSummary: Sendable, Equatable {
         package var mark: Mark
         package var bytes: Int
         package var contents: [String]
@@ -33,7 +33,8 @@ package enum DiskWipe {
     ///   - host: the host's Ceph state, including this disk.
     ///   - serial: the result of ``serial(of:)``.
     /// - Returns: a description of the disk for the operator, or the reason why it must not be wiped.
-    package static func judge(_ disk: String, of host: HostCeph, serial: CommandResult) -> Result<Portrait, Failure> {
+    package static func judge(_ disk: String, of host: HostCeph, serial: CommandResult) -> Result<DiskSummary, Failure>
+    {
         guard let found = host.disks[disk] else {
             return .failure(
                 Failure(.invalid, "there is no disk \(disk)", next: "run `ls -l /dev/disk/by-id` on the host")
@@ -59,7 +60,7 @@ package enum DiskWipe {
         }
         let mark = serial.lines.first.map { Mark.serial($0) } ?? .size(found.bytes)
         return .success(
-            Portrait(
+            DiskSummary(
                 mark: mark,
                 bytes: found.bytes,
                 contents: (osd.map { ["osd.\($0.id), which is stopped"] } ?? []) + found.contents

@@ -45,9 +45,9 @@ package struct StorageReport: Sendable, Equatable, Codable {
         /// The state of the host's metadata server, such as `active` or `standby`, or nil if it has none.
         package var server: String?
         /// The state of the host's CephFS mount, or nil if its agent does not respond.
-        package var files: FilesStatus?
+        package var files: CephMountStatus?
 
-        package init(host: String, monitor: Bool? = nil, server: String? = nil, files: FilesStatus? = nil) {
+        package init(host: String, monitor: Bool? = nil, server: String? = nil, files: CephMountStatus? = nil) {
             self.host = host
             self.monitor = monitor
             self.server = server

@@ -12,7 +12,7 @@ extension StorageStatus {
     package static func unanswered(
         _ words: String,
         isLate: Bool,
-        files: [FilesStatus],
+        files: [CephMountStatus],
         isAlone: Bool,
         now: Date
     ) -> StorageStatus {
@@ -30,12 +30,12 @@ extension StorageStatus {
     }
 
     /// The verdict that is printed before ``refusal``.
-    package var refusalHead: String {
+    package var faultToleranceVerdict: String {
         doubt == nil ? "not fault-tolerant" : "fault tolerance is unknown"
     }
 }
 
-extension FilesStatus {
+extension CephMountStatus {
     /// The seconds after which a mount counts as failed. This outlasts a metadata server failover and load spikes.
     private static let patience = 30.0
 

@@ -58,7 +58,7 @@ package struct StorageStatus: Sendable, Equatable, Codable {
     }
 
     /// The number of daemons of one type, and how many of them are up.
-    package struct Crew: Sendable, Equatable, Codable {
+    package struct DaemonCount: Sendable, Equatable, Codable {
         package var all: Int
         package var working: Int
 
@@ -82,10 +82,10 @@ package struct StorageStatus: Sendable, Equatable, Codable {
     package var silence: String?
     /// How the status query failed. It is nil if Ceph responded, or if failing mounts confirm an outage.
     package var doubt: Doubt?
-    package var monitors: Crew
+    package var monitors: DaemonCount
     /// The hosts whose monitors form the quorum.
     package var quorum: [String]
-    package var disks: Crew
+    package var disks: DaemonCount
     /// The number of OSDs on which Ceph may place data.
     package var usedDisks: Int
     /// The host of the active metadata server; nil when there is none.
@@ -107,9 +107,9 @@ package struct StorageStatus: Sendable, Equatable, Codable {
         engine: String,
         silence: String? = nil,
         doubt: Doubt? = nil,
-        monitors: Crew = Crew(all: 0, working: 0),
+        monitors: DaemonCount = DaemonCount(all: 0, working: 0),
         quorum: [String] = [],
-        disks: Crew = Crew(all: 0, working: 0),
+        disks: DaemonCount = DaemonCount(all: 0, working: 0),
         usedDisks: Int = 0,
         server: String? = nil,
         serverIsReady: Bool = false,

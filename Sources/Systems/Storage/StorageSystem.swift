@@ -1,7 +1,7 @@
 package import Estate
 package import Planning
 
-/// Defines Ceph's packages, settings and units for three or more hosts. ``CephFormation`` forms the cluster.
+/// Defines Ceph's packages, settings and units for three or more hosts. ``CephPlanner`` forms the cluster.
 package enum StorageSystem: System {
     package static let name = SystemName("storage")
 

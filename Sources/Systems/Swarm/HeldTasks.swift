@@ -35,7 +35,7 @@ package struct HeldTasks: Sendable {
 
     /// The wait before a held task is inspected. It exceeds Swarm's normal gap between stopping one task and starting
     /// the next.
-    private static let patience = Duration.seconds(3)
+    private static let gracePeriod = Duration.seconds(3)
 
     /// The time at which each task was first seen held back or was last inspected.
     private var since: [String: Duration] = [:]
@@ -50,7 +50,7 @@ package struct HeldTasks: Sendable {
     package mutating func next(_ held: [Task], isLeader: Bool, now: Duration) -> [Task] {
         let held = isLeader ? held : []
         since = held.reduce(into: [:]) { $0[$1.id] = since[$1.id] ?? now }
-        let due = held.filter { now - (since[$0.id] ?? now) >= Self.patience + $0.delay }
+        let due = held.filter { now - (since[$0.id] ?? now) >= Self.gracePeriod + $0.delay }
         for task in due { since[task.id] = now }
         return due
     }

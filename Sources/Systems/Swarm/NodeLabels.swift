@@ -88,7 +88,7 @@ package struct NodeLabels: ClusterStep {
         )
     }
 
-    package func perform(_ action: Action, _ state: State, _ work: StepWork) async throws {
+    package func perform(_ action: Action, _ state: State, _ work: StepContext) async throws {
         let what = "cannot set the labels of \(action.target.name)"
         guard let manager = state.manager, let node = state.nodes[action.target.name] else {
             throw Failure(

@@ -17,7 +17,7 @@ package struct StuckTasks: Sendable {
     }
 
     /// The wait before a pending task counts as stuck. Scheduling takes far less time, even on a busy machine.
-    private static let patience = Duration.seconds(10)
+    private static let gracePeriod = Duration.seconds(10)
 
     /// The time since which each task has been pending without a scheduler message.
     private var since: [String: Duration] = [:]
@@ -35,7 +35,7 @@ package struct StuckTasks: Sendable {
         since = Dictionary(mute.map { ($0.id, since[$0.id] ?? now) }) { first, _ in first }
         freed.formIntersection(since.keys)
         let stuck = mute.filter { task in
-            since[task.id].map { now - $0 >= Self.patience } == true && freed.insert(task.id).inserted
+            since[task.id].map { now - $0 >= Self.gracePeriod } == true && freed.insert(task.id).inserted
         }
         return Set(stuck.map(\.service)).sorted()
     }

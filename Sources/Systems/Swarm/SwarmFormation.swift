@@ -29,10 +29,10 @@ package struct SwarmFormation: Sendable {
         let gone = departed(members.map(\.state.node), nodes: nodes, seen: seen, via: lead.host)
         // Remove dead nodes before any join. A dead manager still counts, so the quorum would depend on the new
         // manager.
-        var actions = gone.filter { !$0.isOfLiving }
+        var actions = gone.filter { !$0.removesLiveNode }
         actions += ready.map { .join(host: $0.host, via: lead.host, manager: $0.manager) }
         actions += roles(members, nodes: nodes, via: lead.host)
-        actions += gone.filter(\.isOfLiving)
+        actions += gone.filter(\.removesLiveNode)
         if lead.state.heartbeat != goal.heartbeat || lead.state.taskHistory != goal.taskHistory {
             actions.append(.configure(via: lead.host))
         }
@@ -97,7 +97,7 @@ package struct SwarmFormation: Sendable {
             }
         }
         let members = joinedHosts(seen)
-        if let failure = strangers(members) ?? unreachable(members) { return failure }
+        if let failure = foreignSwarmFailure(members) ?? unreachable(members) { return failure }
         if !members.isEmpty, members.allSatisfy({ $0.state.nodes == nil }) { return noQuorum(members, seen) }
         let unseen = goal.members.filter { seen[$0.host] == nil || seen[$0.host] == .noEngine(hasState: true) }.map(
             \.host
@@ -113,7 +113,7 @@ package struct SwarmFormation: Sendable {
         return nil
     }
 
-    private func strangers(_ members: [JoinedHost]) -> Failure? {
+    private func foreignSwarmFailure(_ members: [JoinedHost]) -> Failure? {
         let clusters = Set(members.compactMap(\.state.cluster))
         guard clusters.count > 1, let main = members.first(where: { $0.state.nodes != nil })?.state.cluster else {
             return nil
@@ -171,7 +171,7 @@ extension SwarmFormation.Action {
         }
     }
 
-    fileprivate var isOfLiving: Bool { if case .remove(_, _, _, let alive, _) = self { alive } else { false } }
+    fileprivate var removesLiveNode: Bool { if case .remove(_, _, _, let alive, _) = self { alive } else { false } }
 
     /// The description of this action in the plan.
     package var change: Change {

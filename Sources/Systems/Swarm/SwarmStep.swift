@@ -23,7 +23,8 @@ package struct SwarmStep: ClusterStep {
         state.mapValues(\.onceRunning)
     }
 
-    package func perform(_ action: SwarmFormation.Action, _ seen: [String: HostSwarm], _ work: StepWork) async throws {
+    package func perform(_ action: SwarmFormation.Action, _ seen: [String: HostSwarm], _ work: StepContext) async throws
+    {
         try await SwarmWork(goal: goal, hosts: work.hosts).perform(action)
     }
 }

@@ -7,7 +7,7 @@ package enum TunnelAction: ClusterAction, Equatable {
     case make(String)
     case rotate(String)
     /// Disconnects a connector that belongs to no host of the estate.
-    case sendAway(String)
+    case disconnectConnector(String)
     case protect(ProtectedName)
     case configure
     case connect(String)
@@ -23,7 +23,7 @@ package enum TunnelAction: ClusterAction, Equatable {
         switch self {
         case .make: "make tunnel"
         case .rotate: "rotate secret"
-        case .sendAway(let connector): "send away \(connector)"
+        case .disconnectConnector(let connector): "send away \(connector)"
         case .protect(let name): "protect \(name.hostName)"
         case .configure: "configure tunnel"
         case .connect(let host): "connect \(host)"
@@ -43,7 +43,7 @@ package enum TunnelAction: ClusterAction, Equatable {
         case .make(let name): Change(.create, "create the tunnel \(name) at Cloudflare")
         case .rotate:
             Change(.change, "give the tunnel a new secret", details: ["hosts receive it one at a time"])
-        case .sendAway(let connector):
+        case .disconnectConnector(let connector):
             Change(
                 .remove,
                 "disconnect the connector \(connector), which belongs to no host",

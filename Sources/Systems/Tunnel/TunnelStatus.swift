@@ -21,7 +21,7 @@ package struct ConnectorGate: Sendable, Equatable {
     package enum Order: String, Sendable { case start, stop }
 
     /// The number of consecutive health checks that must agree before the connector is started or stopped.
-    private static let certainty = 2
+    private static let requiredChecks = 2
     /// The last command issued to the connector, or nil if its state is unknown.
     private var last: Order?
     private var count = 0
@@ -35,7 +35,7 @@ package struct ConnectorGate: Sendable, Equatable {
             return nil
         }
         count += 1
-        guard count >= Self.certainty else { return nil }
+        guard count >= Self.requiredChecks else { return nil }
         last = wanted
         count = 0
         return wanted

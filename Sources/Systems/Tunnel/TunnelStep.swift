@@ -6,9 +6,9 @@ package import Planning
 /// Trivet created, except for records replaced with `--take-over`.
 package struct TunnelStep: ClusterStep {
     let goal: TunnelGoal
-    let api: CloudflareAccess
+    let api: CloudflareTunnelClient
 
-    package init(goal: TunnelGoal, api: CloudflareAccess) {
+    package init(goal: TunnelGoal, api: CloudflareTunnelClient) {
         self.goal = goal
         self.api = api
     }
@@ -32,7 +32,7 @@ package struct TunnelStep: ClusterStep {
         return decision
     }
 
-    package func perform(_ action: TunnelAction, _ state: TunnelState, _ work: StepWork) async throws {
+    package func perform(_ action: TunnelAction, _ state: TunnelState, _ work: StepContext) async throws {
         try await api.perform(action, goal, state, work)
     }
 
@@ -54,7 +54,7 @@ package struct TunnelStep: ClusterStep {
                 && !goal.protected.contains { "\(goal.mark) \($0.hostName)" == application.name }
         }.map(TunnelAction.unprotect)
         if state.tunnel == nil || state.ingress != goal.ingress(state) { actions.append(.configure) }
-        actions += state.unconnected.map(TunnelAction.connect) + state.strangers.map(TunnelAction.sendAway)
+        actions += state.unconnected.map(TunnelAction.connect) + state.strangers.map(TunnelAction.disconnectConnector)
         let wanted = goal.network.map { [$0] } ?? []
         actions += wanted.filter { !state.networks.map(\.network).contains($0) }.map(TunnelAction.open)
         actions += state.networks.filter { $0.comment == goal.mark && !wanted.contains($0.network) }.map(

@@ -47,13 +47,13 @@ package enum TunnelSystem: System {
             network: spec.network ? estate.network.privateRange?.description : nil,
             port: estate.edge.port,
             hosts: estate.hosts.map(\.name),
-            only: design.isOfOneStack
+            only: design.isSingleStack
                 ? Set(design.stacks.compactMap { estate.stack(named: $0.name) }.flatMap(\.routes).map(\.hostName))
                 : nil,
             takesOver: design.takesOver,
             secrets: design.certificates.tunnel
         )
-        return TunnelStep(goal: goal, api: CloudflareAccess(client: api))
+        return TunnelStep(goal: goal, api: CloudflareTunnelClient(client: api))
     }
 
     /// Returns the connector's token file and unit. ``TunnelStep`` installs them, because the token contains the tunnel

@@ -13,7 +13,7 @@ package struct HeldVolumes: Sendable, Equatable, Codable {
     }
 
     /// The observed use of volumes on the host at one moment.
-    package struct Look: Sendable, Equatable {
+    package struct UsageObservation: Sendable, Equatable {
         /// The running or restarting containers, keyed by the volume that they use.
         package var uses: [String: Set<String>]
         /// The volumes that any process on the host has mounted.
@@ -98,7 +98,8 @@ package struct HeldVolumes: Sendable, Equatable, Codable {
     ///
     /// Holds of the running Docker stay. They also outnumber the containers while one of several is starting, and
     /// dropping the oldest would later release the fence under a running container.
-    private mutating func thin(_ volume: String, to users: Int, dockerStarted: Duration?, at now: Duration) {
+    private mutating func dropSurplusHolds(_ volume: String, to users: Int, dockerStarted: Duration?, at now: Duration)
+    {
         guard users > 0, let dockerStarted, let holds = volumes[volume], holds.count > users else { return }
         let old = holds.filter { _, hold in
             hold.since < dockerStarted && now - hold.since >= Self.patience && hold.container == nil
@@ -111,7 +112,7 @@ package struct HeldVolumes: Sendable, Equatable, Codable {
     ///
     /// - Parameter before: the previous observation. A container must appear in both to get a hold, which excludes one
     ///   that was just exiting.
-    package mutating func reconcile(with look: Look, after before: Look, at now: Duration) {
+    package mutating func reconcile(with look: UsageObservation, after before: UsageObservation, at now: Duration) {
         for (volume, holds) in volumes {
             let users = look.uses[volume] ?? []
             let isUsed = !users.isEmpty || look.mounted.contains(volume)
@@ -120,7 +121,7 @@ package struct HeldVolumes: Sendable, Equatable, Codable {
                 let isStale = id != Self.copy && look.isStale(volume, since: hold.since, at: now)
                 return isUsed || !isStale && (look.isMaking || now - hold.since < Self.patience)
             }
-            thin(volume, to: users.count, dockerStarted: look.dockerStarted, at: now)
+            dropSurplusHolds(volume, to: users.count, dockerStarted: look.dockerStarted, at: now)
         }
         for (volume, users) in look.uses where !isHeld(volume) {
             for user in users.intersection(before.uses[volume] ?? []) {

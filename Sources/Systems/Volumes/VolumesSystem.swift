@@ -11,7 +11,7 @@ package enum VolumesSystem: System {
         resource.id.kind == Mount.kind ? StorageSystem.name : nil
     }
 
-    package static func isOfStacks(_ resource: Resource) -> Bool { resource.id == VolumeDriver.configFile }
+    package static func isAppliedByDeploy(_ resource: Resource) -> Bool { resource.id == VolumeDriver.configFile }
 
     package static func resources(for host: Host, in design: Design) -> [Resource] {
         mount(on: host, in: design) + VolumeDriver.resources(for: host, in: design)

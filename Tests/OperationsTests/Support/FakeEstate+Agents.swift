@@ -45,7 +45,7 @@ extension FakeEstate.State {
         return CommandResult(status: 0, output: "1\n")
     }
 
-    mutating func replace(_ order: VolumeOrder) -> VolumeReply {
+    mutating func replace(_ order: VolumeRequest) -> VolumeReply {
         noteExchange()
         guard usedFor == 0 else {
             usedFor -= 1

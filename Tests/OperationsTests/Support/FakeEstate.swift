@@ -155,7 +155,7 @@ final class FakeEstate: HostAccess {
                 let volumes = state.volumes.sorted().map { VolumeStatus(name: $0) }
                 return try text(EstateVolumes(engine: .ceph, volumes: volumes, removed: []))
             case "/v1/volumes/replace":
-                return try text(state.replace(try StatusCoding.decoder().decode(VolumeOrder.self, from: body)))
+                return try text(state.replace(try StatusCoding.decoder().decode(VolumeRequest.self, from: body)))
             case "/v1/backups": return try text(HostBackups(host: host, records: state.records(of: host)))
             case "/v1/backups/start":
                 let job = try StatusCoding.decoder().decode(BackupJob.self, from: body)
@@ -179,7 +179,7 @@ final class FakeEstate: HostAccess {
                 state.updates[0].last?.isUndone = true
                 return try text(state.updates)
             case "/v1/volumes/fill", "/v1/volumes/filled":
-                let order: VolumeOrder = try AgentBody.decode(body)
+                let order: VolumeRequest = try AgentBody.decode(body)
                 state.reserved = request.path == "/v1/volumes/fill" ? [order.volume] : []
                 return try text(VolumeReply(path: "/srv/\(order.volume)"))
             case _ where request.path.hasPrefix("/v1/volumes/snapshots?"):

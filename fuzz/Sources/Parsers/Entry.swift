@@ -22,7 +22,7 @@ private func statement(_ text: ByteBuffer, _ mode: Lexer.Mode) {
     // The same text is the same statement.
     precondition(whole == Classifier.classify(text, mode: mode))
     // The last name may begin just below the limit; a byte that is no text takes three.
-    precondition(Digest.of(text, mode: mode).utf8.count < 3 * (2 * Digest.greatest + 16))
+    precondition(Digest.of(text, mode: mode).utf8.count < 3 * (2 * Digest.upperLimit + 16))
 }
 
 /// Bytes that come in pieces have the same end as bytes that come at once.
@@ -35,7 +35,7 @@ private func track(_ bytes: ByteBuffer, _ choice: UInt8) {
 }
 
 private func consumed(_ bytes: ByteBuffer, _ form: ReplyTracker.Form, isDeprecated: Bool, piece: Int) -> Int {
-    var tracker = ReplyTracker(form, endsAreDeprecated: isDeprecated)
+    var tracker = ReplyTracker(form, isEOFDeprecated: isDeprecated)
     var left = bytes
     var there = ByteBuffer()
     var total = 0
@@ -68,7 +68,7 @@ private func unpacked(_ bytes: ByteBuffer, piece: Int) -> ByteBuffer? {
         steps: while true {
             switch unpacker.next() {
             case .piece(let bytes):
-                precondition(bytes.readableBytes > 0 && bytes.readableBytes <= CompressedFrame.greatestPiece)
+                precondition(bytes.readableBytes > 0 && bytes.readableBytes <= CompressedFrame.maxChunkSize)
                 result.writeImmutableBuffer(bytes)
             case .wait: break steps
             case .broken: return nil
@@ -79,10 +79,10 @@ private func unpacked(_ bytes: ByteBuffer, piece: Int) -> ByteBuffer? {
 }
 
 private func answers(_ payload: ByteBuffer) {
-    _ = OKAnswer(payload: payload)
-    _ = OKAnswer(payload: payload, isTracked: false)
-    _ = ErrorAnswer(payload: payload)
-    _ = EndAnswer(payload: payload)
-    _ = PreparedAnswer(payload: payload)
+    _ = OKPacket(payload: payload)
+    _ = OKPacket(payload: payload, isTracked: false)
+    _ = ErrorPacket(payload: payload)
+    _ = EOFPacket(payload: payload)
+    _ = PrepareOKPacket(payload: payload)
     _ = SessionChange.read(payload)
 }

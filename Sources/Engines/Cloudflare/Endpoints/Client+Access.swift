@@ -12,17 +12,17 @@ extension Cloudflare.Client {
     }
 
     package func replace(_ id: String, with policy: Cloudflare.AccessPolicy) async throws {
-        try await order(.put, "\(access)/policies/\(id)", policy)
+        try await perform(.put, "\(access)/policies/\(id)", policy)
     }
 
     package func make(_ application: Cloudflare.AccessApplication) async throws {
-        try await order(.post, "\(access)/apps", application)
+        try await perform(.post, "\(access)/apps", application)
     }
 
     package func delete(application id: String) async throws {
-        try await order(.delete, "\(access)/apps/\(id)", String?.none)
+        try await perform(.delete, "\(access)/apps/\(id)", String?.none)
     }
     package func delete(policy id: String) async throws {
-        try await order(.delete, "\(access)/policies/\(id)", String?.none)
+        try await perform(.delete, "\(access)/policies/\(id)", String?.none)
     }
 }

@@ -26,12 +26,12 @@ extension Cloudflare.Client {
 
     /// - Parameter secret: 32 bytes or more, in base64.
     package func makeTunnel(named name: String, secret: String) async throws {
-        try await order(.post, tunnels, NewTunnel(name: name, secret: secret))
+        try await perform(.post, tunnels, NewTunnel(name: name, secret: secret))
     }
 
     /// Changes a tunnel's secret. Connectors that use the old secret keep working until they are disconnected.
     package func change(secret: String, of tunnel: String) async throws {
-        try await order(.patch, "\(tunnels)/\(tunnel)", NewSecret(secret: secret))
+        try await perform(.patch, "\(tunnels)/\(tunnel)", NewSecret(secret: secret))
     }
 
     /// Returns the token with which `cloudflared` authenticates. It encodes the account, the tunnel and its secret.
@@ -42,7 +42,7 @@ extension Cloudflare.Client {
     }
 
     package func configure(_ tunnel: String, _ configuration: Cloudflare.Configuration) async throws {
-        try await order(.put, "\(tunnels)/\(tunnel)/configurations", configuration)
+        try await perform(.put, "\(tunnels)/\(tunnel)/configurations", configuration)
     }
 
     package func connectors(of tunnel: String) async throws -> [Cloudflare.Connector] {
@@ -52,10 +52,12 @@ extension Cloudflare.Client {
     /// Disconnects one connector, or all if `connector` is nil. Connectors with a valid secret reconnect.
     package func disconnect(_ tunnel: String, connector: String? = nil) async throws {
         let one = connector.map { Escape.query([("client_id", $0)]) } ?? ""
-        try await order(.delete, "\(tunnels)/\(tunnel)/connections\(one)", String?.none)
+        try await perform(.delete, "\(tunnels)/\(tunnel)/connections\(one)", String?.none)
     }
 
-    package func delete(tunnel: String) async throws { try await order(.delete, "\(tunnels)/\(tunnel)", String?.none) }
+    package func delete(tunnel: String) async throws {
+        try await perform(.delete, "\(tunnels)/\(tunnel)", String?.none)
+    }
 }
 
 /// Manages the routes to private networks through Cloudflare tunnels.
@@ -77,8 +79,8 @@ extension Cloudflare.Client {
     }
 
     package func open(_ network: String, through tunnel: String, comment: String) async throws {
-        try await order(.post, routes, NewRoute(network: network, tunnel: tunnel, comment: comment))
+        try await perform(.post, routes, NewRoute(network: network, tunnel: tunnel, comment: comment))
     }
 
-    package func close(network id: String) async throws { try await order(.delete, "\(routes)/\(id)", String?.none) }
+    package func close(network id: String) async throws { try await perform(.delete, "\(routes)/\(id)", String?.none) }
 }

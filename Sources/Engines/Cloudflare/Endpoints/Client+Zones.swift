@@ -21,6 +21,6 @@ extension Cloudflare.Client {
 
     /// Applies a batch of DNS record changes atomically.
     package func change(_ changes: Cloudflare.RecordChanges, of zone: String) async throws {
-        try await order(.post, "/zones/\(zone)/dns_records/batch", changes)
+        try await perform(.post, "/zones/\(zone)/dns_records/batch", changes)
     }
 }

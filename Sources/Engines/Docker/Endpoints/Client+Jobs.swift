@@ -51,7 +51,7 @@ extension Docker.Client {
     package func startAgain(service id: String) async throws {
         try await change("/services/\(id)") { spec in
             spec["UpdateConfig"]["FailureAction"] = "continue"
-            spec.countUp()
+            spec.incrementForceUpdate()
         }
     }
 

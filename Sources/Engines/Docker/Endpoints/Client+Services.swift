@@ -9,7 +9,7 @@ extension Docker.Client {
 
     /// Restarts a service's tasks without changing them, like `docker service update --force`.
     package func forceUpdate(service id: String) async throws {
-        try await change("/services/\(id)") { $0.countUp() }
+        try await change("/services/\(id)") { $0.incrementForceUpdate() }
     }
 
     /// Restarts the tasks of a service that is being rolled back, and preserves its rollback status.
@@ -34,7 +34,7 @@ extension Docker.Client {
 
 extension JSONValue {
     /// Increments `ForceUpdate` in a service spec, which makes Swarm restart the service's tasks.
-    mutating func countUp() {
+    mutating func incrementForceUpdate() {
         let count = self["TaskTemplate"]["ForceUpdate"].integer ?? 0
         self["TaskTemplate"]["ForceUpdate"] = .integer(count + 1)
     }

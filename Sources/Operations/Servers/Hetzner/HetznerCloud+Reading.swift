@@ -14,7 +14,7 @@ extension HetznerCloud {
     var own: [(String, String)] { [("label_selector", "trivet=\(estate)")] }
 
     package func servers(named names: [String]) async throws -> [CloudServer] {
-        try await persisting("listing the servers", attempts: 1) {
+        try await withRetries("listing the servers", attempts: 1) {
             async let listed = client.list("volumes", own)
             let all = try await client.list("servers")
             let volumes = try await listed
@@ -23,7 +23,7 @@ extension HetznerCloud {
     }
 
     package func catalogue() async throws -> CloudCatalogue {
-        try await persisting("reading the prices", attempts: 1) {
+        try await withRetries("reading the prices", attempts: 1) {
             // One child task sends these three requests in turn.
             async let (types, images, locations) = (client.list("server_types"), images(), client.list("locations"))
             let pricing = try await client.call(.get, "/pricing")["pricing"]
@@ -75,7 +75,7 @@ extension HetznerCloud {
     }
 
     package func spareAddresses() async throws -> [CloudAddress] {
-        try await persisting("listing the public addresses", attempts: 1) {
+        try await withRetries("listing the public addresses", attempts: 1) {
             try await client.list("primary_ips", own).filter { $0["assignee_id"] == .null }.map { found in
                 CloudAddress(id: found.id, name: found["name"].text ?? "", address: found["ip"].text ?? "")
             }

@@ -16,8 +16,8 @@ package struct HetznerCloud: Cloud {
         self.spec = spec
     }
 
-    package func provide(_ order: ServerOrder) async throws -> CloudServer {
-        try await persisting("provisioning \(order.name)") {
+    package func provide(_ order: ProvisioningRequest) async throws -> CloudServer {
+        try await withRetries("provisioning \(order.name)") {
             var found = try await ensureServer(order)
             let path = "/servers/\(found.id)"
             try await client.wait(
@@ -49,14 +49,14 @@ package struct HetznerCloud: Cloud {
     }
 
     package func note(entered server: CloudServer) async throws {
-        try await persisting("labelling \(server.name)") {
+        try await withRetries("labelling \(server.name)") {
             try await update(server) { $0["labels"]["entered"] = .string("\(server.volumes.count)") }
         }
     }
 
     /// Powers a server off and releases its addresses. The server is renamed last, so that a retry still finds it.
     package func retire(_ server: CloudServer) async throws {
-        try await persisting("switching \(server.name) off") {
+        try await withRetries("switching \(server.name) off") {
             let found = try await switchOff(server)
             for network in found["private_net"].items {
                 try await act("/servers/\(server.id)", "detach_from_network", ["network": network["network"]])
@@ -72,7 +72,7 @@ package struct HetznerCloud: Cloud {
     }
 
     package func delete(_ server: CloudServer) async throws {
-        try await persisting("deleting \(server.name)") {
+        try await withRetries("deleting \(server.name)") {
             guard try await client.list("servers", own).contains(where: { $0.id == server.id }) else { return }
             let found = try await switchOff(server)
             for volume in try await client.list("volumes", own) where volume["labels"]["server"].text == server.id {
@@ -88,14 +88,14 @@ package struct HetznerCloud: Cloud {
     }
 
     package func delete(_ address: CloudAddress) async throws {
-        try await persisting("deleting \(address.address)") {
+        try await withRetries("deleting \(address.address)") {
             guard try await spareAddresses().contains(address) else { return }
             try await client.change(.delete, "/primary_ips/\(address.id)")
         }
     }
 
     package func snapshot(_ server: CloudServer) async throws {
-        try await persisting("creating the image") {
+        try await withRetries("creating the image") {
             let path = "/servers/\(server.id)/actions"
             try await client.wait(
                 for: client.call(.get, path, query: [("status", "running")])["actions"].items,
@@ -117,7 +117,7 @@ package struct HetznerCloud: Cloud {
 
     /// Finds or creates the server. Hetzner sometimes refuses a type that it lists as available, and the error then
     /// suggests alternatives.
-    private func ensureServer(_ order: ServerOrder) async throws -> JSONValue {
+    private func ensureServer(_ order: ProvisioningRequest) async throws -> JSONValue {
         do {
             return try await ensure("server", order.name) { try await description(of: order) }
         } catch let failure as Hetzner.Failure where ["resource_unavailable", "placement_error"].contains(failure.code)
@@ -134,7 +134,7 @@ package struct HetznerCloud: Cloud {
     }
 
     /// Builds the request that creates a server. The server stays off until it has its private address.
-    private func description(of order: ServerOrder) async throws -> JSONValue {
+    private func description(of order: ProvisioningRequest) async throws -> JSONValue {
         var body: JSONValue = [
             "server_type": .string(order.type), "location": .string(order.location), "image": .string(order.image),
             "start_after_create": false,
@@ -232,11 +232,11 @@ package struct HetznerCloud: Cloud {
     }
 
     /// Runs `body`, and retries it if a response was lost or a concurrent request created the same resource first.
-    func persisting<Value>(_ what: String, attempts: Int = 6, _ body: () async throws -> Value) async throws -> Value {
+    func withRetries<Value>(_ what: String, attempts: Int = 6, _ body: () async throws -> Value) async throws -> Value {
         do { return try await body() } catch let failure as Hetzner.Failure {
             if attempts > 1, ["lost", "uniqueness_error"].contains(failure.code) {
                 try await client.pause(2, failure.code == "lost" ? failure.message : nil)
-                return try await persisting(what, attempts: attempts - 1, body)
+                return try await withRetries(what, attempts: attempts - 1, body)
             }
             let next =
                 switch failure.code {

@@ -1,0 +1,192 @@
+import DataStores
+import Engines
+import Estate
+import FoundationEssentials
+@unsafe @preconcurrency import Glibc
+import Hosts
+import Planning
+import ServiceLifecycle
+import Systems
+
+/// A peer's backup report. `answer` is nil if the peer did not respond.
+struct PeerBackups {
+    var name: String
+    var answer: HostBackups?
+}
+
+/// Schedules backups. The agent on the Swarm leader assigns jobs to hosts with ``BackupSchedule``. A new leader
+/// continues from the contents of the repository.
+actor BackupController: Service {
+    struct Dependencies: Sendable {
+        var leader: LeaderTask
+        var isWriter: @Sendable () async -> Bool
+
+        /// Returns the number of Swarm services, or nil if the host's Docker cannot report it.
+        var services: @Sendable () async -> Int?
+
+        var others: @Sendable () async -> [PeerBackups]
+        var start: @Sendable (BackupJob, String) async -> Void
+        /// Requests that every host remove the repository locks of its dead processes.
+        var removeStaleLocks: @Sendable () async -> Void = {}
+        var repository = RepositoryReader()
+        var stores = AllStores.all
+    }
+
+    nonisolated let problems = ObservableValue<[String]>([])
+    nonisolated let warnings = ObservableValue<[String]>([])
+    /// The time of each item's latest backup, for the metrics.
+    nonisolated let times = ObservableValue<[BackupItem: Date]>([:])
+    private let runner: BackupRunner
+    private let dependencies: Dependencies
+    private let wake = WakeSignal()
+    private var wishes: [BackupItem: Date] = [:]
+    private var shelf: HostBackups.RepositoryListing?
+    /// Whether to retry a failed read of the repository before reporting it, because the operator requested a backup.
+    private var retriesReading = false
+    /// The partial backups that hosts had reported when the repository was last read.
+    private var knownPartials: [BackupRecord] = []
+    private var lastLockRequest: ContinuousClock.Instant?
+    private var place = ""
+    private var offers: Timestamped<[BackupItem]>?
+    private var inventories: [BackupItem.Kind: StoreInventory] = [:]
+
+    init(runner: BackupRunner, dependencies: Dependencies) {
+        self.runner = runner
+        self.dependencies = dependencies
+    }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            var isBusy = false
+            await self.dependencies.leader.run("scheduling backups") {
+                try await SharedTimer.wait(for: self.wake, isBusy ? .seconds(1) : .seconds(30))
+            } leading: {
+                isBusy = await self.pass()
+            } following: {
+                isBusy = false
+                await self.forget()
+            }
+        }
+    }
+
+    private func forget() {
+        shelf = nil
+        problems.put([])
+        warnings.put([])
+        times.put([:])
+    }
+
+    func wish(_ new: [HostBackups.BackupRequest]) {
+        // Clamp future times, which would make the item due again after every backup until then.
+        for wish in new { wishes[wish.item] = min(wish.since, Date()) }
+        offers?.at = .now - .seconds(3600)
+        if shelf?.problem != nil { retriesReading = true }
+        wake.raise()
+    }
+
+    func own() async -> HostBackups {
+        let leads = await dependencies.leader.isLeader()
+        return HostBackups(
+            host: runner.host,
+            offers: await offered() + swarmOffered(),
+            burden: (leads ? 1 : 0) + (await dependencies.isWriter() ? 2 : 0),
+            records: await runner.records(),
+            wishes: wishes.map { HostBackups.BackupRequest(item: $0, since: $1) },
+            shelf: retriesReading ? nil : shelf,
+            changes: inventories[.database]?.changesSince
+        )
+    }
+
+    func estate() async -> EstateBackups {
+        async let others = dependencies.others()
+        var hosts = [await own()]
+        var missing: [String: String] = [:]
+        for peer in await others {
+            if let answer = peer.answer {
+                hosts.append(answer)
+            } else {
+                missing[peer.name] = "its agent does not respond"
+            }
+        }
+        return EstateBackups(hosts: hosts, missing: missing, settings: runner.settings())
+    }
+
+    /// Starts the jobs that are due.
+    ///
+    /// - Returns: whether any job is running, in which case more work may follow soon.
+    func pass() async -> Bool {
+        guard let settings = runner.settings() else {
+            forget()
+            return false
+        }
+        if settings.target != place { shelf = nil }
+        place = settings.target
+        var estate = await estate()
+        remember(estate)
+        let partials = estate.records.filter(\.isPartial)
+        if isListingStale || retriesReading || !partials.allSatisfy(knownPartials.contains) {
+            shelf = await dependencies.repository.read(settings, records: estate.records, previous: shelf)
+            retriesReading = false
+            knownPartials = partials
+            estate = await self.estate()
+            remember(estate)
+        }
+        if estate.records.contains(where: { $0.lockWait != nil }) { await requestLockRemoval() }
+        let now = Date()
+        let orders = BackupSchedule(settings: settings, zone: LocalZone.offset(at: now)).next(estate, now: now)
+        for order in orders { await dependencies.start(order.job, order.host) }
+        problems.put(estate.problems(now: now))
+        warnings.put(estate.warnings)
+        times.put(estate.items.reduce(into: [:]) { $0[$1] = estate.saved($1) })
+        return !orders.isEmpty || estate.records.contains(where: \.isRunning)
+    }
+
+    /// Whether the repository should be listed again. Between listings, the hosts report their new backups.
+    private var isListingStale: Bool {
+        shelf.map { Date().timeIntervalSince($0.at) > ($0.problem == nil ? 3600 : 120) } ?? true
+    }
+
+    /// Adds the backups that hosts have reported to the cached repository listing. A report that is not based on this
+    /// listing is ignored, because it could count backups in a previous repository.
+    private func remember(_ estate: EstateBackups) {
+        guard estate.shelf == shelf else { return }
+        shelf?.savedSince = estate.reportedBackups
+    }
+
+    private func requestLockRemoval() async {
+        if let lastLockRequest, lastLockRequest.duration(to: .now) < .seconds(30) { return }
+        lastLockRequest = .now
+        await dependencies.removeStaleLocks()
+    }
+
+    /// Returns the items that only a Swarm manager backs up, since only managers know the services. Certificates are
+    /// skipped until a service runs, so that the incomplete set on new hosts does not become the latest backup.
+    private func swarmOffered() async -> [BackupItem] {
+        guard runner.settings() != nil, let services = await dependencies.services() else { return [] }
+        let isServing = services > 0 && HostFile.exists(EdgeSystem.certificates)
+        return [BackupItem(.estate)] + (isServing ? [BackupItem(.certificates)] : [])
+    }
+
+    /// Returns the items that this host can back up. The list rarely changes, so it is cached for five minutes.
+    private func offered() async -> [BackupItem] {
+        guard let settings = runner.settings() else { return [] }
+        if let offers, offers.age < .seconds(300) { return offers.value }
+        for store in dependencies.stores {
+            // Data that cannot be listed right now still exists, so the last inventory stays.
+            if let inventory = await store.inventory(on: runner.storeHost, settings: settings) {
+                inventories[store.kind] = inventory
+            }
+        }
+        var items = dependencies.stores.flatMap { inventories[$0.kind]?.items ?? [] }
+        if hasRegistry() { items.append(BackupItem(.registry)) }
+        offers = Timestamped(value: items)
+        return items
+    }
+
+    private func hasRegistry() -> Bool {
+        guard let config = try? runner.volumes.config() else { return false }
+        return HostFile.exists(
+            config.engine == .ceph ? "\(config.root)/registry/docker" : "/var/lib/docker-registry/docker"
+        )
+    }
+}

@@ -1,0 +1,60 @@
+import AgentAPI
+import Engines
+import FoundationEssentials
+import Hosts
+import Planning
+import Platform
+import Systems
+
+/// Runs the `trivet` command behind a service action in the console. It always runs on the Swarm leader, so that two
+/// users cannot change one service at the same time.
+struct ConsoleCommandRunner: Sendable {
+    private static let estate = "/run/trivet/console.yaml"
+
+    let settings: AgentSettings
+    let peers: Peers
+    let table: RoutingTableController
+
+    /// - Parameter person: the user name to record in the journal.
+    func perform(_ order: ConsoleCommandRequest, as person: String) async throws -> ConsoleOutcome {
+        guard await table.isLeader(settings.address) else { return try await forwardToLeader(order) }
+        // The command gets an estate file with only this host. It needs just one manager, and cannot log in to the
+        // others.
+        let text =
+            "estate: \(settings.estate)\nhosts: { \(settings.host): { ssh: local, address: \(settings.address) } }\n"
+        try HostFile.write(Self.estate, Array(text.utf8))
+        // Run outside the agent's systemd unit, so that the command survives a restart of the agent.
+        let result = try await Shell.run(
+            Command(
+                "systemd-run",
+                ["--quiet", "--collect", "--pipe", "--wait", "--setenv=USER=\(person)", "--", HostPaths.binary]
+                    + order.words.prefix(2) + ["--estate", Self.estate] + order.words.dropFirst(2),
+                timeout: 400
+            )
+        )
+        return ConsoleOutcome(
+            status: result.status,
+            lines: result.lines + result.errors.split(separator: "\n").map(String.init)
+        )
+    }
+
+    /// Forwards the command to the Swarm leader. It never retries, because a request without a response may have run.
+    private func forwardToLeader(_ order: ConsoleCommandRequest) async throws -> ConsoleOutcome {
+        let hosts = await peers.ask(StatusAPI.host)
+        guard !order.isPassedOn, let leader = hosts.first(where: { $0.value?.swarm?.leader == true })
+        else {
+            return ConsoleOutcome(status: 1, lines: ["the Swarm has no leader; run `trivet status` for details"])
+        }
+        var order = order
+        order.isPassedOn = true
+
+        do {
+            let answer = try await peers.send(ConsoleAPI.order, order, to: leader.peer, within: .seconds(420))
+            guard answer.status == 200 else { return ConsoleOutcome(status: 1, lines: [answer.text]) }
+            return try JSONDecoder().decode(ConsoleOutcome.self, from: Data(answer.body))
+        } catch {
+            let words = "\(leader.peer.name) did not report the result; check the events"
+            return ConsoleOutcome(status: 1, lines: [words])
+        }
+    }
+}

@@ -1,0 +1,30 @@
+import Hosts
+import Planning
+import Systems
+
+extension DatabaseController {
+    /// The commands and probes that the controller uses. Tests replace them.
+    struct Dependencies: Sendable {
+        var run: @Sendable (Command) async throws -> CommandResult = { try await Shell.run($0) }
+        var look: @Sendable () async -> HostDatabase? = { try? await LocalMemberProbe().read() }
+        /// Returns the server's process ID, or nil if it is not running. It is called every second, so it must be
+        /// cheap.
+        var pulse: @Sendable () -> Int? = { ServerProcessID.read() }
+        /// The state that each other member reports. Members that do not respond are left out.
+        var others: @Sendable () async -> [String: HostDatabase]
+        /// Requests a member's vote. Returns nil if the member does not respond.
+        var ask: @Sendable (String, DatabaseVoteRequest) async -> DatabaseVote?
+        /// Returns the member that the routers write to, if it is known.
+        var writer: @Sendable () async -> String? = { nil }
+        /// Moves the writer role to another member.
+        var moveWriterAway: @Sendable () async -> Void = {}
+        /// Returns the free bytes on the file system of the data directory. It is called every second.
+        var room: @Sendable () -> Int? = { nil }
+        /// Whether the local router reports that this host's member blocks the other members.
+        var holdsUp: @Sendable () -> Bool = { false }
+        /// Returns the slow statement that is running now. It times out quickly, because status requests wait for it.
+        var statement: @Sendable () async -> SlowStatement? = { nil }
+        /// Whether a long crash recovery is running, which blocks the probe of the member.
+        var isRecovering: @Sendable () -> Bool = { false }
+    }
+}

@@ -1,0 +1,388 @@
+import Estate
+import FoundationEssentials
+import Hosts
+import Logging
+import Planning
+import RouterProtocol
+import ServiceLifecycle
+import Systems
+
+/// Keeps this host's member in the Galera cluster. It starts the member once a donor is known, and recovers the cluster
+/// after a full outage. Every agent checks all members and applies the same rules (``GaleraFormation``), but performs
+/// only the actions for its own host.
+actor DatabaseController: Service {
+    private let host: String
+    private let config: @Sendable () -> DatabaseCluster?
+    private let dependencies: Dependencies
+    private let journal: Journal
+    private let now: @Sendable () -> Int
+
+    private var own: HostDatabase?
+    private var progress = MemberProgress()
+    private var probedAt = Int.min
+    private var isProbing = false
+    private var pulse: Int?
+    /// Whether an immediate check of the members has been requested.
+    private var isPassRequested = false
+    private var seen = GaleraState(hosts: [:])
+    private var leaderlessSince: Int?
+    private var votes = VoteTracker()
+    /// Whether an action on the member is in progress.
+    private var isActing = false
+    private var backoff = Backoff(first: .seconds(2), longest: .seconds(60))
+    private var notBefore = 0
+    /// The time since which an action has been delayed because it may turn out to be unnecessary.
+    private var delayedSince: Int?
+    /// The time at which the member was last removed from the cluster because it was frozen.
+    private var leftAt: Int?
+    private var lastWaitReason: String?
+    private let wake = WakeSignal()
+
+    init(
+        host: String,
+        config: @escaping @Sendable () -> DatabaseCluster?,
+        dependencies: Dependencies,
+        journal: Journal,
+        now: @escaping @Sendable () -> Int = { Seconds.now }
+    ) {
+        self.host = host
+        self.config = config
+        self.dependencies = dependencies
+        self.journal = journal
+        self.now = now
+    }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            repeat { await self.pass() } while await self.pause()
+        }
+    }
+
+    /// Waits for the next check: a second if the member needs attention, and otherwise a minute. The wait ends early
+    /// when the server starts or stops. Returns false on cancellation.
+    private func pause() async -> Bool {
+        let isMember = config()?.members.contains { $0.host == host } ?? false
+        let isCalm = !isMember || own?.isSynced == true && own?.trouble == nil && own?.hasWork == false
+        let next = now() + (isCalm ? 60 : 1)
+        repeat {
+            guard (try? await SharedTimer.wait(for: wake)) != nil else { return false }
+        } while !isPassRequested && now() < next && dependencies.pulse() == pulse && trouble == own?.trouble
+        isPassRequested = false
+        return true
+    }
+
+    /// The member's current problem (out of disk space or frozen), determined without a full probe.
+    private var trouble: String? { own.map(withCurrentReadings)?.trouble }
+
+    private func withCurrentReadings(_ last: HostDatabase) -> HostDatabase {
+        var state = last
+        state.room = dependencies.room() ?? last.room
+        state.holdsUp = dependencies.holdsUp() ? true : nil
+        return state
+    }
+
+    private func requestPass() {
+        isPassRequested = true
+        wake.raise()
+    }
+
+    /// Checks all members and performs the actions that are due on this host.
+    func pass() async {
+        guard let cluster = config() else { return own = nil }
+        guard cluster.members.contains(where: { $0.host == host }) else { return await observeCluster(cluster) }
+        await look()
+        guard cluster.engine == .galera, !isActing, let own else { return }
+        await observeCluster(cluster)
+        // An action may have started while the peers were queried. Leave the result to the next check.
+        guard !isActing else { return }
+        let formation = GaleraFormation(goal: cluster, isApply: false)
+        await note(formation, own)
+        switch formation.decision(seen) {
+        case .act(let actions): await perform(confirmedActions(actions.filter { $0.host == host }), formation)
+        case .wait(let words):
+            delayedSince = nil
+            await recordWaitReason("waiting for \(words)")
+        case .decide(let failure):
+            delayedSince = nil
+            await recordWaitReason(failure.description)
+        }
+    }
+
+    /// Holds back actions that may turn out to be unnecessary, until they have been due for long enough.
+    private func confirmedActions(_ actions: [GaleraFormation.Action]) -> [GaleraFormation.Action] {
+        guard let confirmationDelay = actions.compactMap(confirmationDelay).max() else {
+            delayedSince = nil
+            return actions
+        }
+        let since = delayedSince ?? now()
+        delayedSince = since
+        guard now() - since >= confirmationDelay else { return [] }
+        delayedSince = nil
+        return actions
+    }
+
+    /// Returns the seconds for which an action must stay due before it runs, or nil if it can run at once.
+    private func confirmationDelay(_ action: GaleraFormation.Action) -> Int? {
+        switch action {
+        // Peer reports may be a minute old, so just after a full outage this member can wrongly seem to be ahead. A
+        // queried peer probes again if its last probe is more than three seconds old.
+        case .setAside: 15
+        // After a network partition, members usually reconnect by themselves within seconds.
+        case .stop where leaderlessSince == nil: 60
+        default: nil
+        }
+    }
+
+    private func look() async {
+        isProbing = true
+        defer { isProbing = false }
+        probedAt = now()
+        let found = dependencies.pulse()
+        let member = await dependencies.look()
+        // Update the process ID and the state together, because the old state describes the previous process.
+        pulse = found
+        own = member.map(withCurrentReadings).map { progress.measure($0, now: now()) }
+    }
+
+    private func observeCluster(_ cluster: DatabaseCluster) async {
+        var hosts = await dependencies.others()
+        hosts[host] = own
+        if hosts.values.contains(where: \.isPrimary) {
+            leaderlessSince = nil
+            // The cluster is running again, so the vote is no longer binding.
+            votes = VoteTracker()
+        } else {
+            leaderlessSince = leaderlessSince ?? now()
+        }
+        seen = GaleraState(hosts: hosts, leaderless: leaderlessSince.map { now() - $0 } ?? 0)
+        seen.writer = await dependencies.writer()
+    }
+
+    /// Stores the fork records of all members on this host, so that they outlive the member that wrote them first.
+    private func note(_ formation: GaleraFormation, _ own: HostDatabase) async {
+        guard own.isSynced else { return }
+        let all = Set(seen.hosts.values.flatMap(\.forks))
+        let current = formation.current(all.sorted { $0.from.change < $1.from.change }, seen)
+        guard Set(current) != Set(own.forks) else { return }
+        await Logger.agent.attempt("recording the database cluster's state") {
+            try await dependencies.run(DatabaseCommands.note(current))
+        }
+    }
+
+    /// Records in the journal why the cluster is unavailable, once for each reason.
+    private func recordWaitReason(_ words: String) async {
+        // Ignore digits, so that a countdown does not count as a new reason.
+        let news = words.filter { !$0.isNumber }
+        guard lastWaitReason != news else { return }
+        lastWaitReason = news
+        guard !seen.hosts.values.contains(where: \.isPrimary) else { return }
+        await journal.note(what: "database waits", subject: host, detail: words)
+    }
+}
+
+/// Actions that start, stop and recover the local member.
+extension DatabaseController {
+    private func perform(_ actions: [GaleraFormation.Action], _ formation: GaleraFormation) async {
+        guard !actions.isEmpty, now() >= notBefore else { return }
+        isActing = true
+        defer { isActing = false }
+        for action in actions {
+            do {
+                try await perform(action)
+                lastWaitReason = nil
+                if case .join = action { continue }
+                await journal.note(what: action.what, subject: host, detail: action.detail)
+            } catch {
+                await journal.note(
+                    what: "database could not be helped",
+                    subject: host,
+                    detail: "\(action.change.summary): \(error)"
+                )
+                return await backOff()
+            }
+        }
+        // Retry a failed start with increasing delays.
+        if own?.unit == .failed { await backOff() } else { backoff.reset() }
+    }
+
+    private func backOff() async { notBefore = now() + Int(backoff.next().components.seconds) }
+
+    private func perform(_ action: GaleraFormation.Action) async throws {
+        switch action {
+        case .join(_, let donors): try await run(DatabaseCommands.join(donors: donors))
+        case .setAside: try await run(DatabaseCommands.setAside(DatabaseCommands.stamp(Date())))
+        case .stop: try await run(DatabaseCommands.stop)
+        case .leave:
+            if own?.holdsUp == true {
+                // Leave at most every ten minutes, or a member that keeps freezing would leave and rejoin forever.
+                if let leftAt, now() - leftAt < 600 { return }
+                leftAt = now()
+            }
+            if seen.writer == host { await dependencies.moveWriterAway() }
+            try await run(DatabaseCommands.leave)
+        case .recover(_, let missing), .revive(_, let missing): try await resume(without: missing, isForced: false)
+        // Only `apply` bootstraps and restarts members.
+        case .bootstrap, .restart: break
+        }
+    }
+
+    /// Kills the database connections of a failed host, which would otherwise keep their locks until it returns.
+    func lose(_ peer: Peers.Peer) async {
+        guard own?.unit == .running,
+            await Logger.agent.attempt(
+                "ending the database connections of \(peer.name)",
+                { try await dependencies.run(DatabaseCommands.endConnections(from: peer.address)) }
+            ) != nil
+        else { return }
+        await journal.note(
+            what: "connections ended",
+            subject: peer.name,
+            detail: "the host is down, so its database locks were released"
+        )
+    }
+
+    /// Recovers the cluster from this host's data, at the request of the operator or of `apply`.
+    func recover(_ order: DatabaseRecoveryRequest) async throws {
+        guard let cluster = config(), cluster.engine == .galera, cluster.members.contains(where: { $0.host == host })
+        else {
+            throw Planning.Failure(.invalid, "this host has no Galera member to recover the cluster from", host: host)
+        }
+        guard !isActing else {
+            throw Planning.Failure(
+                .locked,
+                "the agent is already starting or stopping MariaDB",
+                host: host,
+                next: "trivet db status"
+            )
+        }
+        isActing = true
+        defer { isActing = false }
+        await look()
+        await observeCluster(cluster)
+        try await resume(without: order.without, isForced: order.isForced)
+        let note = JournalNote(
+            who: order.who,
+            what: "database recovered",
+            subject: host,
+            detail: order.without.isEmpty ? "" : "without \(order.without.joined(separator: ", "))"
+        )
+        await Logger.agent.attempt("recording an event") { try await journal.record(note) }
+        requestPass()
+    }
+
+    /// Recovers the cluster from this host's data, unless a reachable member votes against it.
+    private func resume(without missing: [String], isForced: Bool) async throws {
+        guard let own, let position = own.reached else {
+            throw Planning.Failure(.refused, "this host has no data to recover the cluster from", host: host)
+        }
+        if let writer = seen.hosts.first(where: { $0.value.isPrimary })?.key {
+            throw Planning.Failure(
+                .refused,
+                "\(writer) accepts writes, so the database cluster needs no recovery",
+                next: "trivet db status"
+            )
+        }
+        let claim = DatabaseVoteRequest(host: host, position: position)
+        let deadline = Date() + Double(VoteTracker.term / 2)
+        if !isForced { try await collectVotes(for: claim) }
+        var forks = Array(Set(seen.hosts.values.flatMap(\.forks)))
+        let gone = isForced ? seen.hosts.keys.filter { $0 != host } + missing : missing
+        if !gone.isEmpty { forks.append(HostDatabase.Fork(from: position, without: Set(gone).sorted())) }
+        if own.unit == .running {
+            try await run(DatabaseCommands.revive(noting: forks, at: position, until: deadline))
+        } else {
+            if own.unit == .starting { try await run(DatabaseCommands.stop) }
+            try await run(DatabaseCommands.recover(noting: forks, until: deadline))
+        }
+    }
+
+    private func collectVotes(for claim: DatabaseVoteRequest) async throws {
+        var refusals = [host: votes.answer(claim, own: own, now: now()).refusal]
+        for other in seen.hosts.keys.sorted() where other != host && refusals.values.allSatisfy({ $0 == nil }) {
+            let answer = await dependencies.ask(other, claim)
+            refusals[other] = answer.map(\.refusal) ?? "it no longer responds"
+        }
+        for (other, refusal) in refusals {
+            guard let refusal else { continue }
+            votes.release(host)
+            throw Planning.Failure(
+                .refused,
+                "\(other) voted against the recovery: \(refusal)",
+                next: "wait a minute, then run the same command again"
+            )
+        }
+    }
+
+    private func run(_ command: Command) async throws {
+        let result = try await dependencies.run(command)
+        guard result.succeeded else {
+            throw Planning.Failure(
+                .refused,
+                "MariaDB could not be started or stopped",
+                host: host,
+                words: Planning.Failure.tail(result.errors),
+                next: "read `journalctl -u mariadb` on the host"
+            )
+        }
+    }
+}
+
+/// Responses to status and vote requests.
+extension DatabaseController {
+    /// Returns the cached state of this host's member, or nil if there is no member or it has not been probed yet. The
+    /// state of an idle member is at most a minute old.
+    ///
+    /// The call triggers a new probe but does not wait for it, because a hung server must not make its host look dead.
+    /// Only the slow statement is read afresh, with a short timeout.
+    func state() async -> HostDatabase? {
+        if dependencies.isRecovering() { return .recovering(forks: own?.forks ?? []) }
+        let isAtRest = own?.isSynced == true && own?.hasWork == false && now() - probedAt > 1
+        let statement = isAtRest ? await dependencies.statement() : nil
+        guard var state = own.map(withCurrentReadings) else { return nil }
+        state.statement = state.statement ?? statement
+        let isOther = dependencies.pulse() != pulse
+        if !isProbing, !isActing, isOther || now() - probedAt > 3 { requestPass() }
+        // The cached state describes a process that has exited. Other members must not try to join it.
+        if isOther, state.unit == .running {
+            state.unit = .stopping
+            state.live = nil
+        }
+        return state
+    }
+
+    func answer(_ claim: DatabaseVoteRequest) async -> DatabaseVote {
+        if isActing { return DatabaseVote(refusal: "its agent is starting or stopping MariaDB") }
+        await look()
+        return votes.answer(claim, own: own, now: now())
+    }
+
+    /// Returns the status of the whole cluster, or nil if the estate has no databases.
+    ///
+    /// - Parameters:
+    ///   - hosts: the member state that each responding host reported.
+    ///   - routers: the report of each host's router.
+    func status(_ hosts: [String: HostDatabase], routers: [String: RouterReport]) -> DatabaseStatus? {
+        guard let cluster = config() else { return nil }
+        let isLed = hosts.values.contains(where: \.isPrimary)
+        return DatabaseStatus(
+            cluster,
+            hosts: hosts,
+            routers: routers,
+            leaderless: isLed ? 0 : leaderlessSince.map { now() - $0 } ?? 0
+        )
+    }
+}
+
+extension GaleraFormation.Action {
+    fileprivate var what: String {
+        switch self {
+        case .recover, .revive: "database recovered"
+        case .setAside: "database set aside"
+        case .stop: "database stopped"
+        case .leave: "database taken out"
+        case .join, .bootstrap, .restart: "database started"
+        }
+    }
+
+    fileprivate var detail: String { ([change.summary] + change.details).joined(separator: "; ") }
+}

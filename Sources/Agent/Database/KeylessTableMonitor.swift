@@ -1,0 +1,38 @@
+import Hosts
+import Logging
+import Planning
+import ServiceLifecycle
+import Systems
+
+/// Looks for large tables without a primary key in the background, so that `trivet status` never waits for the search.
+struct KeylessTableMonitor: Service {
+    private static let shortestPause = Duration.seconds(60)
+    /// The pause after a search, as a multiple of its duration. Searching thousands of tables takes seconds.
+    private static let pauseFactor = 200
+
+    /// Only the writer of a Galera cluster searches, so that the estate has one warning.
+    let isWriter: @Sendable () -> Bool
+    private let found = ObservableValue<String?>(nil)
+
+    init(isWriter: @escaping @Sendable () -> Bool) { self.isWriter = isWriter }
+
+    var warning: String? { isWriter() ? found.value : nil }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            var pause = Self.shortestPause
+            while (try? await Task.sleep(for: pause)) != nil {
+                let start = ContinuousClock.now
+                await search()
+                pause = max(Self.shortestPause, (ContinuousClock.now - start) * Self.pauseFactor)
+            }
+        }
+    }
+
+    private func search() async {
+        guard isWriter() else { return found.put(nil) }
+        await Logger.agent.attempt("looking for tables without a primary key") {
+            found.put(KeylessTable.warning(about: try KeylessTable.parse(await Shell.run(KeylessTable.list))))
+        }
+    }
+}

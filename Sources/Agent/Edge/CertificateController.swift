@@ -1,0 +1,141 @@
+import AgentAPI
+import Estate
+import FoundationEssentials
+import Hosts
+import Logging
+import Planning
+import ServiceLifecycle
+import Synchronization
+import Systems
+
+/// Keeps the certificates identical on all hosts. Caddy on one host obtains and renews them, and the other hosts copy
+/// them.
+struct CertificateController: Service {
+    struct Memory {
+        var orders = ACMEHostSelector()
+        var settled = HTTPSRedirectNames()
+    }
+
+    let host: String
+    let wayIn: IngressSettings
+    let files: CertificateFiles?
+    let peers: Peers
+    let suspects: Suspects
+    let table: RoutingTableController
+    let board: ObservableCertificates
+    let logger: Logger
+    var clock = ContinuousClock()
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            var memory = Memory()
+            let start = clock.now
+            repeat { await pass(&memory, now: clock.now - start) } while (try? await pause()) != nil
+        }
+    }
+
+    /// Waits for the next pass: five seconds while a certificate is missing, and up to a minute otherwise.
+    private func pause() async throws {
+        let missing = wayIn.names(with: await table.current()).subtracting(board.certificates?.names ?? [])
+        try await missing.allSatisfy(Route.isLocalhost)
+            ? table.waitForNextCheck(.seconds(5)) : SharedTimer.wait(.seconds(5))
+    }
+
+    func pass(_ memory: inout Memory, now: Duration) async {
+        var certificates = EdgeCertificates(pairs: own())
+        if let files {
+            let silent = suspects.current
+            let names = Set(peers.all.filter { silent.contains($0.address) }.map(\.name))
+            let orderer = memory.orders.next(hosts: [host] + peers.all.map(\.name), silent: names, now: now)
+            await copyFromPeers(into: files, from: orderer, except: silent)
+            if orderer == host {
+                certificates.source = .here
+            } else if let peer = peers.all.first(where: { $0.name == orderer }) {
+                certificates.source = .host(peer.address)
+            }
+            let routes = wayIn.names(with: await table.current())
+            certificates.pairs += files.all().filter { routes.contains($0.name) }.map { entry in
+                EdgeCertificates.Pair(
+                    names: [entry.name],
+                    chain: entry.chain,
+                    key: Secret(entry.key),
+                    until: entry.until
+                )
+            }
+            if certificates.source == .here {
+                let wanted = routes.union(wayIn.internalNames)
+                certificates.led = memory.settled.next(have: certificates.names, want: wanted, now: now)
+            }
+            board.put(certificates, ordering: orderer)
+        } else {
+            board.put(certificates, ordering: nil)
+        }
+    }
+
+    /// Reads the certificate for private names. The estate's certificate authority signs it, and `trivet apply`
+    /// installs it.
+    private func own() -> [EdgeCertificates.Pair] {
+        guard !wayIn.internalNames.isEmpty, let chain = HostFile.text(EdgeSystem.internalCertificate),
+            let key = HostFile.text(EdgeSystem.internalKey), let until = CertificateFiles.end(of: chain)
+        else { return [] }
+        return [EdgeCertificates.Pair(names: wayIn.internalNames, chain: chain, key: Secret(key), until: until)]
+    }
+
+    private func copyFromPeers(into files: CertificateFiles, from orderer: String?, except silent: Set<String>) async {
+        let answering = Peers(
+            all: peers.all.filter { !silent.contains($0.address) },
+            http: peers.http,
+            deadline: peers.deadline
+        )
+        let answers =
+            await answering.ask(EdgeAPI.certificates)
+        var own = Dictionary(files.all().map { ($0.name, $0) }) { first, _ in first }
+        lazy var authorities = CertificateAuthorities(
+            files: [CertificateAuthorities.machine, wayIn.acme?.root].compactMap(\.self)
+        )
+        for reply in answers {
+            for known in reply.value ?? [] where known.until != own[known.name]?.until {
+                let route = EdgeAPI.certificate.filling(known.name)
+                guard let entry = try? await peers.ask(reply.peer, route, NoContent()).get(),
+                    await isBetter(entry, than: own[entry.name], authorities, isOrdered: reply.peer.name == orderer)
+                else { continue }
+                do {
+                    try files.write(entry)
+                    own[entry.name] = entry
+                } catch {
+                    logger.warning("cannot store a certificate", metadata: ["problem": "\(error)"])
+                }
+            }
+        }
+    }
+
+    private func isBetter(
+        _ entry: SharedCertificate,
+        than own: SharedCertificate?,
+        _ authorities: CertificateAuthorities,
+        isOrdered: Bool
+    ) async -> Bool {
+        guard let offered = await authorities.rank(entry) else { return false }
+        var present: CertificateRank?
+        if let own { present = await authorities.rank(own) }
+        let now = Int(Date().timeIntervalSince1970)
+        return offered.replaces(present, isOrdered: isOrdered, isPublic: wayIn.acme?.root == nil, now: now)
+    }
+}
+
+/// Shares the certificates that Caddy should serve with ``CaddyController`` and the status endpoints.
+final class ObservableCertificates: Sendable {
+    private struct State {
+        var certificates: EdgeCertificates?
+        var ordering: String?
+    }
+
+    private let state = Mutex(State())
+
+    /// The certificates to serve, or nil until the peers have been queried. Caddy keeps its current ones until then.
+    var certificates: EdgeCertificates? { state.withLock { $0.certificates } }
+    var ordering: String? { state.withLock { $0.ordering } }
+    func put(_ certificates: EdgeCertificates, ordering: String?) {
+        state.withLock { $0 = State(certificates: certificates, ordering: ordering) }
+    }
+}

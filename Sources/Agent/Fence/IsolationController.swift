@@ -1,0 +1,126 @@
+import AgentAPI
+import FoundationEssentials
+import Hosts
+import Logging
+import Planning
+import ServiceLifecycle
+import Systems
+
+/// Takes this host off the private network during a partial network partition, as ``Isolation`` decides.
+struct IsolationController: Service {
+    let settings: AgentSettings
+    let peers: Peers
+    let suspects: Suspects
+    let journal: Journal
+    var run: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
+
+    func run() async throws {
+        // A partial partition needs a third host that can reach both sides.
+        guard settings.peers.count > 1 else { return try await gracefulShutdown() }
+        await cancelWhenGracefulShutdown {
+            var isolation = Isolation()
+            var reachesNoPeer = false
+            let signal = suspects.gone.subscribe().signal
+            while (try? await SharedTimer.wait(for: signal)) != nil {
+                await pass(&isolation)
+                if isolation.cause == nil { reachesNoPeer = await blockTrafficIfAlone(wasDeaf: reachesNoPeer) }
+            }
+            if isolation.cause != nil || reachesNoPeer { await join() }
+        }
+    }
+
+    func pass(_ isolation: inout Isolation) async {
+        let before = isolation.cause
+        isolation.next(await observe(), on: settings.host)
+        switch (before, isolation.cause) {
+        case (nil, nil): return
+        case (nil, let unseen?):
+            let notice = IsolationNotice(host: settings.host, unseen: unseen)
+            await Self.note(notice, in: journal)
+            await peers.tell(FenceAPI.isolation, notice)
+            suspects.isolate(from: Set(peers.all.map(\.address)))
+            await leave()
+        case (_?, _?): await leave()
+        case (_?, nil):
+            await join()
+            suspects.isolate(from: [])
+            await journal.note(what: JournalEntry.What.rejoined, subject: settings.host)
+        }
+    }
+
+    /// Blocks this host's cluster traffic while no peer is reachable, and returns whether that is the case.
+    ///
+    /// Its outgoing packets may still arrive and would trigger endless Ceph and Swarm elections. Agent traffic stays
+    /// open in both directions, so the hosts reconnect even if all of them do this.
+    func blockTrafficIfAlone(wasDeaf: Bool) async -> Bool {
+        let reachesNoPeer = suspects.gone.value.count == peers.all.count
+        if reachesNoPeer { await leave(isAnswering: true) } else if wasDeaf { await join() }
+        return reachesNoPeer
+    }
+
+    static func note(_ notice: IsolationNotice, in journal: Journal) async {
+        await journal.note(
+            what: JournalEntry.What.isolated,
+            subject: notice.host,
+            detail:
+                "\(notice.host) and \(notice.unseen) cannot reach each other; the other hosts continue with \(notice.unseen)"
+        )
+    }
+
+    private func observe() async -> Isolation.Connectivity {
+        let unseen = peers.all.filter { suspects.gone.value.contains($0.address) && $0.name < settings.host }
+        let answering = peers.without(suspects.silent)
+        guard !unseen.isEmpty, !answering.all.isEmpty else {
+            return Isolation.Connectivity(unseen: [], others: [:], hosts: peers.all.count + 1)
+        }
+        let answers = await answering.ask(FenceAPI.silentHosts)
+        let others = answers.compactMap { reply in reply.value.map { (reply.peer.name, $0) } }
+        return Isolation.Connectivity(
+            unseen: Set(unseen.map(\.name)),
+            others: Dictionary(uniqueKeysWithValues: others),
+            hosts: peers.all.count + 1
+        )
+    }
+
+    /// Drops traffic to and from the peers, with nftables entries that expire unless the agent renews them. SSH stays
+    /// open. This host can also still query other agents, to learn when the partition is over.
+    private func leave(isAnswering: Bool = false) async {
+        let ports = [22] + (settings.otherSSHPorts ?? []) + (isAnswering ? [settings.port] : [])
+        let served = ports.count == 1 ? "22" : "{ \(ports.map(String.init).joined(separator: ", ")) }"
+        let hosts = peers.all.map { "\($0.address) timeout 15s" }.joined(separator: ", ")
+        await load(
+            """
+            table \(Self.table) {
+            \tset hosts { type ipv4_addr; flags timeout; elements = { \(hosts) }; }
+            \tchain input {
+            \t\ttype filter hook input priority filter - 6;
+            \t\tip saddr @hosts tcp sport \(settings.port) accept
+            \t\tip saddr @hosts tcp dport != \(served) drop
+            \t\tip saddr @hosts meta l4proto != tcp drop
+            \t}
+            \tchain forward {
+            \t\ttype filter hook forward priority filter - 6;
+            \t\tip saddr @hosts drop
+            \t\tip daddr @hosts drop
+            \t}
+            \tchain output {
+            \t\ttype filter hook output priority filter - 6;
+            \t\tip daddr @hosts tcp dport \(settings.port) accept
+            \t\tip daddr @hosts tcp sport != \(served) drop
+            \t\tip daddr @hosts meta l4proto != tcp drop
+            \t}
+            }
+
+            """
+        )
+    }
+
+    private func join() async { await load("") }
+
+    private func load(_ rules: String) async {
+        let script = "table \(Self.table)\ndelete table \(Self.table)\n\(rules)"
+        _ = await run(Command("nft", ["-f", "-"], input: script, timeout: 5))
+    }
+
+    private static let table = "inet trivet_isolation"
+}

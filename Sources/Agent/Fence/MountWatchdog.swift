@@ -1,0 +1,113 @@
+import Logging
+import ServiceLifecycle
+import Systems
+
+/// Repairs this host's CephFS mount. A blocklisted client never recovers, so this kills everything that uses a volume
+/// and remounts CephFS as a new client. No container gets a volume in the meantime.
+struct MountWatchdog: Service {
+    /// How long a starting container may take to notice that CephFS has been unmounted.
+    private static let grace = Duration.seconds(4)
+    /// The number of consecutive failed checks before a remount. Fewer may mean that systemd is already remounting.
+    private static let brokenCheckLimit = 5
+    /// The number of consecutive hung checks before an event is recorded. CephFS also hangs briefly while its metadata
+    /// server fails over.
+    private static let hungCheckLimit = 8
+
+    let watch: MountWatch
+    let gate: CephGate
+    let users: VolumeUsers
+    /// Makes the volume driver recheck the lock of every volume that it holds.
+    let doubt: @Sendable () async -> Void
+    /// Whether this host should have a CephFS mount. It has none with the `directory` engine.
+    let isWanted: @Sendable () -> Bool
+    /// Queries whether Ceph has blocklisted a client. The client itself learns that only from the next OSD map. With
+    /// nothing to write it requests no map, and its mount would hang forever.
+    let isBlocklisted: @Sendable (_ client: String) async -> Bool
+    let journal: Journal
+    let logger: Logger
+    var unit: any MountUnit = SystemdMountUnit()
+    var clock: any Clock<Duration> = ContinuousClock()
+
+    struct Memory {
+        /// The device number of the last mount that was found working.
+        var device: String?
+        var client: String?
+        var broken = 0
+        var hung = 0
+    }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            var memory = Memory()
+            while !Task.isCancelled {
+                if isWanted() { await pass(&memory) }
+                guard (try? await SharedTimer.wait(.seconds(2), clock: clock)) != nil else { return }
+            }
+        }
+    }
+
+    func pass(_ memory: inout Memory) async {
+        let status = await watch.look()
+        memory.broken = status.state == .broken ? memory.broken + 1 : 0
+        memory.hung = status.state == .hung ? memory.hung + 1 : 0
+        switch status.state {
+        case .working: await handleRemount(client: status.client, &memory)
+        case .blocklisted: await repair(because: Self.blocklisted, &memory)
+        case .broken where memory.broken >= Self.brokenCheckLimit: await repair(because: status.words ?? "", &memory)
+        case .hung, .broken:
+            if let client = status.client, await isBlocklisted(client) {
+                await repair(because: Self.blocklisted, &memory)
+            } else if memory.hung == Self.hungCheckLimit {
+                await journal.note(what: JournalEntry.What.mountHung, subject: VolumeConfig.root)
+            }
+        case .missing: break
+        }
+    }
+
+    private static let blocklisted = "the other hosts could not reach this host and blocklisted it in Ceph"
+
+    /// Handles a remount by another program, such as systemd after the client died, by killing the users of volumes.
+    /// Older ones have an unusable mount, and newer ones were admitted under the old client's lock.
+    ///
+    /// A new mount may have the old device number. Then only its client shows that it is new.
+    private func handleRemount(client: String?, _ memory: inout Memory) async {
+        guard let device = watch.mount()?.device else { return }
+        let isOtherClient = client != nil && memory.client != nil && client != memory.client
+        if client != nil || device != memory.device { memory.client = client }
+        guard device != memory.device || isOtherClient else { return }
+        await gate.close(because: .mounting)
+        await doubt()
+        let isRemounted = memory.device != nil
+        if isRemounted { await users.end { _ in true } }
+        let count = users.killStaleMountUsers(besides: device)
+        if isRemounted || count > 0 {
+            await journal.note(
+                what: JournalEntry.What.mountRepaired,
+                subject: VolumeConfig.root,
+                detail: "the CephFS client had exited, so the processes that used the mount were killed"
+            )
+        }
+        memory.device = device
+        await gate.open(after: .mounting)
+    }
+
+    private func repair(because reason: String, _ memory: inout Memory) async {
+        await gate.close(because: .mounting)
+        let ended = await users.end { _ in true }
+        logger.warning("remounting CephFS", metadata: ["reason": "\(reason)"])
+        await unit.stop()
+        guard (try? await clock.sleep(for: Self.grace)) != nil else { return }
+        await users.end { _ in true }
+        await unit.start()
+        memory.broken = 0
+        memory.hung = 0
+        // The next check that finds the new mount working reopens the gate.
+        memory.device = nil
+        let detail = ended.isEmpty ? "no container used the mount" : "killed: \(ended.joined(separator: ", "))"
+        await journal.note(
+            what: JournalEntry.What.mountRepaired,
+            subject: VolumeConfig.root,
+            detail: reason.isEmpty ? detail : "\(reason); \(detail)"
+        )
+    }
+}

@@ -1,0 +1,67 @@
+import Estate
+import FoundationEssentials
+import Hosts
+import Logging
+import ServiceLifecycle
+import Systems
+
+/// Starts scheduled jobs and records their results. Only the agent on the Swarm leader does this.
+struct JobScheduler: Service {
+    let runner: JobRunner
+    let table: RoutingTableController
+    let leader: LeaderTask
+    let ended: @Sendable (JobRun) async -> Void
+    private let memo = FileCache<[Job]>()
+
+    var jobs: [Job] {
+        memo.value(of: JobsSystem.path) {
+            HostFile.read(JobsSystem.path).flatMap { try? JSONDecoder().decode([Job].self, from: Data($0)) } ?? []
+        }
+    }
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            var begun: [String: Int] = [:]
+            await leader.run("running scheduled jobs") {
+                try await SharedTimer.wait(.seconds(jobs.isEmpty ? 10 : 2))
+            } leading: {
+                try await pass(&begun)
+            }
+        }
+    }
+
+    /// - Parameter begun: the last schedule slot that was handled for each job, which avoids repeated Swarm queries.
+    private func pass(_ begun: inout [String: Int]) async throws {
+        let jobs = jobs
+        let now = Date()
+        if await table.lastReading()?.view.services.contains(where: { $0.name.hasPrefix(JobRunner.prefix) }) == true {
+            try await runner.collect(jobs, now: now, ended: ended)
+        }
+        for job in jobs {
+            let since = Int(FileStamp(JobsSystem.path)?.modified ?? 0)
+            guard
+                let turn = Self.turn(
+                    of: job,
+                    now: Int(now.timeIntervalSince1970),
+                    zone: LocalZone.offset(at: now),
+                    since: since
+                ), begun[job.name] != turn
+            else { continue }
+            let runs = try await runner.runs().filter { $0.job == job.name }
+            // Skip this slot if it already has a run, or if the previous run is still in progress.
+            if !runs.contains(where: { $0.id == "\(turn)" || $0.state == .running }) {
+                let run = try await runner.start(job, id: "\(turn)", now: now)
+                if run.state != .running { await ended(run) }
+                try await runner.forget(keeping: jobs)
+            }
+            begun[job.name] = turn
+        }
+    }
+
+    /// Returns the schedule slot that is due, if any. A missed slot stays due for two hours, unless the job was applied
+    /// after it.
+    static func turn(of job: Job, now: Int, zone: Int, since: Int) -> Int? {
+        let last = job.schedule.last(before: now, zone: zone)
+        return last.time >= since && now - last.time < 7200 ? last.turn : nil
+    }
+}

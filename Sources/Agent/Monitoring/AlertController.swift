@@ -1,0 +1,115 @@
+import Engines
+import Estate
+import FoundationEssentials
+import Planning
+import ServiceLifecycle
+import Systems
+
+/// Records in the journal when alerts fire and resolve, and silences the alerts of drained hosts. Runs on the Swarm
+/// leader.
+struct AlertController: Service {
+    let alertmanagers: Alertmanagers
+    let docker: Docker.Client
+    let journal: Journal
+    /// Problems that only alerts detect, published here so that `trivet status` shows them too.
+    let problems: ObservableValue<[String]>
+    let leader: LeaderTask
+
+    func run() async throws {
+        await cancelWhenGracefulShutdown {
+            // The alerts of the last pass, by fingerprint. It is nil before the first pass.
+            var firing: [String: String]?
+            await leader.run("silencing drained hosts") {
+                try await SharedTimer.wait(.seconds(15))
+            } leading: {
+                await record(&firing)
+                try await silenceDrainedHosts()
+            } following: {
+                firing = nil
+                problems.put([])
+            }
+        }
+    }
+
+    private func record(_ before: inout [String: String]?) async {
+        guard let alerts = try? await alertmanagers.any({ try await $0.alerts() }) else { return }
+        problems.put(Self.problems(alerts))
+        let firing = alerts.filter { alert in
+            ["critical", "warning"].contains(alert.labels["severity"]) && alert.status?.inhibitedBy.isEmpty != false
+        }.reduce(into: [:]) { $0[$1.fingerprint ?? ""] = $1.annotations["summary"] ?? "" }
+        for note in Self.news(before: before, now: firing) {
+            await journal.note(what: note.what, subject: note.subject)
+        }
+        before = firing
+    }
+
+    struct JournalNote {
+        var what: String
+        var subject: String
+    }
+
+    /// Returns journal entries for the alerts that have fired or resolved since the last pass.
+    ///
+    /// - Parameter before: nil on the first pass. Alerts that were already firing are in the previous leader's journal.
+    static func news(before: [String: String]?, now: [String: String]) -> [JournalNote] {
+        guard let before else { return [] }
+        let begun = now.filter { before[$0.key] == nil }.values.sorted()
+        let over = before.filter { now[$0.key] == nil }.values.sorted()
+        return begun.map { JournalNote(what: JournalEntry.What.alert, subject: $0) }
+            + over.map { JournalNote(what: JournalEntry.What.alertOver, subject: $0) }
+    }
+
+    /// Returns the summaries of watch and notification alerts. `trivet status` detects engine, host and service
+    /// problems itself.
+    static func problems(_ alerts: [Alertmanager.Alert]) -> [String] {
+        let own = [
+            DefaultAlert.watchFailed, .watchStale, .watchUnreadable, .heartbeatMissed, .notificationsFailing,
+        ].map(\.rawValue)
+        return alerts.filter { own.contains($0.labels["alertname"] ?? "") && $0.status?.silencedBy.isEmpty != false }
+            .compactMap { $0.annotations["summary"] }.sorted()
+    }
+
+    /// Creates or renews a silence for each drained host. The silences expire if no agent renews them.
+    private func silenceDrainedHosts() async throws {
+        guard let nodes = try? await docker.nodes() else { return }
+        let drained = Set(nodes.filter { $0.spec?.availability == .drain }.map(\.name))
+        try await alertmanagers.any { alertmanager in
+            let known = try await alertmanager.silences().filter {
+                $0.createdBy == Self.name && $0.status?.state == .active
+            }
+            for order in Self.orders(drained: drained, known: known, now: Date()) {
+                switch order {
+                case .put(let silence): try await alertmanager.put(silence)
+                case .end(let id): try await alertmanager.end(silence: id)
+                }
+            }
+        }
+    }
+
+    enum Order: Equatable {
+        case put(Alertmanager.Silence)
+        case end(String)
+    }
+
+    static let name = "trivet"
+    private static let length = 600.0
+
+    static func orders(drained: Set<String>, known: [Alertmanager.Silence], now: Date) -> [Order] {
+        let host = { (silence: Alertmanager.Silence) in silence.matchers.first?.value ?? "" }
+        let over = known.filter { !drained.contains(host($0)) }.compactMap(\.id).map(Order.end)
+        let due = drained.sorted().compactMap { name -> Order? in
+            let present = known.first { host($0) == name }
+            if let present, present.endsAt.timeIntervalSince(now) > length / 2 { return nil }
+            var silence = Alertmanager.Silence(
+                matchers: [.init(name: "instance", value: name)],
+                startsAt: now,
+                endsAt: now.addingTimeInterval(length),
+                createdBy: Self.name,
+                comment: "the host is drained"
+            )
+            silence.id = present?.id
+            return .put(silence)
+        }
+        return over + due
+    }
+}

@@ -1,0 +1,36 @@
+import Crypto
+import Estate
+import FoundationEssentials
+import Planning
+
+/// Signs and verifies tokens, such as `a1b2.3.1766260000.MAC`, with an HMAC key that only the estate's hosts have.
+struct TokenSigner: Sendable {
+    let key: Secret
+
+    /// - Parameters:
+    ///   - kind: the token's purpose. The signature is not valid for any other purpose.
+    ///   - words: the fields to sign, which must not contain dots.
+    func write(_ kind: String, _ words: [String]) -> String {
+        let text = words.joined(separator: ".")
+        return
+            "\(text).\(Digest.hex(HMAC<SHA256>.authenticationCode(for: Data("\(kind) \(text)".utf8), using: secret)))"
+    }
+
+    /// Returns the token's fields, or nil if its signature is invalid.
+    func read(_ kind: String, _ sealed: String) -> [String]? {
+        let words = sealed.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
+        let text = words.dropLast().joined(separator: ".")
+        guard let code = words.last.flatMap(Self.bytes),
+            HMAC<SHA256>.isValidAuthenticationCode(code, authenticating: Data("\(kind) \(text)".utf8), using: secret)
+        else { return nil }
+        return words.dropLast()
+    }
+
+    private var secret: SymmetricKey { SymmetricKey(data: Data(key.reveal().utf8)) }
+
+    private static func bytes(_ hex: String) -> Data? {
+        let digits = hex.utf8.compactMap { UInt8(String(Unicode.Scalar($0)), radix: 16) }
+        guard digits.count == hex.utf8.count, digits.count == 64 else { return nil }
+        return Data(stride(from: 0, to: 64, by: 2).map { digits[$0] << 4 | digits[$0 + 1] })
+    }
+}

@@ -1,0 +1,36 @@
+import Engines
+import FoundationEssentials
+package import Planning
+import Systems
+
+/// Serves an SSH session's queries about Docker, MariaDB and Ceph in the session's own process, without the agent.
+package enum HostProbes {
+    private static let docker = Docker.Client(deadline: .seconds(20))
+
+    /// Returns the response as JSON, or nil if the request must go to the agent.
+    package static func answer(_ request: AgentRequest) async throws -> String? {
+        switch request.receiver {
+        case .agent: return nil
+        case .docker:
+            do { return try await docker.relay(request.path) } catch let failure as Docker.Failure {
+                throw Failure(
+                    .refused,
+                    "the request to the Docker API failed",
+                    words: "\(failure)",
+                    next: "trivet status"
+                )
+            }
+        case .database: return try text(await LocalMemberProbe().read())
+        case .ceph:
+            let question = try JSONDecoder().decode(
+                CephObservation.Question.self,
+                from: Data((request.body ?? "").utf8)
+            )
+            return try text(await CephHostProbe().answer(question))
+        }
+    }
+
+    private static func text(_ value: some Encodable) throws -> String {
+        String(decoding: try JSONEncoder().encode(value), as: UTF8.self)
+    }
+}

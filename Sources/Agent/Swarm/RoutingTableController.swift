@@ -1,0 +1,223 @@
+import AgentAPI
+import Engines
+import Logging
+import Platform
+import Systems
+
+/// Maintains the routing table. It reads from the local Swarm manager, and falls back to a peer and then to the last
+/// known table.
+actor RoutingTableController {
+    /// A copy of the routing table for synchronous readers.
+    nonisolated let board = SharedRoutingTable()
+    /// Raised when the routing table may have changed. ``CaddyController`` then updates Caddy.
+    nonisolated let changed = WakeSignal()
+    /// Raised to make ``TableRefresher`` poll the Swarm immediately.
+    nonisolated let wanted = WakeSignal()
+    /// Raised when a new reading of the Swarm is available, for ``TaskWatchdog``.
+    nonisolated let readingAvailable = WakeSignal()
+    /// Raised after each reading of the Swarm, for ``VolumeGroupsPart``.
+    nonisolated let snapshotTaken = WakeSignal()
+
+    /// The time of the last event on this or another host.
+    nonisolated let lastActivity = ObservableValue(ContinuousClock.now)
+
+    private let reader: SwarmReader
+    private let ports: PortCache
+    private let peers: Peers
+    private let store: TableStore
+    private let journal: Journal
+    private let suspects: Suspects
+    private let logger: Logger
+    private var table: RoutingTable?
+    /// The table saved by the previous agent. Its ports may belong to other containers by now, so they get no traffic
+    /// until they are confirmed.
+    private var stored: RoutingTable?
+    private var isTableConfirmed = false
+    private var departures = StoppingTasks()
+    private var lingering = DrainingUpstreams()
+    private var pace = PollingPolicy()
+    private var reading: SwarmReader.Reading?
+    private var lastFull: Timestamped<[ServiceStatus]>?
+    private var listed: Timestamped<[Docker.Container]>?
+    private var failures: [String: TaskFailures] = [:]
+    private var seenFailures: [String: Set<String>] = [:]
+    private var published: RoutingTable?
+    private(set) var lastPass: ContinuousClock.Instant = .now
+    /// The reason why the routing table is stale, or nil if it is current.
+    private(set) var problem: String?
+
+    init(
+        reader: SwarmReader,
+        ports: PortCache,
+        peers: Peers,
+        store: TableStore,
+        journal: Journal,
+        suspects: Suspects = Suspects(),
+        logger: Logger
+    ) {
+        self.reader = reader
+        self.ports = ports
+        self.peers = peers
+        self.store = store
+        self.journal = journal
+        self.suspects = suspects
+        self.logger = logger
+        stored = store.read()
+        table = stored
+    }
+
+    /// Returns the table without stopping tasks and unresponsive hosts. It is nil if the Swarm has never been read, and
+    /// Caddy is then left unchanged.
+    func current() -> RoutingTable? {
+        table.map { lingering.serving($0, now: .now) }?.without(departures.current(now: .now)).avoiding(
+            suspects.current
+        )
+    }
+
+    /// Returns the latest reading of the Swarm, or nil on a worker node.
+    func lastReading() -> SwarmReader.Reading? { reading }
+
+    /// Whether the host with this address was the Swarm's leader at the last reading.
+    func isLeader(_ address: String) -> Bool {
+        reading?.nodes.contains { $0.leader && $0.address == address } ?? false
+    }
+
+    func taskFailures() -> [String: TaskFailures] { failures }
+
+    /// Removes stopping tasks from the routing table.
+    ///
+    /// - Parameter address: the reporting peer, which may only remove its own tasks. It is nil for this host.
+    func markStopping(_ ids: [String], on address: String? = nil) {
+        let others = (table?.routes ?? []).flatMap(\.upstreams).filter { address != nil && $0.address != address }
+        let foreign = Set(others.flatMap { [$0.task, $0.container ?? $0.task] })
+        departures.note(ids.filter { !foreign.contains($0) }, now: .now)
+        publish()
+    }
+
+    /// Publishes the routing table again after the set of unresponsive hosts has changed.
+    func republish() { publish() }
+
+    func markStarted(_ id: String) { departures.forget(id) }
+
+    /// Records an event, which triggers an immediate poll of the Swarm and faster polling for a while.
+    func noteActivity() {
+        pace.note(.now)
+        lastActivity.put(.now)
+        wanted.raise()
+    }
+
+    /// Waits for the next event or the timeout. It returns immediately during an update or just after an event.
+    func awaitActivity(upTo duration: Duration) async throws {
+        let subscription = lastActivity.subscribe()
+        defer { lastActivity.leave(subscription.number) }
+        if interval() >= .seconds(1) { try await subscription.signal.wait(upTo: duration) }
+    }
+
+    func interval() -> Duration {
+        let isSettled = problem == nil && suspects.current.isEmpty && reading?.isSettled == true
+        return pace.interval(now: .now, isUpdating: reading?.isUpdating ?? false, isSettled: isSettled)
+    }
+
+    /// Whether all tasks are running and there has been no event for a minute. Data cached in that minute is still
+    /// valid.
+    var isAtRest: Bool { interval() == PollingPolicy.rest }
+
+    /// Waits for the next timer tick. While the Swarm is idle, it keeps waiting until the next full minute.
+    nonisolated func waitForNextCheck(_ beat: Duration) async throws {
+        let end = SharedTimer.next(.seconds(60), after: .now)
+        repeat { try await SharedTimer.wait(beat) } while await isAtRest && .now < end
+    }
+
+    /// Returns the cached services if the Swarm is idle, and nil otherwise.
+    func cachedServicesIfIdle() -> [ServiceStatus]? { isAtRest ? lastFull?.value : nil }
+
+    /// Lists this host's containers. The list is cached while the Swarm is idle.
+    func containers() async throws -> [Docker.Container] {
+        if isAtRest, let listed, listed.age < .seconds(55) { return listed.value }
+        let fresh = Timestamped(at: .now, value: try await reader.docker.containers())
+        listed = fresh
+        return fresh.value
+    }
+
+    func refresh() async {
+        lastPass = .now
+        do {
+            let full = lastFull.map { $0.age > .seconds(30) } ?? true
+            var fresh = try await reader.read(full: full)
+            fresh.view = await ports.complete(fresh.view)
+            if full { lastFull = Timestamped(value: fresh.services) }
+            await adopt(fresh)
+            problem = nil
+            snapshotTaken.raise()
+        } catch let failure as Docker.Failure where failure.code == .notManager {
+            reading = nil
+            await askPeers(because: failure)
+        } catch {
+            problem = "\(error)"
+            await askPeers(because: error)
+        }
+    }
+
+    private func adopt(_ fresh: SwarmReader.Reading) async {
+        count(fresh.failures, crashes: fresh.crashes)
+        if let before = reading, fresh.nodes.contains(where: { $0.leader && $0.address == reader.settings.address }) {
+            for change in SwarmChanges.between(before, fresh) {
+                await journal.note(what: change.what, subject: change.subject, detail: change.detail)
+            }
+        }
+        reading = fresh
+        readingAvailable.raise()
+        let computed = RoutingTable.compute(from: fresh.view)
+        lingering.note(computed, after: table, now: .now)
+        take(computed)
+    }
+
+    private func take(_ new: RoutingTable) {
+        table = new
+        stored = nil
+        isTableConfirmed = true
+        publish()
+    }
+
+    /// Fetches the routing table from a peer. If none responds, the last table stays, because a stale table is better
+    /// than an empty one.
+    private func askPeers(because reason: any Error) async {
+        if let fresh: RoutingTable = await peers.first(EdgeAPI.table.query("local", true)) {
+            problem = nil
+            return take(fresh)
+        }
+        logger.debug("no Swarm manager returned the routing table", metadata: ["reason": "\(reason)"])
+        guard let stored else { return }
+        table = stored.confirmed(by: await ports.asked())
+        isTableConfirmed = true
+        publish()
+    }
+
+    private func publish() {
+        guard isTableConfirmed else { return }
+        let now = current()
+        guard now != published else { return }
+        published = now
+        board.put(now)
+        changed.raise()
+        if let table { store.write(table) }
+    }
+
+    private func count(_ fresh: [String: Set<String>], crashes: Set<String>) {
+        for (service, tasks) in fresh {
+            // Do not count failures from before the agent started, because the metric shows current problems.
+            if let seen = seenFailures[service] {
+                let new = tasks.subtracting(seen)
+                failures[service, default: TaskFailures()].all += new.count
+                failures[service, default: TaskFailures()].crashes += new.intersection(crashes).count
+            }
+            seenFailures[service] = tasks
+        }
+    }
+}
+
+/// Counts a service's failed tasks. `crashes` counts only those that had started.
+struct TaskFailures: Equatable {
+    var all = 0
+    var crashes = 0
+}

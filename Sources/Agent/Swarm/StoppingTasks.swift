@@ -1,0 +1,19 @@
+/// The task and container IDs that are known to be stopping, although Swarm does not report it yet.
+struct StoppingTasks {
+    private var ends: [String: ContinuousClock.Instant] = [:]
+
+    /// How long an entry overrides Swarm's state. A container may survive a signal, and a peer's hint may be wrong.
+    private static let entryLifetime = Duration.seconds(15)
+
+    mutating func note(_ ids: [String], now: ContinuousClock.Instant) {
+        for id in ids { ends[id] = now + Self.entryLifetime }
+    }
+
+    /// Removes the entry of a container that has started again.
+    mutating func forget(_ id: String) { ends[id] = nil }
+
+    mutating func current(now: ContinuousClock.Instant) -> Set<String> {
+        ends = ends.filter { $0.value > now }
+        return Set(ends.keys)
+    }
+}

@@ -1,0 +1,66 @@
+import Estate
+import Planning
+import Systems
+
+/// The agent's implementation of the Docker volume driver.
+struct AgentVolumeDriver: VolumeDriverBackend {
+    let keeper: VolumeController
+    let trash: VolumeTrash
+
+    private var files: VolumeFiles { keeper.files }
+
+    /// Lists the volumes. Docker calls this during startup, so it falls back to the known names if the file system does
+    /// not respond.
+    func list() async throws -> [VolumePlugin.Volume] {
+        let names: [String]
+        do {
+            names = files.runner.isHung ? await known() : try await files.list(within: 3)
+        } catch {
+            names = await known()
+        }
+        return names.compactMap { name in (try? path(name)).map { VolumePlugin.Volume(name: name, mountpoint: $0) } }
+    }
+
+    func get(_ name: String) async throws -> VolumePlugin.Volume {
+        let isThere: Bool
+        do {
+            isThere = files.runner.isHung ? await known().contains(name) : try await files.exists(name, within: 3)
+        } catch {
+            isThere = await known().contains(name)
+        }
+        guard isThere else { throw Planning.Failure(.invalid, "there is no volume \(name)") }
+        return VolumePlugin.Volume(name: name, mountpoint: try path(name))
+    }
+
+    func path(_ name: String) throws -> String { try files.config().path(of: name) }
+
+    func create(_ name: String, options: [String: String]) async throws {
+        for key in options.keys where key != "quota" {
+            throw Planning.Failure(
+                .invalid,
+                "the volume driver has no option `\(key)`",
+                next: "use the only supported option, `quota`, with a size such as 20G"
+            )
+        }
+        let asked = try options["quota"].map { text in
+            guard let bytes = ByteCount.parse(text) else {
+                throw Planning.Failure(.invalid, "`\(text)` is not a valid size", next: "use a size such as 20G")
+            }
+            return bytes
+        }
+        let quota = try files.config().volumes[name]?.quota ?? asked
+        try await files.make(name, quota: quota, within: VolumeController.patience)
+    }
+
+    func remove(_ name: String) async throws { try await trash.remove(name, who: "docker", isDocker: true) }
+
+    func mount(_ name: String, id: String) async throws -> String { try await keeper.mount(name, id: id) }
+
+    func unmount(_ name: String, id: String) async throws { try await keeper.unmount(name, id: id) }
+
+    /// Returns the volumes that the estate defines or this host holds, without accessing their file system.
+    private func known() async -> [String] {
+        let named = (try? files.config().volumes.keys).map(Array.init) ?? []
+        return Set(named + (await keeper.holds().held)).sorted()
+    }
+}

@@ -1,0 +1,55 @@
+import Escaping
+import FoundationEssentials
+import Planning
+import Systems
+
+/// Formats durations, amounts and states for the console's pages.
+enum PageText {
+    static func age(_ seconds: Int) -> String {
+        func some(_ count: Int, _ unit: String) -> String { "\(count) \(unit)\(count == 1 ? "" : "s")" }
+        return switch max(0, seconds) {
+        case ..<60: some(max(0, seconds), "second")
+        case ..<3600: some(seconds / 60, "minute")
+        case ..<172_800: some(seconds / 3600, "hour")
+        default: some(seconds / 86400, "day")
+        }
+    }
+
+    static func ago(_ date: Date, _ now: Date) -> String { "\(age(Int(now.timeIntervalSince(date)))) ago" }
+
+    static func gibibytes(_ bytes: Int) -> String { "\(Double(bytes / 107_374_182) / 10)" }
+
+    static func count(_ count: Int, _ thing: String) -> String { "\(count) \(thing)\(count == 1 ? "" : "s")" }
+
+    /// Capitalises the text and adds a full stop.
+    static func sentence(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst() + "." }
+
+    /// Joins items as in `a, b and c`.
+    static func list(_ items: [String]) -> String {
+        guard let last = items.last, items.count > 1 else { return items.first ?? "" }
+        return "\(items.dropLast().joined(separator: ", ")) and \(last)"
+    }
+
+    static func good(_ text: String) -> HTML { "<span class=\"good\">\(text)</span>" }
+    static func warning(_ text: String) -> HTML { "<span class=\"warn\">\(text)</span>" }
+    static func bad(_ text: String) -> HTML { "<span class=\"bad\">\(text)</span>" }
+
+    /// Renders a suggested command. It becomes a link if a console page shows the same information.
+    static func command(_ text: String) -> HTML {
+        guard !text.isEmpty else { return "" }
+        let words = text.split(separator: " ").map(String.init)
+        let page =
+            words.count > 2 && words[1] == "logs"
+            ? "/services/\(Escape.url(words[2]))"
+            : Frame.pages.first { $0.command == text }.map { type(of: $0).path }
+        return page.map { "<a href=\"\($0)\"><code>\(text)</code></a>" } ?? "<code>\(text)</code>"
+    }
+
+    static func runs(_ service: ServiceStatus) -> HTML {
+        let text = "\(service.running) of \(service.desired)"
+        if service.paused != nil { return "<span class=\"off\">paused</span>" }
+        if service.desired == 0 { return "<span class=\"off\">\(service.outcome ?? "scaled to 0")</span>" }
+        if service.running >= service.desired { return good(text) }
+        return service.isUpdating ? warning("\(text), updating") : bad(text)
+    }
+}

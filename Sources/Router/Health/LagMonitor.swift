@@ -1,0 +1,71 @@
+import Logging
+import RouterProtocol
+
+/// Measures how long `wsrep_sync_wait` takes on one member, so that sessions do not each find out by waiting.
+///
+/// It needs a connection of its own, because its statement can block for seconds.
+struct LagMonitor: Sendable {
+    let watch: MemberHealthCheck
+
+    /// The query timeout, which must be longer than Galera's `repl.causal_read_timeout`.
+    private static let answerTimeout = Duration.seconds(5)
+    /// An idle cluster is measured only once in this many rounds, because each measurement sends a message to all
+    /// members. That is still often enough to detect lag before a read times out.
+    private static let idleRounds = 7
+
+    func run() async {
+        var connection: QueryConnection?
+        var skippedRounds = 0
+        while !Task.isCancelled, watch.fleet.bell(of: watch.index) != nil {
+            let settings = watch.config.rules.settings.watch
+            let isIdle = watch.fleet.isClusterIdle && !watch.fleet.view.members[watch.index].isLagging
+            skippedRounds = isIdle ? (skippedRounds + 1) % Self.idleRounds : 0
+            if !watch.fleet.isReadableInCluster(watch.index) {
+                note(isLagging: false)
+            } else if skippedRounds == 0 {
+                await measure(&connection, deadline: .seconds(settings.deadline))
+            }
+            try? await Task.sleep(for: .seconds(settings.every))
+        }
+        connection?.close()
+    }
+
+    private func measure(_ connection: inout QueryConnection?, deadline: Duration) async {
+        do {
+            let open: QueryConnection
+            if let connection { open = connection } else { open = try await watch.open(deadline) }
+            connection = open
+            try await ask(open, threshold: deadline / 4)
+        } catch let error as ErrorPacket where error.isWaitTimeout {
+            note(isLagging: true)
+        } catch {
+            // `MemberHealthCheck` reports unresponsive members. Reads stay correct whether or not this one counts as lagging.
+            connection?.close()
+            connection = nil
+        }
+    }
+
+    /// Runs the probe query. The member counts as lagging from the moment that a query exceeds `threshold` until a
+    /// later query finishes within it.
+    private func ask(_ connection: QueryConnection, threshold: Duration) async throws {
+        let start = ContinuousClock.now
+        try await withThrowingTaskGroup(of: Void.self) { tasks in
+            tasks.addTask {
+                try await Task.sleep(for: threshold)
+                note(isLagging: true)
+            }
+            defer { tasks.cancelAll() }
+            _ = try await connection.ask(SyncProbe.statement, within: Self.answerTimeout)
+        }
+        note(isLagging: start.duration(to: .now) >= threshold)
+    }
+
+    private func note(isLagging: Bool) {
+        guard watch.fleet.view.members[watch.index].isLagging != isLagging else { return }
+        watch.fleet.note(watch.index, isLagging: isLagging)
+        watch.logger.info(
+            isLagging ? "member lags" : "member has caught up",
+            metadata: ["name": "\(watch.member.name)"]
+        )
+    }
+}

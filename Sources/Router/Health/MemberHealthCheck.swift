@@ -1,0 +1,121 @@
+import Logging
+import NIOCore
+import NIOSSL
+import RouterProtocol
+import ServiceLifecycle
+
+/// Runs health checks and lag checks for every database member, including members added while the router runs.
+struct HealthCheckService: Service {
+    let fleet: ClusterMembership
+    let config: CurrentSettings
+    let group: any EventLoopGroup
+    let logger: Logger
+
+    func run() async throws {
+        let (orders, continuation) = AsyncStream.makeStream(of: [Int].self, bufferingPolicy: .bufferingNewest(1))
+        let listener = fleet.listen { continuation.yield($0.order) }
+        defer { fleet.removeListener(listener) }
+        await cancelWhenGracefulShutdown {
+            await withDiscardingTaskGroup { tasks in
+                var watched: Set<Int> = []
+                for await order in orders {
+                    for index in order where watched.insert(index).inserted {
+                        let member = fleet.view.members[index]
+                        let watch = MemberHealthCheck(
+                            index: index,
+                            member: .init(name: member.name, address: member.address, port: member.port),
+                            fleet: fleet,
+                            config: config,
+                            group: group,
+                            logger: logger
+                        )
+                        tasks.addTask { await watch.run() }
+                        tasks.addTask { await LagMonitor(watch: watch).run() }
+                    }
+                }
+                tasks.cancelAll()
+            }
+        }
+    }
+}
+
+/// Checks one database member's health several times a second over a persistent connection, until it is removed.
+struct MemberHealthCheck: Sendable {
+    let index: Int
+    let member: RouterSettings.Member
+    let fleet: ClusterMembership
+    let config: CurrentSettings
+    let group: any EventLoopGroup
+    let logger: Logger
+
+    private struct FullReport {
+        var report: MemberReport
+        var received: ContinuousClock.Instant
+    }
+
+    /// Limits the load on a member while many reads wait for its reports.
+    private static let shortestPause = Duration.milliseconds(5)
+
+    func run() async {
+        var connection: QueryConnection?
+        var last: MemberCondition?
+        var full: FullReport?
+        while !Task.isCancelled, let bell = fleet.bell(of: index) {
+            let now = await checkHealth(&connection, &full)
+            if now != last {
+                logger.info(
+                    "member condition changed",
+                    metadata: ["name": "\(member.name)", "condition": "\(now.words)"]
+                )
+            }
+            last = now
+            if !fleet.waitingReads.isEmpty { try? await Task.sleep(for: Self.shortestPause) }
+            // Sleep until the next check is due, or until a connection error triggers one early.
+            await bell.wait(upTo: .seconds(config.rules.settings.watch.every), on: group.next())
+        }
+        connection?.close()
+    }
+
+    private func checkHealth(_ connection: inout QueryConnection?, _ full: inout FullReport?) async -> MemberCondition {
+        let deadline = Duration.seconds(config.rules.settings.watch.deadline)
+        do {
+            let open: QueryConnection
+            if let connection { open = connection } else { open = try await self.open(deadline) }
+            connection = open
+            let asked = ContinuousClock.now
+            let report = try await report(from: open, within: deadline, &full)
+            fleet.note(index, report, asked: asked, version: try await open.version())
+        } catch {
+            connection?.close()
+            connection = nil
+            fleet.note(index, silent: ConnectionErrorMessage.of(error))
+        }
+        return fleet.view.members[index].condition
+    }
+
+    /// Queries the member's state. The extra checks that waiting reads trigger fetch only the cheap status variables.
+    private func report(from connection: QueryConnection, within deadline: Duration, _ full: inout FullReport?)
+        async throws -> MemberReport
+    {
+        let interval = Duration.seconds(config.rules.settings.watch.every)
+        if let full, !fleet.waitingReads.isEmpty, full.received.duration(to: .now) < interval {
+            let status = MemberReport(rows: try await connection.ask(MemberReport.statusQuery, within: deadline))
+            return MemberReport(values: full.report.values.merging(status.values) { $1 })
+        }
+        let report = MemberReport(rows: try await connection.ask(MemberReport.question, within: deadline))
+        full = FullReport(report: report, received: .now)
+        return report
+    }
+
+    func open(_ deadline: Duration) async throws -> QueryConnection {
+        let rules = config.rules
+        return try await QueryConnection.open(
+            member,
+            user: rules.settings.watch.user,
+            password: rules.settings.watch.password,
+            tls: rules.memberTLS,
+            deadline: deadline,
+            on: group
+        )
+    }
+}

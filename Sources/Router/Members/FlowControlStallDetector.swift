@@ -1,0 +1,21 @@
+/// Detects a database member that blocks all writes through Galera's flow control while it commits nothing itself.
+///
+/// A large transaction looks the same from here, so the member's agent checks for progress before it acts.
+struct FlowControlStallDetector: Sendable {
+    private var committed: String?
+    private var since: ContinuousClock.Instant?
+
+    static let patience = Duration.seconds(10)
+
+    mutating func note(_ report: MemberReport, now: ContinuousClock.Instant) -> Bool {
+        guard report.requestsFlowControl else {
+            self = FlowControlStallDetector()
+            return false
+        }
+        if committed != report.values["wsrep_last_committed"] || since == nil {
+            committed = report.values["wsrep_last_committed"]
+            since = now
+        }
+        return since.map { now - $0 >= Self.patience } ?? false
+    }
+}

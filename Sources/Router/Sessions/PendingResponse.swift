@@ -1,0 +1,47 @@
+import NIOCore
+
+/// An outstanding response from a database member, and the purpose of its request.
+struct PendingResponse {
+    enum Purpose: Equatable {
+        /// The request came from the client, which is waiting for the response.
+        case client
+        /// The request replays the session's variables up to this version.
+        case state(Int)
+        case schema(String)
+        /// The request prepares the client's statement with this ID again on another connection.
+        case statement(UInt32)
+        /// The request is `COM_RESET_CONNECTION`.
+        case reset
+        /// The request checks that the member has applied all earlier writes.
+        case probe
+        /// The request opens the router's own transaction around an `exactly_once` write.
+        case opened
+        /// The request writes the marker row of an `exactly_once` write.
+        case marked
+        case committed
+        /// The request restores autocommit after an `exactly_once` write.
+        case closed
+        /// The request looks for the marker row of a write whose outcome is in doubt.
+        case told
+        /// The response is ignored.
+        case nothing
+    }
+
+    var tracker: ReplyTracker
+    let purpose: Purpose
+    /// The first control packet, such as OK or ERR, of a response that is not forwarded to the client.
+    var outcome: Outcome?
+
+    enum Outcome: Equatable {
+        case ok(OKPacket)
+        case prepared(UInt32)
+        case error(ErrorPacket)
+        case other
+    }
+
+    /// Whether the response to a client's request is being hidden from the client, for example before a retry.
+    var isDiverted = false
+
+    /// Whether the response is forwarded to the client.
+    var isForClient: Bool { purpose == .client && !isDiverted }
+}

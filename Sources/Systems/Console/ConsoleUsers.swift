@@ -1,0 +1,122 @@
+/// The users of the web console and their passkey devices. This value is replicated to all hosts.
+package struct ConsoleUsers: Sendable, Equatable, Codable {
+    package enum Role: String, Sendable, Codable {
+        /// Can read all pages and logs.
+        case view
+        /// Can read everything and change services.
+        case operate
+    }
+
+    /// A phone, security key or browser that stores a passkey.
+    package struct Device: Sendable, Equatable, Codable {
+        package var person: String
+        package var role: Role
+        /// The passkey's public key, as base64-encoded DER.
+        package var key: String
+        /// The invitation link that registered this device. Each link works only once.
+        package var link: String
+        /// The registration time, in seconds since 1970.
+        package var added: Int
+        package var isRemoved: Bool
+
+        package init(person: String, role: Role, key: String, link: String, added: Int, isRemoved: Bool = false) {
+            self.person = person
+            self.role = role
+            self.key = key
+            self.link = link
+            self.added = added
+            self.isRemoved = isRemoved
+        }
+    }
+
+    /// The registered devices, keyed by passkey ID.
+    package var devices: [String: Device] = [:]
+    /// A logout counter for each user and each device. Incrementing it invalidates their earlier sessions.
+    package var rounds: [String: Int] = [:]
+    /// The login challenges that have been used, with their expiry times in seconds since 1970.
+    package var answered: [String: Int] = [:]
+
+    package init() {}
+
+    /// Whether a word is a valid user, service or host name: letters, digits, `-`, `_` and `.`.
+    package static func isPlain(_ word: String) -> Bool {
+        (1...128).contains(word.utf8.count) && word.first != "-"
+            && word.utf8.allSatisfy { byte in
+                [48...57, 65...90, 97...122].contains { $0.contains(byte) } || "-_.".utf8.contains(byte)
+            }
+    }
+
+    /// Whether a word is a valid user name. Dots are not allowed, because invitation links use one as a separator.
+    package static func isName(_ word: String) -> Bool { isPlain(word) && !word.contains(".") }
+
+    /// Merges another host's copy into this one. Removed devices and ended sessions stay revoked.
+    package mutating func merge(_ other: Self) {
+        devices.merge(other.devices) { mine, theirs in
+            var newest = mine.added >= theirs.added ? mine : theirs
+            newest.isRemoved = mine.isRemoved || theirs.isRemoved
+            return newest
+        }
+        rounds.merge(other.rounds) { max($0, $1) }
+        answered.merge(other.answered) { max($0, $1) }
+    }
+
+    /// Returns the combined logout counters of a user and a device. A session with an older value must log in again.
+    package func round(of device: String, of person: String) -> String {
+        "\(rounds[person, default: 0])-\(rounds[device, default: 0])"
+    }
+
+    /// Revokes a user's devices, sessions and unused invitation links.
+    package mutating func remove(_ person: String) {
+        for (id, device) in devices where device.person == person { devices[id]?.isRemoved = true }
+        rounds[person, default: 0] += 1
+    }
+}
+
+/// A request from the web console to change a service, expressed as `trivet` command-line arguments.
+package struct ConsoleCommandRequest: Sendable, Codable {
+    package var session: String
+    package var words: [String]
+    /// Whether another host received the request from the browser and forwarded it here.
+    package var isPassedOn = false
+
+    package init(session: String, words: [String]) {
+        self.session = session
+        self.words = words
+    }
+
+    /// Whether the console may run this command. Only `service VERB -- NAME [VALUE]` and `update VERB -- NAME` are
+    /// allowed, because a remote browser must not change hosts, data or other estates.
+    package var isAllowed: Bool {
+        if words.count == 4, words[0] == "update", words[2] == "--" {
+            return ["--now", "skip", "back"].contains(words[1]) && ConsoleUsers.isPlain(words[3])
+        }
+        guard (4...5).contains(words.count), words[0] == "service", words[2] == "--" else { return false }
+        return ["restart", "pause", "resume", "scale", "move"].contains(words[1])
+            && words.dropFirst(3).allSatisfy(ConsoleUsers.isPlain)
+    }
+}
+
+/// The exit status and output of a command run from the web console.
+package struct ConsoleOutcome: Sendable, Codable {
+    package var status: Int32
+    package var lines: [String]
+
+    package init(status: Int32, lines: [String]) {
+        self.status = status
+        self.lines = lines
+    }
+}
+
+/// The user whom the agent has authenticated for a console session.
+package struct ConsoleVisitor: Sendable, Codable {
+    package var person: String
+    package var role: ConsoleUsers.Role
+    /// A new session token, issued when the current one has been in use for a day.
+    package var fresh: String?
+
+    package init(person: String, role: ConsoleUsers.Role, fresh: String? = nil) {
+        self.person = person
+        self.role = role
+        self.fresh = fresh
+    }
+}

@@ -1,0 +1,57 @@
+import Escaping
+
+/// Chooses the host that obtains ACME certificates: the first by name that has not been unreachable for long.
+///
+/// Every host has all certificates, so a newly chosen host does not request those that are still valid.
+/// See docs/internals/edge.md, "Certificates".
+package struct ACMEHostSelector: Sendable, Equatable {
+    /// The time for which the chosen host may be unreachable before another takes over. It allows for a reboot.
+    package static let patience = Duration.seconds(600)
+
+    private var silentSince: [String: Duration] = [:]
+
+    package init() {}
+
+    /// Returns the host that should obtain certificates. `now` is a monotonic time.
+    package mutating func next(hosts: [String], silent: Set<String>, now: Duration) -> String? {
+        silentSince = silentSince.filter { silent.contains($0.key) }
+        for host in silent where silentSince[host] == nil { silentSince[host] = now }
+        let sorted = hosts.sorted()
+        return sorted.first { host in silentSince[host].map { now - $0 < Self.patience } ?? true } ?? sorted.first
+    }
+}
+
+/// Decides which names redirect to HTTPS on the host that obtains certificates. A change reloads Caddy, which cancels
+/// pending ACME orders. The set therefore grows only when all certificates have arrived, or none has arrived for a
+/// minute.
+package struct HTTPSRedirectNames: Sendable, Equatable {
+    private static let patience = Duration.seconds(60)
+
+    private var redirected: Set<String>?
+    private var had: Set<String> = []
+    private var since = Duration.zero
+
+    package init() {}
+
+    /// - Parameters:
+    ///   - have: names with a certificate.
+    ///   - want: names that need a certificate.
+    ///   - now: a monotonic time.
+    package mutating func next(have: Set<String>, want: Set<String>, now: Duration) -> Set<String> {
+        if have != had {
+            had = have
+            since = now
+        }
+        if redirected == nil || have.isSuperset(of: want) || now - since >= Self.patience { redirected = have }
+        return (redirected ?? []).intersection(have)
+    }
+}
+
+extension IngressSettings.ACME {
+    /// The subdirectory of `certificates` in which Caddy stores the certificates from this ACME server.
+    package var storeName: String {
+        let address = directory.splitBytes(at: "/", keepingEmpty: true).dropFirst(2)
+        let parts = address.filter { !$0.isEmpty }.joined(separator: "-")
+        return String(parts.lowercased().map { $0 == ":" ? "-" : $0 })
+    }
+}

@@ -1,0 +1,156 @@
+import Estate
+package import FoundationEssentials
+
+/// The state transitions that start and finish image updates.
+extension ImageUpdateState {
+    /// The maximum length of a stored failure reason. All update state must fit into a Swarm config of 500 kB.
+    private static let reasonLimit = 200
+    /// The seconds after a failed update during which the routes' error count still includes the rejected image's
+    /// errors.
+    private static let taintedPeriod = 1200.0
+
+    /// Queues one notification about a new image, if the update needs the operator's approval.
+    package mutating func announce(_ candidate: UpdateCandidate, caution: String?, now: Date) {
+        let unit = candidate.unit
+        let offer = candidate.offer
+        guard !offer.isTold, offers[unit.name]?.image == offer.image else { return }
+        offers[unit.name]?.isTold = true
+        guard caution != nil || unit.settings.policy == .notify,
+            refusal(of: offer.image, in: unit.settings.stack) == nil
+        else { return }
+        tell(
+            "\(unit.name) has a new image: \(caution ?? offer.change)",
+            next: "trivet update \(unit.name) --now",
+            at: now,
+            topic: .offered(unit: unit.name)
+        )
+    }
+
+    /// Records why an update could not start. Only the first failure for each image causes a notification.
+    package mutating func postpone(_ unit: String, because cause: String, now: Date) {
+        let reason = String(cause.prefix(Self.reasonLimit))
+        if offers[unit]?.problem == nil {
+            tell("\(unit) cannot be updated: \(reason)", next: "trivet update \(unit)", at: now)
+        }
+        offers[unit]?.isAsked = false
+        offers[unit]?.problem = reason
+        offers[unit]?.problemAt = now
+    }
+
+    /// Returns the error count from before the last update if that update failed recently, because a new count would
+    /// include its errors.
+    package func errorBaseline(of unit: String, now: Date) -> Int? {
+        guard let last = runs[unit], last.failure != nil, now.timeIntervalSince(last.began) < Self.taintedPeriod else {
+            return nil
+        }
+        return last.errorsBefore
+    }
+
+    /// Records the start of an update, unless another one started or the image was rejected during the preparation.
+    package mutating func begin(_ run: UpdateRun, of unit: String) {
+        guard active.isEmpty, refusal(of: run.offer.image, in: run.stack) == nil else { return }
+        runs[unit] = run
+        offers[unit]?.isAsked = false
+    }
+
+    /// Whether the operator has already pushed a newer image than the one being verified.
+    package func isOutdated(_ run: UpdateRun, of unit: String) -> Bool {
+        guard run.isOwn, let next = offers[unit] else { return false }
+        return next.from == run.offer.image && refusal(of: next.image, in: run.stack) == nil
+    }
+
+    /// Applies the operator's request to update now, skip an image or roll back.
+    ///
+    /// - Parameter tasks: the IDs of the services' current tasks.
+    /// - Returns: false if the request names an image that is no longer the current one.
+    package mutating func obey(_ order: ImageUpdateRequest, for unit: UpdateUnit, tasks: [String]) -> Bool {
+        let offer = order.verb == .back ? runs[unit.name]?.offer : offer(for: unit)
+        guard offer?.image == order.image else { return false }
+        switch order.verb {
+        case .now:
+            let refusal = refusal(of: order.image, in: unit.settings.stack)
+            refusals.removeAll { $0 == refusal }
+            offers[unit.name]?.isAsked = true
+            offers[unit.name]?.problem = nil
+        case .skip: refuse(order.image, in: unit.settings.stack, because: "\(order.who) skipped it")
+        case .back: fail(unit.name, because: "\(order.who) rolled it back", isSure: true, known: tasks, at: nil)
+        }
+        return true
+    }
+
+    /// Records the result of verifying an update, unless the update has changed since, for example through a manual
+    /// rollback.
+    package mutating func record(
+        _ verdict: UpdateTrial.Verdict,
+        on run: UpdateRun,
+        of unit: String,
+        tasks: [String],
+        now: Date
+    ) {
+        guard runs[unit] == run else { return }
+        switch verdict {
+        case .passed(let errors, let hasHealthCheck): end(unit, errors: errors, isChecked: hasHealthCheck, now: now)
+        case .rollBack(let reason, let isSure): fail(unit, because: reason, isSure: isSure, known: tasks, at: now)
+        case .stranded(let reason): end(unit, stranded: reason, now: now)
+        case .overtaken: runs[unit] = nil
+        }
+    }
+
+    /// Starts the rollback.
+    ///
+    /// - Parameter isSure: whether the image itself has failed. Otherwise it is tried once more.
+    package mutating func fail(_ unit: String, because reason: String, isSure: Bool, known: [String], at now: Date?) {
+        guard var run = runs[unit] else { return }
+        if isSure || run.offer.wasTried { refuse(run.offer.image, in: run.stack, because: reason, failed: now) }
+        run.phase = .goingBack
+        run.failure = String(reason.prefix(Self.reasonLimit))
+        run.known = known
+        run.outcome = nil
+        run.isStranded = false
+        run.offer.wasTried = true
+        run.offer.isAsked = false
+        runs[unit] = run
+        if offers[unit] == nil || offers[unit]?.image == run.offer.image { offers[unit] = run.offer }
+    }
+
+    /// Finishes an update and queues its notification.
+    ///
+    /// - Parameter stranded: the error of the previous image, if the rollback failed too.
+    package mutating func end(
+        _ unit: String,
+        errors: Int = 0,
+        isChecked: Bool = true,
+        stranded: String? = nil,
+        now: Date
+    ) {
+        guard var run = runs[unit], run.phase != .over else { return }
+        let change = run.offer.change
+        let outcome: String
+        if let stranded {
+            outcome = "\(change) failed, and the previous image fails too: \(stranded.prefix(Self.reasonLimit))"
+            let next = run.mark == nil ? "trivet logs \(unit)" : "trivet update rollback \(unit) --with-data"
+            tell("\(unit) \(outcome)", next: next, at: now, isUrgent: true)
+        } else if let failure = run.failure {
+            let refusal = refusal(of: run.offer.image, in: run.stack)
+            outcome =
+                "\(change) was \(refusal == nil ? "interrupted" : "refused") (\(failure)); the previous image is running"
+            if refusal?.failed != nil, refusal?.reason == failure {
+                tell("\(unit) \(outcome)", next: "trivet update \(unit)", at: now, isUrgent: run.isOwn)
+            }
+        } else {
+            let withoutRoutes = isChecked ? "" : ", running but not health-checked"
+            outcome = change + (run.routes.isEmpty ? withoutRoutes : ", \(errors) failed requests")
+            tell(
+                "\(unit) was updated: \(outcome)",
+                next: run.offer.link ?? "trivet update \(unit)",
+                at: now,
+                topic: .updated(unit: unit)
+            )
+        }
+        run.outcome = outcome
+        run.phase = .over
+        run.known = []
+        run.isStranded = stranded != nil
+        runs[unit] = run
+    }
+}

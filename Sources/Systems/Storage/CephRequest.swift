@@ -1,0 +1,99 @@
+import FoundationEssentials
+package import Planning
+import Timeouts
+
+/// A command for Ceph's monitors, in the form of their own protocol: `ceph osd pool create x 8` is
+/// `{"prefix": "osd pool create", "pool": "x", "pg_num": 8}`.
+package struct CephRequest: Sendable, Equatable, Encodable {
+    package enum Value: Sendable, Equatable, Encodable {
+        case text(String)
+        case number(Int)
+        case decimal(Double)
+        case flag(Bool)
+        case list([String])
+
+        package func encode(to encoder: any Encoder) throws {
+            var container = encoder.singleValueContainer()
+            switch self {
+            case .text(let value): try container.encode(value)
+            case .number(let value): try container.encode(value)
+            case .decimal(let value): try container.encode(value)
+            case .flag(let value): try container.encode(value)
+            case .list(let value): try container.encode(value)
+            }
+        }
+    }
+    package var prefix: String
+    package var arguments: [String: Value]
+
+    package init(_ prefix: String, _ arguments: [String: Value] = [:]) {
+        self.prefix = prefix
+        self.arguments = arguments
+    }
+
+    /// Marks OSDs as down, but only those that Ceph's OSD map lists at `address`. ``CephMonitorClient`` checks this on the
+    /// same connection.
+    package static func down(_ osds: [Int], at address: String) -> CephRequest {
+        CephRequest("osd down", ["ids": .list(osds.map(String.init)), "only_at": .text(address)])
+    }
+
+    package func encode(to encoder: any Encoder) throws {
+        try arguments.merging(["prefix": .text(prefix)]) { given, _ in given }.encode(to: encoder)
+    }
+}
+
+/// The Ceph monitors' response to a command.
+package struct CephResponse: Sendable, Equatable, Decodable {
+    /// Zero on success, otherwise a negative error number.
+    package var status: Int
+    package var output: String
+    package var words: String
+
+    package init(status: Int = 0, output: String = "", words: String = "") {
+        self.status = status
+        self.output = output
+        self.words = words
+    }
+
+    package var succeeded: Bool { status == 0 }
+}
+
+/// Sends a batch of commands to the Ceph monitors over one connection, in about the time that the `ceph` CLI needs just
+/// to start.
+package enum CephMonitorClient {
+    private struct RequestBatch: Encodable {
+        var user: String
+        var patience: Int
+        var orders: [CephRequest]
+    }
+
+    /// Returns the host command that sends `orders` to the monitors.
+    ///
+    /// - Parameter patience: how many seconds to wait for a monitor quorum.
+    package static func command(_ orders: [CephRequest], as user: String = CephNames.admin, patience: Int = 5)
+        -> Command
+    {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+        let speech = RequestBatch(user: user, patience: patience * TimeoutFactor.current, orders: orders)
+        return Command(
+            "python3",
+            ["-c", program],
+            input: encoder.text(speech),
+            timeout: Double(patience) + 60
+        )
+    }
+
+    /// Decodes the responses. Returns nil if there is no quorum or the host could not send the commands.
+    package static func answers(_ result: CommandResult) -> [CephResponse]? {
+        result.succeeded ? answers(result.output) : nil
+    }
+
+    static func answers(_ text: String) -> [CephResponse]? {
+        try? JSONDecoder().decode([CephResponse].self, from: Data(text.utf8))
+    }
+
+    /// The Python client. It replaces the keys in `auth ls` output with hashes, so they do not leave the host. It exits
+    /// without closing the connection, which could block on a lost host.
+    static let program = String(decoding: PackageResources.speaker_py, as: UTF8.self)
+}

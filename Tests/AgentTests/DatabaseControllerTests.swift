@@ -1,0 +1,316 @@
+import Estate
+import Foundation
+import Planning
+import Synchronization
+import Systems
+import Testing
+
+@testable import Agent
+
+/// A host's MariaDB and the other members, as a test puts them.
+final class MemberWorld: Sendable {
+    struct State {
+        /// What the look at the own host finds.
+        var look = HostDatabase(unit: .absent)
+        var others: [String: HostDatabase] = [:]
+        var refusal: String?
+        var isSilent = false
+        var asked: [String] = []
+        /// Scripts that were run, by their functions.
+        var done: [String] = []
+        var fails = false
+        var pulse: Int?
+        /// What was told while the own host was looked at.
+        var toldMeanwhile: [HostDatabase.Unit?] = []
+        var now = 1000
+        var room: Int?
+        var holdsUp = false
+        var statement: SlowStatement?
+        var isRecovering = false
+    }
+
+    static let cluster = DatabaseCluster(
+        engine: .galera,
+        members: ["a", "b", "c"].map { .init(host: $0, address: "10.0.0.1") }
+    )
+
+    let state: Mutex<State>
+    let journal: Journal
+
+    init(_ change: (inout State) -> Void) throws {
+        var first = State()
+        change(&first)
+        state = Mutex(first)
+        journal = try Journal(path: JournalTests.path(), host: "a")
+    }
+
+    func change(_ change: (inout State) -> Void) { state.withLock { change(&$0) } }
+
+    func keeper() -> DatabaseController {
+        let itself = Mutex<DatabaseController?>(nil)
+        let keeper = DatabaseController(
+            host: "a",
+            config: { Self.cluster },
+            dependencies: DatabaseController.Dependencies(
+                run: { self.run($0) },
+                look: {
+                    let told = await itself.withLock(\.self)?.state()?.unit
+                    self.change { $0.toldMeanwhile.append(told) }
+                    return self.state.withLock { $0.look }
+                },
+                pulse: { self.state.withLock { $0.pulse } },
+                others: { self.state.withLock { $0.others } },
+                ask: { host, _ in self.ask(host) },
+                room: { self.state.withLock { $0.room } },
+                holdsUp: { self.state.withLock { $0.holdsUp } },
+                statement: { self.state.withLock { $0.statement } },
+                isRecovering: { self.state.withLock { $0.isRecovering } }
+            ),
+            journal: journal,
+            now: { self.state.withLock { $0.now } }
+        )
+        itself.withLock { $0 = keeper }
+        return keeper
+    }
+
+    private func run(_ command: Command) -> CommandResult {
+        state.withLock { state in
+            let function = String(command.arguments.last?.split(separator: "\n").last?.prefix { $0 != " " } ?? "")
+            let short = [
+                "recover": "bootstrap", "join_cluster": "join", "set_aside": "aside", "end_connections": "end",
+                "note_forks": "note",
+            ]
+            state.done.append(short[function] ?? function)
+            return CommandResult(status: state.fails ? 1 : 0, errors: state.fails ? "no room" : "")
+        }
+    }
+
+    private func ask(_ host: String) -> DatabaseVote? {
+        state.withLock { state in
+            state.asked.append(host)
+            return state.isSilent ? nil : DatabaseVote(refusal: state.refusal)
+        }
+    }
+
+    static func down(_ change: Int) -> HostDatabase { HostDatabase(unit: .failed, position: .init("abc", change)) }
+
+    static func running(_ change: Int, isPrimary: Bool = true) -> HostDatabase {
+        HostDatabase(unit: .running, live: .init(isPrimary: isPrimary, size: 3, position: .init("abc", change)))
+    }
+
+    static func synced(_ change: Int) -> HostDatabase {
+        HostDatabase(unit: .running, live: .init(isPrimary: true, position: .init("abc", change)))
+    }
+}
+
+@Suite struct `An agent and its member of the database` {
+    @Test func `after an outage of all the newest starts the cluster, with the others' votes`() async throws {
+        let world = try MemberWorld {
+            $0.look = MemberWorld.down(9)
+            $0.others = ["b": MemberWorld.down(8), "c": MemberWorld.down(9)]
+        }
+        await world.keeper().pass()
+        #expect(world.state.withLock { $0.asked } == ["b", "c"])
+        #expect(world.state.withLock { $0.done } == ["bootstrap"])
+        #expect(try await world.journal.entries(since: nil, limit: 9).contains { $0.what == "database recovered" })
+    }
+
+    @Test func `the others wait for it`() async throws {
+        let world = try MemberWorld {
+            $0.look = MemberWorld.down(8)
+            $0.others = ["b": MemberWorld.down(9), "c": MemberWorld.down(9)]
+        }
+        await world.keeper().pass()
+        #expect(world.state.withLock { $0.done }.isEmpty)
+    }
+
+    @Test(arguments: ["it already voted for c", nil])
+    func `without the votes nothing starts, and they are asked for again`(refusal: String?) async throws {
+        let world = try MemberWorld {
+            $0.look = MemberWorld.down(9)
+            $0.others = ["b": MemberWorld.down(9), "c": MemberWorld.down(9)]
+            $0.refusal = refusal
+            $0.isSilent = refusal == nil
+        }
+        let keeper = world.keeper()
+        await keeper.pass()
+        #expect(world.state.withLock { $0.done }.isEmpty)
+        world.change {
+            $0.refusal = nil
+            $0.isSilent = false
+            $0.now += 3
+        }
+        await keeper.pass()
+        #expect(world.state.withLock { $0.done } == ["bootstrap"])
+    }
+
+    @Test func `a majority waits three minutes for who is away`() async throws {
+        let members = ["u1", "u2", "u3"]
+        let world = try MemberWorld {
+            $0.look = MemberWorld.down(9)
+            $0.look.view = .init(number: 3, members: ["u1", "u2", "u3"], own: "u1")
+            var other = MemberWorld.down(9)
+            other.view = .init(number: 3, members: members, own: "u2")
+            $0.others = ["b": other]
+        }
+        let keeper = world.keeper()
+        await keeper.pass()
+        world.change { $0.now += 179 }
+        await keeper.pass()
+        #expect(world.state.withLock { $0.done }.isEmpty)
+        world.change { $0.now += 1 }
+        await keeper.pass()
+        #expect(world.state.withLock { $0.done } == ["bootstrap"])
+    }
+
+    @Test func `what only it has is set aside before it joins`() async throws {
+        let world = try MemberWorld {
+            $0.look = MemberWorld.down(12)
+            $0.others = ["b": MemberWorld.synced(9), "c": MemberWorld.synced(9)]
+        }
+        let keeper = world.keeper()
+        await keeper.pass()
+        #expect(world.state.withLock { $0.done } == [])
+        world.change { $0.now += 15 }
+        await keeper.pass()
+        #expect(world.state.withLock { $0.done } == ["aside", "join"])
+    }
+
+    @Test func `when all die at once, what the others last said does not set the newest data aside`() async throws {
+        let world = try MemberWorld {
+            $0.look = MemberWorld.down(12)
+            $0.others = ["b": MemberWorld.synced(9), "c": MemberWorld.synced(9)]
+        }
+        let keeper = world.keeper()
+        for _ in 0..<4 {
+            await keeper.pass()
+            world.change { $0.now += 1 }
+        }
+        // Now they have looked again.
+        world.change { $0.others = ["b": MemberWorld.down(9), "c": MemberWorld.down(9)] }
+        for _ in 0..<16 {
+            await keeper.pass()
+            world.change { $0.now += 1 }
+        }
+        #expect(world.state.withLock { !$0.done.contains("aside") && $0.done.contains("bootstrap") })
+    }
+
+    @Test func `one that runs and does not find its way back to the others within a minute is started again`()
+        async throws
+    {
+        let world = try MemberWorld {
+            $0.look = MemberWorld.running(-1, isPrimary: false)
+            $0.others = ["b": MemberWorld.synced(9), "c": MemberWorld.synced(9)]
+        }
+        let keeper = world.keeper()
+        await keeper.pass()
+        world.change { $0.now += 59 }
+        await keeper.pass()
+        #expect(world.state.withLock { $0.done }.isEmpty)
+        world.change { $0.now += 1 }
+        await keeper.pass()
+        world.change { $0.look = MemberWorld.down(9) }
+        await keeper.pass()
+        #expect(world.state.withLock { $0.done } == ["stop", "join"])
+    }
+
+    @Test func `a member without room leaves, and comes back when there is some`() async throws {
+        let world = try MemberWorld {
+            $0.look = MemberWorld.running(9)
+            $0.others = ["b": MemberWorld.synced(9), "c": MemberWorld.synced(9)]
+            $0.room = 5 << 20
+        }
+        let keeper = world.keeper()
+        await keeper.pass()
+        #expect(world.state.withLock { $0.done } == ["leave"])
+        world.change {
+            $0.look = MemberWorld.down(9)
+            $0.room = 200 << 20
+        }
+        await keeper.pass()
+        #expect(world.state.withLock { $0.done } == ["leave"])
+        world.change { $0.room = 300 << 20 }
+        await keeper.pass()
+        #expect(world.state.withLock { $0.done } == ["leave", "join"])
+    }
+
+    @Test func `a member that stands still leaves, but not again and again`() async throws {
+        let world = try MemberWorld {
+            $0.look = MemberWorld.running(9)
+            $0.others = ["b": MemberWorld.synced(9), "c": MemberWorld.synced(9)]
+            $0.holdsUp = true
+        }
+        let keeper = world.keeper()
+        await keeper.pass()
+        world.change { $0.now += HostDatabase.blockingIdleLimit }
+        for _ in 0..<3 { await keeper.pass() }
+        #expect(world.state.withLock { $0.done } == ["leave"])
+        world.change { $0.now += 600 }
+        await keeper.pass()
+        #expect(world.state.withLock { $0.done } == ["leave", "leave"])
+    }
+
+    @Test func `a start that fails is tried again, more and more slowly`() async throws {
+        let world = try MemberWorld {
+            $0.look = MemberWorld.down(9)
+            $0.others = ["b": MemberWorld.synced(9), "c": MemberWorld.synced(9)]
+            $0.fails = true
+        }
+        let keeper = world.keeper()
+        for _ in 0..<20 {
+            await keeper.pass()
+            world.change { $0.now += 1 }
+        }
+        #expect(world.state.withLock { $0.done.count } == 4)
+    }
+
+    @Test func `an order of the operator asks nobody, and is refused while somebody can write`() async throws {
+        let world = try MemberWorld {
+            $0.look = MemberWorld.down(3)
+            $0.others = ["b": MemberWorld.down(9)]
+        }
+        let order = DatabaseRecoveryRequest(without: ["b", "c"], isForced: true, who: "ada")
+        try await world.keeper().recover(order)
+        #expect(world.state.withLock { $0.asked }.isEmpty)
+        #expect(world.state.withLock { $0.done } == ["bootstrap"])
+        world.change { $0.others["b"] = MemberWorld.synced(9) }
+        await #expect(throws: Planning.Failure.self) { try await world.keeper().recover(order) }
+    }
+
+    @Test func `it gives its own word to one at a time`() async throws {
+        let world = try MemberWorld { $0.look = MemberWorld.down(9) }
+        let keeper = world.keeper()
+        #expect(await keeper.answer(.init(host: "b", position: .init("abc", 9))).refusal == nil)
+        #expect(await keeper.answer(.init(host: "c", position: .init("abc", 9))).refusal != nil)
+        #expect(await keeper.answer(.init(host: "b", position: .init("abc", 8))).refusal != nil)
+    }
+
+    @Test func `its word is free again once somebody can write`() async throws {
+        let world = try MemberWorld {
+            $0.look = MemberWorld.down(9)
+            $0.others = ["b": MemberWorld.synced(9)]
+        }
+        let keeper = world.keeper()
+        #expect(await keeper.answer(.init(host: "b", position: .init("abc", 9))).refusal == nil)
+        await keeper.pass()
+        #expect(await keeper.answer(.init(host: "c", position: .init("abc", 9))).refusal == nil)
+    }
+
+    @Test(arguments: [nil, 8])
+    func `what it saw of a server that is no more it does not tell of the next`(pulse: Int?) async throws {
+        let world = try MemberWorld {
+            $0.look = MemberWorld.running(9)
+            $0.pulse = 7
+        }
+        let keeper = world.keeper()
+        await keeper.pass()
+        #expect(await keeper.state()?.isPrimary == true)
+        world.change { $0.pulse = pulse }
+        #expect(await keeper.state()?.unit == .stopping)
+        #expect(await keeper.state()?.live == nil)
+        world.change { $0.look = MemberWorld.down(9) }
+        await keeper.pass()
+        #expect(world.state.withLock { $0.toldMeanwhile.contains(.stopping) && !$0.toldMeanwhile.contains(.running) })
+        #expect(await keeper.state()?.unit == .failed)
+    }
+}

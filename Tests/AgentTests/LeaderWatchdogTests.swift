@@ -1,0 +1,56 @@
+import Engines
+import Foundation
+import Hosts
+import Planning
+import Platform
+import Synchronization
+import Systems
+import TestSupport
+import Testing
+
+@testable import Agent
+
+struct LeaderWatchdogTests {
+    @Test(arguments: [
+        ([100.1, 108, 113, 121, 127], true),
+        // It just began to lead.
+        ([100.1, 100.4, 101.1, 102.6], false),
+        ([], false),
+    ])
+    func `a Docker that leads the Swarm and refuses its hosts for long is restarted`(
+        _ complaints: [Double],
+        isRestarted: Bool
+    ) async throws {
+        let gates = try CephGateTests.Fixture()
+        defer { gates.end() }
+        let commands = Mutex<[Command]>([])
+        let care = LeaderWatchdog(journal: gates.journal, host: "h1", leader: LeaderTask { true }, nodes: { [] }) {
+            command in
+            commands.withLock { $0.append(command) }
+            let lines = complaints.map { "\($0) h1 dockerd[7]: agent: session failed: dispatcher is stopped\n" }
+            return CommandResult(status: 0, output: command.executable == "journalctl" ? lines.joined() : "")
+        }
+        await care.pass()
+        let restarts = commands.withLock { $0.count { $0.executable == "systemctl" } }
+        #expect(restarts == (isRestarted ? 1 : 0))
+    }
+
+    @Test func `a host that answers and is called down registers again, unless it has a newer node`() async throws {
+        let gates = try CephGateTests.Fixture()
+        let docker = FenceServicesTests.docker(["h1": "ready", "h2": "down", "h3": "down", "n3": "ready"])
+        defer {
+            gates.end()
+            docker.stop()
+        }
+        let nodes = try await Docker.Client.patient(docker.path).nodes().map { $0.status(FenceServicesTests.settings) }
+        let ended = Mutex<[String]>([])
+        let care = LeaderWatchdog(journal: gates.journal, host: "h1", leader: LeaderTask { true }, nodes: { nodes }) {
+            command in
+            ended.withLock { $0 += command.arguments.suffix(3) }
+            return CommandResult(status: 0, output: "ESTAB 0 0 10.78.0.1:2377 10.78.0.2:48108\n")
+        }
+        await care.reconnectDownNodes()
+        #expect(ended.withLock { $0 } == ["10.78.0.2", "sport", ":2377"])
+        #expect(try await gates.journal.entries().map(\.subject) == ["h2"])
+    }
+}

@@ -1,0 +1,185 @@
+import Engines
+import Estate
+import Foundation
+import Hosts
+import Planning
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import Agent
+@testable import Systems
+
+struct RegistryPollerTests {
+    /// A registry, and a Swarm whose services run its tag 1.2.
+    final class Fixture: Sendable {
+        let registry: StandIn
+        let swarm: StubServer
+        let directory = "/tmp/trivet-updates-\(UUID().uuidString)"
+
+        init(images: Int = 1, tags: String? = nil, password: String = "right") async throws {
+            registry = try StandIn("registry")
+            let server = registry.server
+            let digest = try await Self.control(["tags": ["1.2": "16"]], server)["digests"]["1.2"].text ?? ""
+            let services = (0..<images).map {
+                #"{"ID":"\#($0)","Spec":{"Name":"site_s\#($0)","TaskTemplate":{"ContainerSpec":{"Image":"\#(server)/a/b\#($0):1.2@\#(digest)"}}}}"#
+            }
+            let config = Mutex("")
+            swarm = StubServer { request in
+                if request.target == "/version" {
+                    return .json(#"{"Version":"26.1.5","ApiVersion":"1.45","MinAPIVersion":"1.24"}"#)
+                }
+                if request.method == "POST" { config.withLock { $0 = #"{"Spec":\#(request.body)}"# } }
+                return .json(
+                    "[\(request.target.contains("/configs") ? config.withLock { $0 } : services.joined(separator: ","))]"
+                )
+            }
+            var settings = StackUpdates(stack: "site", policy: .auto, units: (0..<images).map { ["s\($0)"] })
+            settings.rule.tags[""] = tags.flatMap(TagRange.init)
+            try HostFile.makeDirectory(directory)
+            try JSONEncoder().encode(settings).write(to: URL(filePath: "\(directory)/site.json"))
+            try logIn(password)
+        }
+
+        deinit {
+            swarm.stop()
+            try? FileManager.default.removeItem(atPath: directory)
+        }
+
+        func logIn(_ password: String) throws {
+            let text =
+                #"{"auths":{"\#(registry.server)":{"auth":"\#(Data("ada:\(password)".utf8).base64EncodedString())"}}}"#
+            try text.write(toFile: "\(directory)/logins", atomically: true, encoding: .utf8)
+        }
+
+        @discardableResult
+        func control(_ body: JSONValue = [:]) async throws -> JSONValue {
+            try await Self.control(body, registry.server)
+        }
+
+        private static func control(_ body: JSONValue, _ server: String) async throws -> JSONValue {
+            let text = String(decoding: try JSONEncoder().encode(body), as: UTF8.self)
+            let result = try await Shell.check(
+                Command("curl", ["-sS", "--noproxy", "*", "-d", text, "http://\(server)/control"])
+            )
+            return try JSONDecoder().decode(JSONValue.self, from: Data(result.output.utf8))
+        }
+
+        /// As a new leader does.
+        @discardableResult
+        func look(times: Int = 1, deadline: Duration = .seconds(60)) async throws -> (
+            memory: ImageUpdateState, problem: String
+        ) {
+            let store = UpdateStore(docker: .patient(swarm.path), registry: nil, directory: directory)
+            let watch = RegistryPoller(store: store, own: nil, deadline: deadline) { _ in nil }
+            for _ in 0..<times { await watch.look(at: try await store.units()) }
+            return (try await store.read(), await watch.problems["site_s0"] ?? "")
+        }
+    }
+
+    @Test func `sixty images are polled without a pull, and without a write to the Swarm`() async throws {
+        let fixture = try await Fixture(images: 60)
+        #expect(try await fixture.look(times: 2).problem == "")
+        let counts = try await fixture.control()
+        #expect(counts["heads"] == 120 && counts["pulls"] == 0)
+        #expect(fixture.swarm.requests.allSatisfy { $0.method == "GET" })
+    }
+
+    @Test func `a new digest is read once for all leaders, and dropped when it is withdrawn`() async throws {
+        let fixture = try await Fixture()
+        try await fixture.control(["tags": ["1.2": "17"]])
+        let offer = try await fixture.look().memory.offers["site_s0"]
+        #expect(offer?.change == "16 → 17" && offer?.link == "https://code.example/a/b/releases")
+        try await fixture.control(["pulls": 0])
+        #expect(try await fixture.look().memory.offers["site_s0"] == offer)
+        #expect(try await fixture.control(["tags": ["1.2": "16"]])["pulls"] == 0)
+        #expect(try await fixture.look().memory.offers.isEmpty)
+    }
+
+    @Test func `the highest tag of a range is found over several pages`() async throws {
+        let fixture = try await Fixture(tags: "1.x")
+        try await fixture.control([
+            "tags": ["1.1": "a", "1.2": "16", "1.9": "b", "1.90": "c", "1.91-rc1": "d", "1.92.0": "e", "2.0": "f"]
+        ])
+        #expect(try await fixture.look().memory.offers["site_s0"]?.change == "1.2 → 1.90")
+    }
+
+    @Test func `a refused login is tried and told once, until the secret changes`() async throws {
+        let fixture = try await Fixture(images: 3, password: "wrong")
+        try await fixture.look(times: 2)
+        let (memory, problem) = try await fixture.look()
+        #expect(problem.contains("refuses the login") && memory.notices.count == 1)
+        #expect(try await fixture.control()["logins"] == 1)
+        try fixture.logIn("right")
+        #expect(try await fixture.look().problem == "")
+    }
+
+    @Test(arguments: [("pull-limit", 21_600), ("abuse", 3600)])
+    func `a registry that limits requests is left alone, and nobody is told yet`(mood: String, seconds: Int)
+        async throws
+    {
+        let fixture = try await Fixture(images: 2)
+        try await fixture.control(["mood": .string(mood)])
+        let (memory, problem) = try await fixture.look(times: 3)
+        #expect(problem.hasSuffix("left alone for \(Age.text(seconds))") && memory.notices.isEmpty)
+        #expect(try await fixture.control()["heads"] == 1)
+    }
+
+    @Test(arguments: ["slow", "huge", "away"])
+    func `a registry without a proper answer offers nothing, and is named`(mood: String) async throws {
+        let fixture = try await Fixture(tags: "1.x")
+        try await fixture.control(["mood": .string(mood == "away" ? "slow" : mood), "tags": ["1.3": "17"]])
+        if mood == "away" { fixture.registry.stop() }
+        let (memory, problem) = try await fixture.look(deadline: .seconds(1))
+        #expect(problem.contains("does not answer") && memory == ImageUpdateState())
+    }
+
+    @Test func `a registry whose many pages each come just in time does not hold up the round`() async throws {
+        let fixture = try await Fixture(tags: "1.x")
+        let tags = Dictionary(uniqueKeysWithValues: (2..<200).map { ("1.\($0)", JSONValue.string("17")) })
+        try await fixture.control(["mood": "crawl", "tags": .object(tags)])
+        let (memory, problem) = try await fixture.look(deadline: .seconds(2))
+        #expect(problem.contains("does not answer") && memory == ImageUpdateState())
+    }
+
+    @Test func `server errors are counted by route and time, in the log before too`() async throws {
+        let fixture = try await Fixture()
+        func line(_ time: Int, _ host: String, _ status: Int) -> String {
+            #"{"ts":\#(time).5,"request":{"host":"\#(host)"},"status":\#(status)}"# + "\n"
+        }
+        let text = [
+            line(1_800_000_001, "A.example:443", 500), line(1_799_999_999, "a.example", 500),
+            line(1_800_000_001, "a.example", 404), line(1_800_000_001, "example", 503),
+        ].joined()
+        for name in ["errors.log", "errors-2026.log"] {
+            try text.write(toFile: "\(fixture.directory)/\(name)", atomically: true, encoding: .utf8)
+        }
+        #expect(
+            try await Shell.check(
+                RouteErrors.counting(["a.example"], since: 1_800_000_000, in: "\(fixture.directory)/errors.log")
+            ).lines == ["2"]
+        )
+    }
+
+    @Test func `an old copy goes with the blobs that no other image has`() async throws {
+        let fixture = try await Fixture()
+        let root = "\(fixture.directory)/docker/registry/v2"
+        let script = """
+            mkdir -p \(root); cd \(root)
+            link() { mkdir -p repositories/$1/_layers/sha256/$2 blobs/sha256/$2/$2; touch repositories/$1/_layers/sha256/$2/link; }
+            link own aa; link trivet-copy/01/app aa; link trivet-copy/01/app bb; link trivet-copy/02/app cc
+            find . -exec touch -d '3 days ago' {} +
+            link trivet-copy/03/app dd
+            """
+        try await Shell.check(Command("sh", ["-ec", script]))
+        try await Shell.check(
+            ImageUpdatesSystem.tidy(keeping: ["own.example/trivet-copy/02/app:1@sha256:ff"], root: fixture.directory)
+        )
+        #expect(
+            ["aa", "bb", "cc", "dd"].filter { HostFile.exists("\(root)/blobs/sha256/\($0)/\($0)") } == [
+                "aa", "cc", "dd",
+            ]
+        )
+        #expect(!HostFile.exists("\(root)/repositories/trivet-copy/01"))
+    }
+}

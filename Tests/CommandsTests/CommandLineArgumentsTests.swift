@@ -1,0 +1,46 @@
+import Planning
+import Testing
+
+@testable import Commands
+
+@Suite struct CommandLineArgumentsTests {
+    @Test(arguments: [
+        (
+            ["--estate", "a.yaml", "db", "status", "--format", "json"],
+            ["db", "status", "--estate", "a.yaml", "--format", "json"]
+        ),
+        (["--estate=a.yaml", "status"], ["status", "--estate=a.yaml"]),
+        (["volume", "--estate", "a.yaml", "show", "b"], ["volume", "show", "--estate", "a.yaml", "b"]),
+        (["exec", "site_web", "--", "ls", "--estate", "x"], ["exec", "site_web", "--", "ls", "--estate", "x"]),
+        (["--estate", "a.yaml", "--help"], ["--help"]),
+    ])
+    func `the estate may be named before the command`(typed: [String], read: [String]) {
+        #expect(CommandLineArguments.ordered(typed) == read)
+    }
+
+    @Test(arguments: [
+        (["statsu"], "did you mean `trivet status`?"),
+        (["plann", "--full"], "did you mean `trivet plan`?"),
+        (["volume", "lsit"], "did you mean `trivet volume list`?"),
+        (["help", "statsu"], "did you mean `trivet status`?"),
+        (["dump", "forum"], "did you mean `trivet db dump`?"),
+        (["restart", "site_web"], "did you mean `trivet service restart` or `trivet db restart`?"),
+        (["kubernetes"], "`trivet --help` lists them all"),
+    ])
+    func `a misspelt command is told with the one that was meant`(typed: [String], next: String) {
+        #expect(CommandLineArguments.misspelt(in: typed)?.next == next)
+    }
+
+    @Test(arguments: [["status", "--formt"], ["logs", "site_web"], ["alerts"], ["--version"]])
+    func `what is no misspelt command is left to others`(typed: [String]) {
+        #expect(CommandLineArguments.misspelt(in: typed) == nil)
+    }
+
+    @Test(
+        arguments: [("yes", true), (" YES ", true), ("no", false), ("n", false), ("y", nil), ("", nil)]
+            as [(String, Bool?)]
+    )
+    func `only a whole yes is a yes, and what is neither is asked again`(answer: String, isYes: Bool?) {
+        #expect(Terminal.isYes(answer) == isYes)
+    }
+}

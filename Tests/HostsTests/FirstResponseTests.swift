@@ -1,0 +1,23 @@
+import Hosts
+import Planning
+import Testing
+
+struct FirstResponseTests {
+    private static func ask(_ name: String) async throws -> String {
+        switch name {
+        case "busy": try await Task.sleep(for: .seconds(3600))
+        case "broken": throw Failure(.refused, "no")
+        default: break
+        }
+        return name
+    }
+
+    @Test func `the first answer counts, and a host that is busy is not waited for`() async {
+        #expect(await firstResponse(of: ["busy", "broken", "well"], Self.ask).answer == "well")
+    }
+
+    @Test func `where none answers, what was wrong with each is told`() async {
+        let first = await firstResponse(of: ["broken", "broken"], Self.ask)
+        #expect(first.answer == nil && first.problems.count == 2)
+    }
+}

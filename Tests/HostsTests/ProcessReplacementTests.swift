@@ -1,0 +1,23 @@
+import Hosts
+import Planning
+import Testing
+
+/// Programs that take the place of the command, such as ssh for `trivet db dump`.
+struct ProcessReplacementTests {
+    private static func run(_ script: String, to place: String) async throws -> CommandResult {
+        let command = ProcessReplacement.reportingWriteErrors(Command("sh", ["-c", script]))
+        return try await Shell.run(Command("bash", ["-c", "set -o pipefail; \(command) \(place)"]))
+    }
+
+    @Test func `output that a full disk does not take is a failure, though the program ends well`() async throws {
+        let result = try await Self.run("echo dump || true", to: "> /dev/full")
+        #expect(result.status == 1)
+        #expect(result.errors.contains("No space left on device"))
+    }
+
+    @Test func `the program keeps its exit code, its input and its output`() async throws {
+        let result = try await Self.run("cat; exit 7", to: "<<< said")
+        #expect(result.status == 7)
+        #expect(result.output == "said\n" && result.errors.isEmpty)
+    }
+}

@@ -1,0 +1,175 @@
+import Estate
+import FoundationEssentials
+import Systems
+import Testing
+
+@Suite struct IngressSettingsTests {
+    static let hosts = ["osprey", "kestrel", "merlin"]
+
+    @Test func `the first host by name orders certificates until it has been silent for ten minutes`() {
+        var orders = ACMEHostSelector()
+        #expect(orders.next(hosts: Self.hosts, silent: [], now: .zero) == "kestrel")
+        #expect(orders.next(hosts: Self.hosts, silent: ["kestrel"], now: .seconds(5)) == "kestrel")
+        #expect(orders.next(hosts: Self.hosts, silent: ["kestrel"], now: .seconds(604)) == "kestrel")
+        #expect(orders.next(hosts: Self.hosts, silent: ["kestrel"], now: .seconds(605)) == "merlin")
+        #expect(orders.next(hosts: Self.hosts, silent: [], now: .seconds(700)) == "kestrel")
+    }
+
+    @Test func `a host that answers in between is not the silent one`() {
+        var orders = ACMEHostSelector()
+        _ = orders.next(hosts: Self.hosts, silent: ["kestrel"], now: .zero)
+        _ = orders.next(hosts: Self.hosts, silent: [], now: .seconds(300))
+        #expect(orders.next(hosts: Self.hosts, silent: ["kestrel"], now: .seconds(700)) == "kestrel")
+    }
+
+    @Test func `a host alone orders, whoever is silent`() {
+        var orders = ACMEHostSelector()
+        #expect(orders.next(hosts: ["kestrel"], silent: ["kestrel"], now: .seconds(9000)) == "kestrel")
+    }
+
+    @Test func `Caddy is not loaded for each certificate that comes, but for all together or after a quiet minute`() {
+        var names = HTTPSRedirectNames()
+        let want: Set = ["a", "b", "c"]
+        #expect(names.next(have: [], want: want, now: .zero) == [])
+        #expect(names.next(have: ["a"], want: want, now: .seconds(5)) == [])
+        #expect(names.next(have: ["a", "b"], want: want, now: .seconds(50)) == [])
+        #expect(names.next(have: ["a", "b"], want: want, now: .seconds(109)) == [])
+        #expect(names.next(have: ["a", "b"], want: want, now: .seconds(110)) == ["a", "b"])
+        #expect(names.next(have: want, want: want, now: .seconds(111)) == want)
+        #expect(names.next(have: ["a"], want: ["a"], now: .seconds(112)) == ["a"])
+    }
+
+    @Test func `an agent that restarts leads on as before`() {
+        var names = HTTPSRedirectNames()
+        #expect(names.next(have: ["a"], want: ["a", "b"], now: .zero) == ["a"])
+    }
+
+    @Test(arguments: [
+        ("https://acme-v02.api.letsencrypt.org/directory", "acme-v02.api.letsencrypt.org-directory"),
+        ("https://198.18.1.254:14000/dir", "198.18.1.254-14000-dir"),
+    ])
+    func `certificates lie where Caddy puts those of an authority`(directory: String, place: String) {
+        #expect(IngressSettings.ACME(email: "", directory: directory).storeName == place)
+    }
+
+    @Test func `a connector is stopped when Caddy is silent twice, and started when it answers twice`() {
+        var gate = ConnectorGate()
+        let looks = [true, true, true, false, true, false, false, false, true, true]
+        let orders = looks.map { gate.next(caddyAnswers: $0) }
+        #expect(orders == [nil, .start, nil, nil, nil, nil, .stop, nil, nil, .start])
+    }
+
+    @Test func `an order that failed is given again`() {
+        var gate = ConnectorGate()
+        _ = gate.next(caddyAnswers: false)
+        #expect(gate.next(caddyAnswers: false) == .stop)
+        gate.failed()
+        _ = gate.next(caddyAnswers: false)
+        #expect(gate.next(caddyAnswers: false) == .stop)
+    }
+}
+
+struct CertificateLifetimeTests {
+    static let hour = 3600
+
+    /// Caddy renews with a third left: 30 days of 90, 8 hours of 24.
+    @Test(
+        arguments: [
+            (90 * 24, 23 * 24, nil), (90 * 24, 22 * 24, "ends in 22 days"), (24, 7, nil), (24, 5, "ends in 5 hours"),
+            (24, 0, "has ended"), (24, -9, "has ended"),
+        ] as [(Int, Int, String?)]
+    )
+    func `a certificate is late when less than a quarter of its own lifetime is left`(
+        whole: Int,
+        left: Int,
+        words: String?
+    ) {
+        let lifetime = CertificateLifetime(from: 0, until: whole * Self.hour)
+        #expect(lifetime.ending(now: (whole - left) * Self.hour) == words)
+    }
+}
+
+@Suite struct RouteReportTests {
+    static let host = Host(
+        name: "kestrel",
+        ssh: .remote(user: "root", host: "203.0.113.11", port: 22),
+        address: "10.0.0.2"
+    )
+    static let route = RouteStatus(host: "weather.example", service: "site_web", upstreams: 2)
+    static let certificate = EdgeStatus.Certificate(name: "weather.example", until: Date(timeIntervalSince1970: 9))
+
+    private func estate(_ edge: EdgeSpec) -> Estate { Estate(name: "x", hosts: [Self.host], edge: edge) }
+    private func report(_ edge: EdgeSpec, edges: [EdgeStatus] = [], look: RouteReport.ExternalProbe?) -> RouteReport {
+        RouteReport(Self.route, of: estate(edge), edges: edges, look: look)
+    }
+
+    private static let acme = EdgeSpec(acme: ACMESpec(email: "ops@weather.example"))
+    private static let tunnel = EdgeSpec(
+        cloudflare: CloudflareSpec(account: "a", zones: ["weather.example"], token: SecretReference("cloudflare"))
+    )
+
+    @Test func `a route that works has no problem`() {
+        let look = RouteReport.ExternalProbe(addresses: ["203.0.113.11"], answers: ["203.0.113.11": 200])
+        let edges = [EdgeStatus(host: "kestrel", certificates: [Self.certificate])]
+        let report = report(Self.acme, edges: edges, look: look)
+        #expect(report.problems == [])
+        #expect(report.way == .certificate && report.answer == 200 && report.until == Self.certificate.until)
+    }
+
+    @Test func `a site is opened by HTTPS wherever it has a certificate`() {
+        #expect(RouteReport.site("weather.example", in: Self.acme) == "https://weather.example/")
+        #expect(RouteReport.site("a.internal", in: EdgeSpec(internalNames: ["a.internal"])) == "https://a.internal/")
+        #expect(RouteReport.site("weather.example", in: EdgeSpec()) == "http://weather.example/")
+        #expect(RouteReport.site("weather.example", in: EdgeSpec(port: 8080)) == "http://weather.example:8080/")
+    }
+
+    @Test func `a name that leads nowhere says which record to make`() {
+        let report = report(
+            Self.acme,
+            edges: [EdgeStatus(host: "kestrel", certificates: [Self.certificate])],
+            look: .init()
+        )
+        #expect(report.problems == ["the name leads nowhere in the DNS: make an A record for it to 203.0.113.11"])
+        #expect(self.report(Self.tunnel, look: .init()).problems.first?.contains("run `trivet apply`") == true)
+    }
+
+    @Test func `a name without a record is told so, and not that it has no certificate`() {
+        let report = report(Self.acme, edges: [EdgeStatus(host: "kestrel")], look: .init())
+        #expect(report.problems == ["the name leads nowhere in the DNS: make an A record for it to 203.0.113.11"])
+    }
+
+    @Test func `a record leads to no address of the private network`() {
+        var estate = estate(Self.acme)
+        estate.network.privateRange = AddressRange("203.0.113.0/24")
+        #expect(IngressSettings.missingRecord(to: estate.publicAddresses).hasSuffix("to the hosts' public addresses"))
+    }
+
+    @Test func `each break on the way is named`() {
+        let look = RouteReport.ExternalProbe(
+            addresses: ["203.0.113.11", "203.0.113.12"],
+            answers: ["203.0.113.11": 503],
+            failures: ["203.0.113.12": "connection refused"]
+        )
+        let edges = [EdgeStatus(host: "kestrel"), EdgeStatus(host: "merlin", problem: "Caddy does not answer")]
+        let problems = report(Self.acme, edges: edges, look: look).problems
+        #expect(
+            problems == [
+                "203.0.113.11 answers 503", "no answer at 203.0.113.12: connection refused",
+                "no certificate on kestrel: see `trivet status` for the authority's words",
+                "the edge on merlin: Caddy does not answer",
+            ]
+        )
+    }
+
+    @Test(arguments: [
+        (tunnel, RouteReport.Way.tunnel), (acme, .certificate), (EdgeSpec(), .inside),
+        (EdgeSpec(internalNames: ["weather.example"]), .own),
+    ])
+    func `the way follows from the estate`(edge: EdgeSpec, way: RouteReport.Way) {
+        #expect(RouteReport.way(of: "weather.example", in: edge) == way)
+    }
+
+    @Test func `a name of the machine itself needs neither a record nor a certificate`() {
+        #expect(RouteReport.way(of: "blog.localhost", in: Self.acme) == .inside)
+    }
+}
