@@ -1,3 +1,4 @@
+import Estate
 import FoundationEssentials
 import Lab
 import Planning
@@ -27,6 +28,20 @@ import Testing
         let lab = try Self.lab(["kestrel"])
         let once = try EstateRewrite.rewrite("estate: a\nhosts: { kestrel: { ssh: local } }\n", for: lab)
         #expect(try EstateRewrite.rewrite(once, for: lab) == once)
+    }
+
+    @Test func `a lab uses neither the estate's backup repository nor its cloud account`() throws {
+        let text = """
+            estate: a
+            backup:
+              to: sftp:box:/trivet
+            cloud: { hetzner: { token: !secret hetzner } }
+            hosts: { kestrel: { ssh: local } }
+            rebalance: off
+            """
+        let rewritten = try EstateRewrite.rewrite(text, for: Self.lab(["kestrel"]))
+        let copy = try #require(YAMLNode.read(rewritten))
+        #expect(copy.entries.map(\.key) == ["estate", "hosts", "network", "rebalance"])
     }
 
     @Test func `a lab without an estate gets the smallest one`() throws {
