@@ -85,7 +85,7 @@ extension EndToEnd.Access {
             try await lab.trivet("apply", "--yes", "--only", "firewall").expect(1).says(
                 "the previous rules were restored"
             )
-            try await lab.trivet("plan", "--only", "firewall").says("you come from 198.18.\(lab.number).253")
+            try await lab.trivet("plan", "--only", "firewall").says("you are connecting from 198.18.\(lab.number).253")
             try await lab.on("kestrel", "grep -F .253 /etc/trivet/firewall.nft").expect(0)
         }
     }

@@ -26,7 +26,7 @@ extension EndToEnd.Deploying {
                     + "\njobs: { read: { run: wiki/app, command: [cat, /data/log], at: every 52w } }\n"
             )
             let failed = try await lab.trivet("apply", "--yes")
-            failed.says("./migrate is a config", "the job wiki_migrate failed", "exit code 3", "no table")
+            failed.says("./migrate becomes a config", "the job wiki_migrate failed", "exit code 3", "no table")
             try await lab.on("kestrel", "docker service inspect wiki_app").expect(1)
 
             try lab.write("stacks/wiki/migrate", "#!/bin/sh\necho migrated >> /data/log\n")

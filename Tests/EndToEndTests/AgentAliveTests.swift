@@ -62,7 +62,7 @@ extension EndToEnd.AgentAlive {
     @Test func `the estate's authority is replaced, and all is well with the next one`() async throws {
         let lab = try await Labs.shared.weather()
         let renewal = try await lab.trivet("authority", "renew", "--yes", timeout: 400).expect(0)
-        renewal.says("3 of 3", "The authority is replaced")
+        renewal.says("3 of 3", "The certificate authority is replaced")
         // What other tests put back is of the next authority.
         try await lab.keep()
         try await lab.trivet("plan", "--exit-code").expect(0)

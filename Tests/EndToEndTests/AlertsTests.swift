@@ -78,7 +78,7 @@ extension EndToEnd.Alerts {
                 try await lab.trivet("alerts", "test").succeeded
             }
             try await phone.gets("this is a test", within: .seconds(30))
-            try await lab.trivet("alerts", "silence", "osprey", "--for", "1h", "--because", "a new disk").expect(0)
+            try await lab.trivet("alerts", "silence", "osprey", "--for", "1h", "--reason", "a new disk").expect(0)
             #expect(try await lab.trivet("alerts").words.contains("a new disk"))
             try await lab.trivet("alerts", "unsilence", "osprey").expect(0)
             #expect(try await !lab.trivet("alerts").words.contains("a new disk"))
@@ -86,8 +86,8 @@ extension EndToEnd.Alerts {
             // It has a Prometheus and an Alertmanager.
             try await lab.lab("kill", "kestrel")
             try await phone.gets("and 42 more", within: .seconds(45))
-            try await phone.gets("🔴 <b>kestrel does not answer</b>", within: .seconds(150))
-            try await lab.trivet("alerts").expect(1).says("kestrel does not answer", "trivet status")
+            try await phone.gets("🔴 <b>kestrel does not respond</b>", within: .seconds(150))
+            try await lab.trivet("alerts").expect(1).says("kestrel does not respond", "trivet status")
             let told = try await phone.messages().filter { $0.contains("kestrel") && !$0.contains("the clock") }
             #expect(told.count == 1, "\(told)")
         }
@@ -99,12 +99,12 @@ extension EndToEnd.Alerts {
             // Nothing feeds the station any more.
             try await lab.on("merlin", "docker service scale --detach site_feeder=0").expect(0)
             try await lab.lab("kill", "kestrel")
-            try await phone.gets("🔴 <b>kestrel does not answer</b>", within: .seconds(150))
+            try await phone.gets("🔴 <b>kestrel does not respond</b>", within: .seconds(150))
             try await phone.gets("nightly import failed with exit code 3", within: .seconds(180))
             try await phone.gets("readings has not changed for", within: .seconds(240))
             try await lab.on("merlin", "docker service scale --detach site_feeder=1").expect(0)
             try await lab.lab("start", "kestrel")
-            try await phone.gets(": kestrel does not answer", within: .seconds(240))
+            try await phone.gets(": kestrel does not respond", within: .seconds(240))
             let told = try await phone.messages().filter { $0.contains("kestrel") && !$0.contains("the clock") }
             #expect(told.count == 2, "\(told)")
         }

@@ -23,7 +23,9 @@ extension EndToEnd.Backups {
 
                 let sheet = try await lab.trivet("backup", "sheet").expect(0).lines
                 let line = try #require(sheet.first { $0.contains("AGE-SECRET-KEY-1") })
-                try await lab.trivet("backup", "sheet", "--check", input: "\(line)\n").expect(0).says("The line opens")
+                try await lab.trivet("backup", "sheet", "--check", input: "\(line)\n").expect(0).says(
+                    "The recovery line opens"
+                )
             }
         }
     }
@@ -33,10 +35,10 @@ extension EndToEnd.Backups {
         try await Vault.beside(lab) { vault in
             try await lab.restoring {
                 try lab.write("trivet.yaml", try lab.read("trivet.yaml") + "\nbackup: \(vault.place)\n")
-                try await lab.trivet("backup", "init", "--yes", timeout: 300).expect(0).says("The hosts save at")
+                try await lab.trivet("backup", "init", "--yes", timeout: 300).expect(0).says("The hosts now back up to")
                 try await lab.trivet("backup", "run", timeout: 300).expect(0).says("saved:", "of it new")
                 try await lab.trivet("backup").expect(0).says(
-                    "all is saved",
+                    "everything is backed up",
                     "db/blog",
                     "volume/site_readings",
                     "registry"
@@ -52,7 +54,7 @@ extension EndToEnd.Backups {
                 try await lab.trivet("restore", "blog", "--as", "blog_before", "--yes", timeout: 120).expect(0)
                 #expect(try await lab.ask("SELECT COUNT(*) FROM blog_before.wp_posts", on: "osprey") == pages)
                 try await lab.trivet("restore", "blog", "--as", "blog_before", "--yes", timeout: 120).expect(1).says(
-                    "there is something called"
+                    "blog_before already exists"
                 )
                 try await lab.say("DROP DATABASE blog_before", on: "merlin")
 
@@ -135,7 +137,7 @@ extension EndToEnd.Backups {
         try await lab.on(try await station(), "\(inside) 'cat \(place)/kept'").expect(0).says("pay")
         try await lab.trivet("restore", "site_readings", "--replace", "--yes").expect(0).says(
             "site_station is stopped",
-            "site_station runs again"
+            "site_station is running again"
         )
         try await lab.on(try await station(), "\(inside) 'cat \(place)/kept'").expect(0).says("well")
         let old = try await lab.trivet("volume", "list").expect(0).lines.compactMap { $0.split(separator: " ").first }
@@ -161,12 +163,12 @@ extension EndToEnd.Backups {
                 .expect(0)
             try await lab.trivet("backup", "init", "--yes", timeout: 300).expect(0)
             try await lab.trivet("backup", "run", timeout: 300).expect(0)
-            try await checkAndTidy(lab)
+            try await checkAndPrune(lab)
             let sheet = try await lab.trivet("backup", "sheet").expect(0).output
             let line = try #require(sheet.split(separator: "\n").first { $0.contains("AGE-SECRET-KEY-1") })
 
             try await lab.trivet("backup", "sheet", "--check", input: "\(line)\n").expect(0)
-                .says("The line opens", "as they were applied")
+                .says("The recovery line opens", "as they were applied")
 
             let old = try await lab.on("kestrel", "tar -C /etc/trivet -c backup | base64 -w 0").expect(0).lines[0]
             try await Labs.down(Labs.lost)
@@ -179,7 +181,7 @@ extension EndToEnd.Backups {
                 "33"
             )
             try await lab.on("kestrel", "stat -c %U \(certificate)").expect(0).says("caddy")
-            try await lab.trivet("apply", "--yes", timeout: 300).expect(0).says("as it ran last")
+            try await lab.trivet("apply", "--yes", timeout: 300).expect(0).says("pinned to the image that last ran")
             #expect(try await lab.on("kestrel", image).expect(0).lines == deployed)
             try await lab.trivet("backup", "run", "forum", timeout: 120).expect(0)
             try await expectRefusal(ofOldLogin: old, in: lab)
@@ -211,7 +213,7 @@ extension EndToEnd.Backups {
         try await lab.trivet("apply", "--yes").expect(0)
     }
 
-    private func checkAndTidy(_ lab: TestLab) async throws {
+    private func checkAndPrune(_ lab: TestLab) async throws {
         try await lab.say("CREATE TABLE forum.`x``;\\! touch /run/broken-out #` (id INT)", on: "kestrel")
         try await lab.trivet("backup", "run", "forum", timeout: 60).expect(0)
         try await lab.trivet("backup", "check", "forum", "forum_files", timeout: 120).expect(0)
@@ -222,7 +224,7 @@ extension EndToEnd.Backups {
         let there = try await lab.on("kestrel", count).expect(0).lines
         _ = try await lab.on("kestrel", "/etc/trivet/backup/restic forget --tag db/forum --keep-last 1")
         #expect(try await lab.on("kestrel", count).lines == there)
-        try await lab.trivet("backup", "tidy", "--yes", timeout: 120).expect(0).says("Applying Policy", "done")
+        try await lab.trivet("backup", "prune", "--yes", timeout: 120).expect(0).says("Applying Policy", "done")
     }
 
     /// Recovers the estate's directory with the line of the recovery sheet, and applies it to new servers.
@@ -233,7 +235,7 @@ extension EndToEnd.Backups {
         try FileManager.default.removeItem(atPath: lab.directory)
         try await lab.trivet("recover", vault.place, "--into", lab.directory, "--yes", input: "\(line)\n").expect(0)
             .says(
-                "Now, there"
+                "Next, in that directory"
             )
 
         // New servers have other addresses and keys.

@@ -66,8 +66,8 @@ extension EndToEnd.Operating {
         let link = try await lab.trivet("console", "--add", "ann").expect(0).lines.first { $0.hasPrefix("https://") }
         try await Self.browser(["passkey", try #require(link)] + lab.hosts.map(\.outside))
         try await lab.trivet("events").expect(0).says("ann@")
-        try await lab.trivet("console", "--people").expect(0).says("ann", "operate")
+        try await lab.trivet("console", "--users").expect(0).says("ann", "operate")
         try await lab.trivet("console", "--remove", "ann").expect(0)
-        try await lab.trivet("console", "--people").expect(0).doesNotSay("ann")
+        try await lab.trivet("console", "--users").expect(0).doesNotSay("ann")
     }
 }

@@ -11,7 +11,7 @@ extension EndToEnd.DatabaseFailures {
     {
         let lab = try await Labs.database()
         try await lab.trivet("db", "status").expect(0).says(
-            "the databases can be used; any one host can fail",
+            "the databases are available; the estate can survive the loss of any one host",
             "forum"
         )
         try await lab.trivet("plan").expect(0).says("Nothing to do")
@@ -26,7 +26,7 @@ extension EndToEnd.DatabaseFailures {
         let lab = try await Labs.database()
         try await lab.say("GRANT DROP ON *.* TO forum; ALTER USER reader IDENTIFIED BY 'other'", on: "merlin")
         try await lab.trivet("plan").expect(0).says(
-            "fix the user forum",
+            "update the database user forum",
             "it has DROP ON *.*",
             "its password differs"
         )
@@ -38,9 +38,12 @@ extension EndToEnd.DatabaseFailures {
         let lab = try await Labs.database()
         try await lab.say("CREATE DATABASE old; CREATE TABLE old.t (a INT PRIMARY KEY)", on: "kestrel")
         try await lab.say("CREATE TABLE old.m (a INT PRIMARY KEY) ENGINE=MEMORY", on: "kestrel")
-        try await lab.trivet("db", "status").expect(0).says("Not replicated", "old.m (MEMORY)")
+        try await lab.trivet("db", "status").expect(0).says("These tables are not replicated", "old.m (MEMORY)")
         try await lab.trivet("apply", "--yes").expect(0)
-        try await lab.trivet("db", "status").expect(0).says("Not in the estate file, and kept", "trivet db drop old")
+        try await lab.trivet("db", "status").expect(0).says(
+            "On the server, but not in the estate file",
+            "trivet db drop old"
+        )
         try await lab.trivet("db", "drop", "old").expect(4)
         try await lab.trivet("db", "drop", "old", "--confirm", "odl").expect(4)
         try await lab.trivet("db", "drop", "forum", "--confirm", "forum").expect(1).says("is in the estate file")
@@ -55,7 +58,7 @@ extension EndToEnd.DatabaseFailures {
         try await lab.prepareLedger(on: other)
         try await lab.lab("kill", host)
         try await eventually("the others write", within: .seconds(20)) { try await lab.write(1, on: other) }
-        try await lab.trivet("db", "status").expect(1).says("2 of 3 members of the database are synced")
+        try await lab.trivet("db", "status").expect(1).says("2 of 3 database members are synced")
         try await lab.lab("start", host)
         try await lab.becomesSynced(within: .seconds(120))
         #expect(try await lab.ask("SELECT count(*) FROM forum.ledger", on: host) == "1")
@@ -242,7 +245,7 @@ extension EndToEnd.DatabaseFailures {
         #expect(after.epoch > before.epoch)
         #expect(try await lab.write(1, on: after.name))
         try await lab.trivet("host", "upgrade", "--all", "--yes", "--force", "--timeout", "600").expect(0).says(
-            "Nothing waits"
+            "All packages are up to date"
         )
         try await lab.trivet("plan").expect(0).says("Nothing to do")
     }

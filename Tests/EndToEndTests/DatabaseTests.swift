@@ -10,7 +10,7 @@ extension EndToEnd.Database {
     @Test func `three hosts have one database, and the blog in two replicas lives on it`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.trivet("db", "status").expect(0).says(
-            "the databases can be used; any one host can fail",
+            "the databases are available; the estate can survive the loss of any one host",
             "blog"
         )
         let root = try await lab.publicRoot()
@@ -64,7 +64,7 @@ extension EndToEnd.Database {
             let environment = way == remote ? ["TRIVET_FROM_PASSWORD": "word"] : [:]
             let input = way == ["-"] ? dump : nil
             let result = try await lab.run(arguments, input: input, environment: environment)
-            result.expect(0).says("blog has all of")
+            result.expect(0).says("loaded ", " into blog: ")
             #expect(try await lab.ask("SELECT text FROM blog.notes", on: "osprey") == "grüße")
         }
         try await lab.trivet("secret", "remove", "mover").expect(0)
@@ -75,7 +75,7 @@ extension EndToEnd.Database {
     @Test func `what a server refuses, and a packed file that breaks off, are said as such`() async throws {
         let lab = try await Labs.shared.weather()
         try await lab.trivet("db", "load", "blog", "--yes", input: "SELEC 1;\n").expect(1).says(
-            "MariaDB refused it",
+            "MariaDB rejected the SQL",
             "1064"
         )
         let file = "\(lab.directory)/../half.sql.gz"
@@ -93,7 +93,7 @@ extension EndToEnd.Database {
                 try await lab.ask(Self.blog, edge: "kestrel").code == 200
             }
             try await lab.say("CREATE TABLE blog.while_away (id INT PRIMARY KEY)", on: "osprey")
-            try await lab.trivet("db", "status").expect(1).says("2 of 3 members of the database are synced")
+            try await lab.trivet("db", "status").expect(1).says("2 of 3 database members are synced")
             try await lab.lab("start", "merlin")
             try await lab.becomesSynced(within: .seconds(90))
             #expect(try await lab.ask("SHOW TABLES FROM blog LIKE 'while_away'", on: "merlin") == "while_away")

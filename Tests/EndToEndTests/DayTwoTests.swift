@@ -19,10 +19,10 @@ extension EndToEnd.DayTwo {
                 #expect(left.isEmpty)
                 #expect(try await lab.places(of: Self.service).count == 1)
             }
-            try await lab.trivet("status").expect(1).says("`trivet host resume \(host)` ends it")
+            try await lab.trivet("status").expect(1).says("`trivet host resume \(host)` to use it again")
             try await lab.trivet("host", "drain", host).expect(0)
-            try await lab.trivet("host", "drain", other).expect(1).says("\(host) is drained already")
-            try await lab.trivet("host", "resume", host).expect(0).says("stays there")
+            try await lab.trivet("host", "drain", other).expect(1).says("\(host) is already drained")
+            try await lab.trivet("host", "resume", host).expect(0).says("stay there")
             try await lab.trivet("host", "resume", host).expect(0).says("was not drained")
             try await lab.trivet("events").expect(0).says("trivet host drain", "trivet host resume")
             try await lab.becomesWell(within: .seconds(60))
@@ -40,12 +40,14 @@ extension EndToEnd.DayTwo {
             let before = try await lab.on(host, boot).output
             try await lab.ledger(through: lab.names.filter { $0 != host }, first: 6_000_000) {
                 let cut = try await lab.during("host", "reboot", host) { running in
-                    try await running.waits(for: "waiting for it to answer", within: .seconds(120))
+                    try await running.waits(for: "waiting for the host to respond", within: .seconds(120))
                     try await running.send("INT")
                 }
                 #expect(!cut.succeeded)
-                try await lab.trivet("status").expect(1).says("`trivet host reboot \(host)` goes on with it")
-                try await lab.trivet("host", "reboot", other).expect(1).says("\(host) is drained already")
+                try await lab.trivet("status").expect(1).says(
+                    "`trivet host reboot \(host)` continues if that was interrupted"
+                )
+                try await lab.trivet("host", "reboot", other).expect(1).says("\(host) is already drained")
                 try await lab.trivet("host", "reboot", host).expect(0).says("\(host) was rebooted")
             }
             #expect(try await lab.on(host, boot).output != before)
@@ -65,7 +67,7 @@ extension EndToEnd.DayTwo {
                 return try await lab.on("kestrel", "timeout 5 docker node ls").succeeded
             }
             try await lab.trivet("host", "drain", "merlin").expect(1).says(
-                "the estate cannot do without a host now",
+                "the estate is not fault-tolerant, so draining this host could cause an outage",
                 "--force"
             )
             try await lab.on("kestrel", "docker node inspect -f '{{.Spec.Availability}}' merlin").expect(0).says(

@@ -10,7 +10,7 @@ extension EndToEnd.Deploying {
         try await lab.restoring {
             try lab.edit("stacks/almanac.yaml", "/almanac:${TAG:-1}", "/almanac:${TAG:-99}")
             let result = try await lab.trivet("deploy", "almanac", "--yes", "--timeout", "90").expect(1)
-            result.says("the service almanac_app does not come up", "almanac:99", "→", "trivet logs almanac_app")
+            result.says("the service almanac_app failed to start", "almanac:99", "→", "trivet logs almanac_app")
             #expect(try await lab.ask("almanac.weather.example", edge: "merlin").code == 200)
         }
     }
@@ -27,7 +27,7 @@ extension EndToEnd.Deploying {
             )
             let result = try await lab.trivet("deploy", "almanac", "--yes", "--timeout", "120").expect(1)
             result.says(
-                "the service almanac_app does not come up",
+                "the service almanac_app failed to start",
                 "health check: exit code 1",
                 "no sun today",
                 "trivet deploy almanac"
@@ -53,7 +53,7 @@ extension EndToEnd.Deploying {
             )
             try lab.write("trivet.yaml", try lab.read("trivet.yaml") + "\n  trial: { compose: stacks/trial.yaml }\n")
             let result = try await lab.trivet("deploy", "trial", "--yes", "--timeout", "60").expect(1)
-            result.says("the service trial_app does not come up", "port is already allocated", "→")
+            result.says("the service trial_app failed to start", "port is already allocated", "→")
             try await lab.onAll("docker rm -f squatter")
         }
     }
@@ -85,7 +85,7 @@ extension EndToEnd.Deploying {
             try await lab.trivet("deploy", "moved", "--yes", "--timeout", "60").expect(0)
             try write("init: true")
             let result = try await lab.trivet("deploy", "moved", "--yes", "--timeout", "60").expect(0)
-            result.says("port 80/tcp: 8085 of the host → one that Docker chooses", "freeing port 8085")
+            result.says("port 80/tcp: host port 8085 → one that Docker chooses", "freeing port 8085")
             try await lab.trivet("deploy", "moved", "--yes").expect(0).says("Nothing to do")
             try await eventually("the route serves", within: .seconds(20)) {
                 try await lab.ask("moved.weather.example", path: "/healthz", edge: "kestrel").code == 200

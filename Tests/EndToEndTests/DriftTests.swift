@@ -110,7 +110,11 @@ extension EndToEnd.Drift {
             #expect(try await !lab.containers().contains { $0.service.contains("anchor") })
 
             try lab.write("trivet.yaml", estate)
-            try await lab.trivet("plan", "--exit-code").expect(3).says("trial", "remove", "it has left the estate")
+            try await lab.trivet("plan", "--exit-code").expect(3).says(
+                "trial",
+                "remove",
+                "it is no longer part of the estate"
+            )
             try await lab.trivet("apply", "--yes").expect(0)
             try await Self.answers(["trial.example": 404, "second.example": 404], of: lab)
             try await eventually("its container is gone", within: .seconds(60)) {

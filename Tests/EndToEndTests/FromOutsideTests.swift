@@ -30,7 +30,7 @@ extension EndToEnd.FromOutside {
         // Without more the lab's own DNS and authority are asked.
         try await lab.trivet("routes").expect(0).says("weather.example", "ACME", "+\(lab.hosts.count - 1)")
         let nowhere = try await lab.withNames("", "routes", "--root", root, "blog.weather.example")
-        nowhere.expect(1).says("leads nowhere in the DNS", lab.hosts[0].outside)
+        nowhere.expect(1).says("does not resolve in DNS", lab.hosts[0].outside)
     }
 
     @Test func `a port of the lab's machine leads a browser there to the sites`() async throws {
@@ -211,7 +211,7 @@ struct Cloud {
         let rest = lines.filter { !$0.hasPrefix("  acme:") }
         try lab.write("trivet.yaml", rest.map { $0.hasPrefix("edge:") ? edge : String($0) }.joined(separator: "\n"))
         try await lab.trivet("secret", "set", "cloudflare", input: "test-token").expect(0)
-        try await trivet("apply", "--yes").expect(0).says("make the tunnel", "weather.example → this estate")
+        try await trivet("apply", "--yes").expect(0).says("create the tunnel", "weather.example → this estate")
     }
 
     func trivet(_ arguments: String...) async throws -> CommandResult {

@@ -18,19 +18,19 @@ extension EndToEnd.Growing {
         let sum = try await lab.on(first, "sha256sum \(Self.file)").expect(0).output
 
         try Self.write(lab, hosts: 4)
-        try await lab.trivet("apply", "--yes", timeout: 500).expect(0).says("\(last) joins as worker", "make an OSD")
+        try await lab.trivet("apply", "--yes", timeout: 500).expect(0).says("\(last) joins as worker", "create an OSD")
         try await Self.becomes(lab, disks: 4)
 
         try Self.write(lab, hosts: 4, withDisks: 3)
-        try await lab.trivet("plan").expect(0).says("empty osd.3 of \(last) and remove it", "to the other disks: some")
+        try await lab.trivet("plan").expect(0).says("empty osd.3 of \(last) and remove it", "to other disks: about")
         try await lab.trivet("apply", "--yes", timeout: 500).expect(0)
         try await Self.becomes(lab, disks: 3)
 
         try Self.write(lab, hosts: 4)
-        try await lab.trivet("apply", "--yes").expect(1).says("osd.3, which the cluster does not know any more")
+        try await lab.trivet("apply", "--yes").expect(1).says("osd.3, which is no longer part of the cluster")
         let size = "\(8 << 30)"
         try await lab.trivet("host", "wipe", last, "/dev/vdb", "--serial", size).expect(0)
-        try await lab.trivet("apply", "--yes", timeout: 500).expect(0).says("make an OSD of the whole disk")
+        try await lab.trivet("apply", "--yes", timeout: 500).expect(0).says("create an OSD on the whole disk")
         try await Self.becomes(lab, disks: 4)
 
         try Self.write(lab, hosts: 3)
@@ -41,7 +41,7 @@ extension EndToEnd.Growing {
         // Ceph's figures lag by seconds. They still look well when the disk goes down, and then the groups pause.
         try await eventually("the files serve without it", within: .seconds(120), every: .seconds(1)) {
             let said = try await lab.trivet("storage").words
-            return said.contains("the files can be used") && said.contains("copies are missing")
+            return said.contains("shared storage is available") && said.contains("replicas are missing")
         }
         try await eventually("its removal is planned", within: .seconds(120), every: .seconds(2)) {
             try await lab.trivet("plan").words.contains("remove osd.3 of \(last)")
@@ -55,7 +55,7 @@ extension EndToEnd.Growing {
         try await Labs.down(Labs.four)
     }
 
-    /// Step by step as docs/reference/estate-file.md has it.
+    /// Follows the steps in docs/getting-started/three-servers.md.
     @Test func `an estate that began on one server goes on with three, its databases and volumes with it`() async throws
     {
         let lab = try await Labs.up(Labs.four, "--hosts", "3")
@@ -87,7 +87,7 @@ extension EndToEnd.Growing {
 
         let disks = three.replacing(" }\n", with: ", disks: [/dev/vdb] }\n")
         try lab.write("trivet.yaml", "\(disks)\n\(rest)")
-        try await lab.trivet("plan").expect(1).says("From one server to three")
+        try await lab.trivet("plan").expect(1).says("docs/getting-started/three-servers.md")
         try await lab.trivet("host", "shell", first, "--", "docker", "swarm", "leave", "--force").expect(0)
         let aside = "/srv/volumes-before"
         try await lab.trivet("host", "shell", first, "--", "mv", "/srv/trivet/volumes", aside).expect(0)
@@ -116,7 +116,7 @@ extension EndToEnd.Growing {
         try await eventually("all copies are there on \(disks) disks", within: .seconds(240), every: .seconds(1)) {
             let said = try await lab.trivet("storage", timeout: 30)
             let rows = said.output.split(separator: "\n").filter { $0.contains(" osd.") && $0.contains(" up ") }
-            return said.succeeded && rows.count == disks && said.output.contains("all copies of the files are there")
+            return said.succeeded && rows.count == disks && said.output.contains("shared storage is fully replicated")
         } orSaying: {
             (try? await lab.trivet("storage").words) ?? ""
         }

@@ -7,7 +7,13 @@ extension EndToEnd.Drift {
         try await lab.restoring {
             try lab.edit("trivet.yaml", "  osprey:", "  falcon:")
             let renamed = try await lab.trivet("plan").expect(1).says("this host is called osprey in this estate")
-            renamed.doesNotSay("/var/lib/ceph", "wipe", "has left the estate", "Nothing to do")
+            renamed.doesNotSay(
+                "/var/lib/ceph",
+                "wipe",
+                "has left the estate",
+                "no longer part of the estate",
+                "Nothing to do"
+            )
 
             try lab.edit("trivet.yaml", "  merlin:", "  osprey:")
             try lab.edit("trivet.yaml", "  falcon:", "  merlin:")

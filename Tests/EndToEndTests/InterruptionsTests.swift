@@ -21,7 +21,7 @@ extension EndToEnd.Interruptions {
                 try await running.waits(for: "installing chrony")
                 let second = try await lab.trivet("apply", "--yes", environment: ["USER": "bob", "SUDO_USER": "bob"])
                     .expect(1)
-                second.says("ada@", "has been at work here since 20", "`trivet apply`", "→")
+                second.says("ada@", "has held the lock on this host since 20", "`trivet apply`", "→")
                 try await lab.trivet("plan").expect(0)
             }
             first.expect(0)
@@ -38,9 +38,9 @@ extension EndToEnd.Interruptions {
                 try await running.send("INT")
             }
             first.expect(1).says(
-                "stopping after what is under way",
-                "stopped as you asked",
-                "trivet apply goes on from here"
+                "stopping after the current step",
+                "interrupted; the steps that had already started have finished",
+                "run `trivet apply` to continue"
             )
             try await lab.on("merlin", "rm /etc/apt/apt.conf.d/99slow; dpkg-query -W -f '${Status}' chrony").says(
                 "install ok installed"
@@ -99,7 +99,7 @@ extension EndToEnd.Interruptions {
             }
             first.expect(1).says(
                 "you stopped watching the stack site",
-                "Swarm goes on with its roll-out",
+                "Swarm continues the roll-out",
                 "trivet ps site"
             )
             // It would meet whatever the next test breaks.
@@ -127,7 +127,7 @@ extension EndToEnd.Interruptions {
             first.expect(143)
             try await eventually("the next command is let in", within: .seconds(5)) {
                 try await lab.trivet("service", "restart", "almanac_app", "--timeout", "2").expect(1).words.contains(
-                    "the change of almanac_app is not complete: waiting for almanac_app 0 of 1"
+                    "the change to almanac_app is not complete: waiting for almanac_app 0 of 1"
                 )
             }
         }
@@ -144,7 +144,7 @@ extension EndToEnd.Interruptions {
                 try await running.waits(for: "osprey     installing chrony")
                 try await lab.lab("kill", "osprey")
             }
-            first.expect(1).says("osprey: ", "see that the host is on", "→")
+            first.expect(1).says("osprey: ", "check that the host is running", "→")
             #expect(try await Self.isDone(lab, on: "kestrel"))
             #expect(try await Self.isDone(lab, on: "merlin"))
             try await lab.lab("start", "osprey")

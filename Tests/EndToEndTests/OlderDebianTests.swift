@@ -17,7 +17,7 @@ extension EndToEnd.OlderDebian {
         try await lab.onAll("docker pull --quiet registry.internal:5000/hello:1")
         try await lab.trivet("apply", "--yes").expect(0).says("stack hello: deploy")
         try await lab.becomesWell(within: .seconds(120))
-        try await lab.trivet("storage").expect(0).says("all copies of the files are there")
+        try await lab.trivet("storage").expect(0).says("shared storage is fully replicated")
 
         let host = try #require(try await lab.places(of: "hello_web").first)
         try await lab.on(host, "echo kept > /srv/trivet/volumes/hello_files/note && sync -f /srv/trivet").expect(0)

@@ -31,7 +31,7 @@ extension EndToEnd.OneHost {
             let visit = try await Shell.run(Command("curl", ["-s", "-m", isOpen ? "15" : "1", page]))
             #expect(visit.output.contains("Hello from one host") == isOpen, "port \(port): \(visit)")
         }
-        try await lab.trivet("status").expect(0).says("all is well", "no host can fail: there is only one")
+        try await lab.trivet("status").expect(0).says("all is well", "not fault-tolerant: there is only one host")
         try await lab.trivet("apply", "--yes").expect(0).says("Nothing to do")
     }
 
@@ -58,7 +58,7 @@ extension EndToEnd.OneHost {
             "mkdir -p /root/own; printf 'estate: own\\nhosts: { box: local }\\n' > /root/own/trivet.yaml"
         ).expect(0)
         let own = "cd /root/own && NO_COLOR=1 /usr/bin/trivet"
-        try await lab.on("kestrel", "\(own) init").expect(0).says("made your key")
+        try await lab.on("kestrel", "\(own) init").expect(0).says("created your key")
         try await lab.on("kestrel", "\(own) check").expect(0).says("own: 1 host(s)")
         try await lab.on("kestrel", "\(own) plan --only base").expect(0).says("box", "/etc/hosts: change lines")
         try await lab.on("kestrel", "\(own) apply --yes --only base").expect(0).says("Done.")

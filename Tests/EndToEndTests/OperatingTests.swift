@@ -82,7 +82,7 @@ extension EndToEnd.Operating {
             try await lab.trivet("service", "restart", "site_feeder").expect(1).says(
                 "trivet service resume site_feeder"
             )
-            try await lab.trivet("service", "resume", "site_feeder", timeout: 60).expect(0).says("runs again")
+            try await lab.trivet("service", "resume", "site_feeder", timeout: 60).expect(0).says("is running again")
             try await lab.trivet("ps", "site_feeder").expect(0).says("site_feeder.1")
         }
     }

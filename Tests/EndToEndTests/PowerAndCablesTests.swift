@@ -12,9 +12,9 @@ extension EndToEnd.PowerAndCables {
             try await lab.onAll("rm \(file)")
             try await lab.lab("kill", "osprey")
             let plan = try await lab.trivet("plan").expect(1)
-            plan.says("osprey: ", "see that the host is on", "kestrel", "merlin", "Plan: 2 to create")
+            plan.says("osprey: ", "check that the host is running", "kestrel", "merlin", "Plan: 2 to create")
             let applied = try await lab.trivet("apply", "--yes").expect(1)
-            applied.says("left out: osprey", "osprey: ")
+            applied.says("skipped: osprey", "osprey: ")
             for host in ["kestrel", "merlin"] { try await lab.on(host, "test -s \(file)").expect(0) }
             try await lab.lab("start", "osprey")
             try await eventually("apply finishes", within: .seconds(60)) {
@@ -83,7 +83,7 @@ extension EndToEnd.PowerAndCables {
                 "printf '\(curl)' > /usr/local/bin/curl; chmod +x /usr/local/bin/curl; systemctl restart trivet-agent"
             )
             try await eventually("status says so", within: .seconds(90), every: .seconds(2)) {
-                try await lab.trivet("status").words.contains("refuses the call for an election")
+                try await lab.trivet("status").words.contains("refuses to start a leader election")
             }
             try await Self.fail(try await lab.leader(), of: lab, within: .seconds(150))
             try await lab.onAll("rm /usr/local/bin/curl; systemctl restart trivet-agent")
@@ -100,7 +100,7 @@ extension EndToEnd.PowerAndCables {
                 try await lab.serves(through: others)
             }
             let status = try await lab.trivet("status", timeout: 30).expect(1)
-            status.says("not well")
+            status.says("not healthy (")
             try await lab.lab("heal", host)
             try await lab.becomesWell(within: .seconds(180))
             try await eventually("one container is left", within: .seconds(90)) {
@@ -134,7 +134,7 @@ extension EndToEnd.PowerAndCables {
         let asked = clock.now
         let status = try await lab.trivet("status", timeout: 30).expect(1)
         #expect(clock.now - asked < .seconds(20))
-        status.says("\(victim) does not answer", "no host can fail")
+        status.says("\(victim) does not respond", "not fault-tolerant")
         try await lab.lab("start", victim)
         try await lab.becomesWell(within: .seconds(180))
     }

@@ -21,7 +21,7 @@ extension EndToEnd.Replacing {
                 try await Self.isTakenForDead(host, of: lab)
                 try await lab.trivet("host", "replace", host).expect(4).says(
                     "SHA256:",
-                    "The machine that answers",
+                    "The machine at",
                     "nothing was changed"
                 )
                 try await Self.cutShort(host, of: lab)
@@ -44,7 +44,10 @@ extension EndToEnd.Replacing {
                 return words[0].contains(try lab.host("osprey").outside) ? "" : String(line)
             }
             try lab.write("known_hosts", stranger.joined(separator: "\n") + "\n")
-            try await lab.trivet("host", "replace", "osprey", "--yes").expect(1).says("it is alive", "osprey")
+            try await lab.trivet("host", "replace", "osprey", "--yes").expect(1).says(
+                "the old machine is alive",
+                "osprey"
+            )
             #expect(try !lab.read("known_hosts").contains(try lab.host("osprey").outside))
         }
     }
@@ -63,11 +66,11 @@ extension EndToEnd.Replacing {
                 // On a busy host a question to Ceph may stay without an answer.
                 try await eventually("its OSD is called dead, with what to do", within: .seconds(120)) {
                     let words = try await lab.trivet("storage", timeout: 30).words
-                    return words.contains("dead since") && words.contains("of \(host) is dead, and its host is there")
+                    return words.contains("down since") && words.contains("of \(host) is down, but its host is up")
                 } orSaying: {
                     (try? await lab.trivet("storage").words) ?? ""
                 }
-                try await lab.trivet("plan").expect(1).says("is gone", "put an empty disk in its place")
+                try await lab.trivet("plan").expect(1).says("is missing", "replace it with an empty disk")
                     .doesNotSay("remove osd")
                 try await lab.lab("kill", host)
                 try await lab.lab("start", host, "--new-disk")
@@ -76,7 +79,7 @@ extension EndToEnd.Replacing {
                 } orSaying: {
                     (try? await lab.trivet("plan").words) ?? ""
                 }
-                try await lab.trivet("apply", "--yes").expect(0).says("make an OSD of the whole disk")
+                try await lab.trivet("apply", "--yes").expect(0).says("create an OSD on the whole disk")
                 try await lab.becomesWell(within: .seconds(300))
             }
             try await Self.isWhole(lab)
@@ -93,12 +96,12 @@ extension EndToEnd.Replacing {
         try await lab.restoring {
             try await lab.ledger(through: lab.names, first: 13_000_000) {
                 try await Self.setDisks("/dev/vdb, /dev/vdc", of: host, in: lab)
-                try await lab.trivet("plan").expect(0).says("make an OSD of the whole disk /dev/vdc")
+                try await lab.trivet("plan").expect(0).says("create an OSD on the whole disk /dev/vdc")
                 try await lab.trivet("apply", "--yes").expect(0)
                 try await lab.on(host, "ceph osd ls-tree \(host) | wc -l").expect(0).says("2")
                 try await lab.becomesWell(within: .seconds(300))
                 try await Self.setDisks("/dev/vdb", of: host, in: lab)
-                try await lab.trivet("plan").expect(0).says("empty osd.", "the estate no longer names its disk")
+                try await lab.trivet("plan").expect(0).says("empty osd.", "the estate file no longer lists its disk")
                 try await lab.trivet("apply", "--yes", timeout: 600).expect(0)
                 try await lab.on(host, "ceph osd ls-tree \(host) | wc -l").expect(0).says("1")
                 try await lab.becomesWell(within: .seconds(300))
@@ -149,7 +152,7 @@ extension EndToEnd.Replacing {
     /// Ended without a word once the new machine is a part of Ceph, and not yet of the Swarm.
     private static func cutShort(_ host: String, of lab: TestLab) async throws {
         try await lab.trivet("host", "replace", host, "--yes").expect(4).says(
-            "nobody has said that this is the new \(host)"
+            "you have not confirmed that this machine is the new \(host)"
         )
         try await lab.trivet("host", "replace", host, "--yes", "--fingerprint", "SHA256:other").expect(1)
         let fingerprint = try await lab.fingerprint(of: host)
@@ -158,7 +161,7 @@ extension EndToEnd.Replacing {
             try await running.send("KILL")
         }
         #expect(!cut.succeeded)
-        cut.says("Of the dead \(host) will be removed", "remove osd.")
+        cut.says("These leftovers of the old \(host) will be removed", "remove osd.")
         // From here on the estate's own copy of the keys has the new machine's.
         try await lab.keep()
     }
@@ -181,7 +184,10 @@ extension EndToEnd.Replacing {
         } orSaying: {
             (try? await lab.trivet("storage").words) ?? ""
         }
-        try await lab.trivet("storage").expect(0).says("all copies of the files are there", "any one host can fail")
+        try await lab.trivet("storage").expect(0).says(
+            "shared storage is fully replicated",
+            "the estate can survive the loss of any one host"
+        )
         try await lab.trivet("plan", "--exit-code").expect(0)
         for name in lab.names {
             try await lab.on(name, "docker info -f '{{.Swarm.ControlAvailable}}'").expect(0).says("true")

@@ -7,7 +7,7 @@ import Testing
 extension EndToEnd.Servers {
     @Test func `apply orders a server and sets it up, and a second apply orders nothing`() async throws {
         let cloud = try await CloudLab.up(hosts: ["kestrel"], isPlain: false)
-        try await cloud.trivet("apply", "--yes").says("order a cx43 in fsn1", "Done.")
+        try await cloud.trivet("apply", "--yes").says("provision a cx43 in fsn1", "Done.")
         try await cloud.lab.on("kestrel", "docker node ls").expect(0).says("Leader")
         try await cloud.trivet("server", "list", "--format", "json").says("kestrel", "cx43")
         try await cloud.control(#"{"writes":[]}"#)
@@ -25,8 +25,8 @@ extension EndToEnd.Servers {
         let identity =
             "cd \(lab.directory)/../image-* && test -x usr/bin/caddy && find etc/machine-id etc/ssh root -type f -size +0 \\( -name '*-id' -o -name '*key*' \\)"
         #expect(try await Shell.check(Command("sh", ["-c", identity])).lines == [])
-        try await cloud.trivet("plan").says("order a cx43 in fsn1", "from the prepared image", "39.30 EUR")
-        try await cloud.trivet("apply", status: 4).says("nothing was ordered")
+        try await cloud.trivet("plan").says("provision a cx43 in fsn1", "from the prepared image", "39.30 EUR")
+        try await cloud.trivet("apply", status: 4).says("nothing was provisioned")
         try await cloud.trivet("apply", "--yes")
         let push = Command(
             "\(UnderTest.project)/examples/weather/images/push",
@@ -60,7 +60,7 @@ extension EndToEnd.Servers {
         }
         try await cloud.trivet("host", "replace", "merlin", "--new", "--yes").says("merlin is replaced")
         try await eventually("any host can fail", within: .seconds(240), every: .seconds(3)) {
-            try await lab.trivet("status").words.contains("any one host can fail")
+            try await lab.trivet("status").words.contains("the estate can survive the loss of any one host")
         }
         #expect(try await lab.ask("app.example", edge: "merlin").code == 200)
         let words = try await cloud.trivet("server", "list").output.split(whereSeparator: \.isWhitespace).map(

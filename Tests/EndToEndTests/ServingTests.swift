@@ -11,7 +11,12 @@ extension EndToEnd.Serving {
         let nobody = try await lab.ask("nobody.example", edge: "kestrel")
         #expect(nobody.code == 404 && nobody.body.contains("No route leads from this host name"))
         let status = try await lab.trivet("status")
-        status.expect(0).says("all is well", "any one host can fail", "kestrel", "almanac.weather.example")
+        status.expect(0).says(
+            "all is well",
+            "the estate can survive the loss of any one host",
+            "kestrel",
+            "almanac.weather.example"
+        )
     }
 
     @Test func `a second apply changes nothing`() async throws {

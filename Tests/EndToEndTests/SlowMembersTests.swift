@@ -13,12 +13,12 @@ extension EndToEnd.DatabaseFailures {
         try await lab.trivet("db", "status").says("forum.log, about", "ADD PRIMARY KEY")
         try await lab.on("osprey", "systemctl stop mariadb").expect(0)
         try await lab.say("DELETE FROM forum.log WHERE at % 2 = 0", on: "kestrel")
-        try await lab.statusComesToSay("database writes wait for \"DELETE FROM forum.log")
+        try await lab.statusComesToSay("database writes are waiting for \"DELETE FROM forum.log")
         try await lab.on(
             "osprey",
             "echo MYSQLD_OPTS=--wsrep-sst-donor=kestrel > /run/trivet/database.env; systemctl start --no-block mariadb"
         ).expect(0)
-        try await lab.statusComesToSay("MariaDB on osprey is catching up, and applies \"DELETE FROM forum.log")
+        try await lab.statusComesToSay("MariaDB on osprey is catching up, and is applying \"DELETE FROM forum.log")
         let before = try await lab.serverProcesses()
         try await lab.fillQueues(from: "kestrel")
         try await lab.statusComesToSay("The large table forum.log has no primary key")

@@ -26,14 +26,14 @@ extension EndToEnd.Space {
         try await Self.on(lab, "docker image inspect \(Self.image):1 \(Self.image):2")
         let events = try await lab.trivet("events", "--format", "json").decoded(as: [EventAnswer].self)
         #expect(events.contains { $0.what == "image removed" && $0.detail.contains("freed; /var/lib/docker was 85 %") })
-        try await lab.on(Self.host, "journalctl -u trivet-agent | grep 'chore of the disks failed'").expect(1)
+        try await lab.on(Self.host, "journalctl -u trivet-agent | grep 'disk cleanup task failed'").expect(1)
 
         try await Self.fill(lab, percent: 95, file: "more")
         try lab.edit("hello.yaml", "hello:2", "hello:1")
         let refused = try await lab.trivet("deploy", "hello", "--yes")
         #expect(refused.status != 0)
-        refused.says("kestrel: its disk (/var/lib/docker) is 95 % full, so no stack is deployed", "du -xh")
-        try await lab.trivet("status").expect(1).says("is 95 % full: nothing is deployed")
+        refused.says("kestrel: the disk (/var/lib/docker) is 95 % full, so deployments are blocked", "du -xh")
+        try await lab.trivet("status").expect(1).says("is 95 % full: deployments are blocked")
         try await Self.on(
             lab,
             "docker service inspect hello_web --format '{{.Spec.TaskTemplate.ContainerSpec.Image}}' | grep hello:2"

@@ -60,7 +60,7 @@ extension EndToEnd.StorageFailures {
                 try await lab.lab("cut", first, "--from", last)
                 try await Self.moves(from: last, of: lab, asking: others)
                 try await Self.serves(lab, through: others, within: .seconds(60))
-                try await lab.trivet("events").expect(0).says("\(last) and \(first) do not see each other")
+                try await lab.trivet("events").expect(0).says("\(last) and \(first) cannot reach each other")
                 try await lab.lab("heal", last)
                 try await lab.becomesWell(within: .seconds(180))
             }
@@ -102,7 +102,7 @@ extension EndToEnd.StorageFailures {
             }
             try await lab.trivet("status").expect(1)
             try await lab.on("merlin", "rm /srv/trivet/volumes/filling/big").expect(0)
-            try await lab.trivet("apply", "--yes").expect(0).says("refuse writes at 92 % of a disk")
+            try await lab.trivet("apply", "--yes").expect(0).says("refuse writes at 92 % disk usage")
             try await eventually("it takes writes again", within: .seconds(90)) {
                 try await lab.on("osprey", "echo fits > /srv/trivet/volumes/filling/note").succeeded
             }
@@ -119,7 +119,7 @@ extension EndToEnd.StorageFailures {
             try await lab.ledger(through: [host], first: 9_000_000) {
                 for name in lost { try await lab.lab("kill", name) }
                 try await eventually("status tells of the lost quorum", within: .seconds(90)) {
-                    try await lab.trivet("status", timeout: 60).words.contains("no quorum")
+                    try await lab.trivet("status", timeout: 60).words.contains("the Swarm has lost its quorum")
                 }
                 try await eventually("the station no longer acknowledges", within: .seconds(90)) {
                     try await lab.ask(Self.route, path: "/latest?count=1", edge: host).code != 200

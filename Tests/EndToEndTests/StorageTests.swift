@@ -10,7 +10,10 @@ extension EndToEnd.Storage {
 
     @Test func `all files have three copies, and a volume shows where it is used`() async throws {
         let lab = try await Labs.shared.weather()
-        try await lab.trivet("storage").expect(0).says("all copies of the files are there", "any one host can fail")
+        try await lab.trivet("storage").expect(0).says(
+            "shared storage is fully replicated",
+            "the estate can survive the loss of any one host"
+        )
         let place = try #require(try await lab.places(of: Self.service).first)
         let row = try await lab.trivet("volume", "list").expect(0).output.split(separator: "\n")
             .first { $0.hasPrefix(Self.volume) }
@@ -28,8 +31,8 @@ extension EndToEnd.Storage {
                 try await lab.lab("kill", host)
                 try await Self.movesAway(from: host, of: lab)
             }
-            try await lab.trivet("storage").expect(1).says("no host can fail")
-            try await lab.trivet("status", timeout: 30).expect(1).says("\(host) does not answer")
+            try await lab.trivet("storage").expect(1).says("not fault-tolerant")
+            try await lab.trivet("status", timeout: 30).expect(1).says("\(host) does not respond")
             let events = try await lab.trivet("events", "--limit", "200", "--format", "json").decoded(
                 as: [EventAnswer].self
             )

@@ -17,7 +17,7 @@ extension EndToEnd.Updates {
             let first = try await lab.update(of: "site_web", "is current") { $0.state == .current }.image
             try await lab.push(image, from: first, "")
             let second = try await lab.update(of: "site_web", "has the new image") {
-                $0.image != first && $0.reason?.contains("serves") == true
+                $0.image != first && $0.reason?.contains("is running; monitoring it") == true
             }.image
             try await lab.push(image, from: first, "CMD false")
             let refused = try await lab.update(of: "site_web", "is refused") { $0.state == .refused }
@@ -68,12 +68,12 @@ extension EndToEnd.Updates {
             try await lab.lab("start", leader)
             try await lab.becomesWell(within: .seconds(180))
             try await lab.update(of: "shop", "serves", within: 240) {
-                $0.state == .current || $0.reason?.contains("new image serves") == true
+                $0.state == .current || $0.reason?.contains("new image is running") == true
             }
             try lab.edit("stacks/shop.yaml", "replicas: 2", "replicas: 3")
             try await lab.trivet("deploy", "shop", "--yes").expect(0)
             #expect(try await lab.shop() == "two")
-            try await lab.trivet("update", "back", "shop").expect(0)
+            try await lab.trivet("update", "rollback", "shop").expect(0)
             #expect(try await lab.shop() == "one")
             let messages = try await phone.messages().filter { $0.contains("shop_web") }
             #expect(messages.count == 3)
@@ -110,7 +110,7 @@ extension EndToEnd.Updates {
             try await lab.onAll(
                 "systemctl stop other; docker container prune -f; docker images -q 'other.example:5001/shop' | xargs -r docker rmi -f; true"
             )
-            try await lab.trivet("update", "back", "shop").expect(0)
+            try await lab.trivet("update", "rollback", "shop").expect(0)
             #expect(try await lab.shop() == "one")
             try await lab.on(lab.names[0], "rm -r /srv/trivet/other").expect(0)
         }
@@ -160,13 +160,15 @@ extension EndToEnd.Updates {
                     migration: "sql('ALTER TABLE orders DROP price'); file_put_contents('/data/note', 'ruined');"
                 )
                 try await lab.update(of: "shop", "is stranded", within: 180) { $0.last?.isStranded == true }
-                try await lab.trivet("update", "back", "shop_web", "--with-data").expect(4).says(
+                try await lab.trivet("update", "rollback", "shop_web", "--with-data").expect(4).says(
                     "written since: orders",
                     "written since: note",
                     "till_app"
                 )
                 for _ in 1...2 {
-                    try await lab.trivet("update", "back", "shop_web", "--with-data", "--yes", timeout: 500).expect(0)
+                    try await lab.trivet("update", "rollback", "shop_web", "--with-data", "--yes", timeout: 500).expect(
+                        0
+                    )
                 }
                 #expect(try await lab.shop() == "42 kept one")
                 try await lab.on("merlin", "cat /srv/trivet/volumes/shop_data_after_*/note").says("ruined")

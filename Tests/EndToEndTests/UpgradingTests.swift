@@ -101,7 +101,7 @@ extension EndToEnd.Upgrading {
 
     /// Upgrades two hosts while the third is off, and then the third.
     private static func upgrade(_ lab: TestLab, without away: String) async throws {
-        try await lab.trivet("apply", "--yes", timeout: 600).expect(1).says("left out: \(away)")
+        try await lab.trivet("apply", "--yes", timeout: 600).expect(1).says("skipped: \(away)")
         try await lab.lab("start", away)
         try await lab.becomesSynced(within: .seconds(180))
         try await eventually("\(away) is upgraded too", within: .seconds(400), every: .seconds(5)) {

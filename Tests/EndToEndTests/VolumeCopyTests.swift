@@ -15,7 +15,9 @@ extension EndToEnd.VolumeCopy {
             let config = try await lab.on("osprey", "cat /etc/trivet/volumes.json").expect(0).output
             #expect(config.contains(Self.volume) && config.contains("site_readings"))
             try await Self.fill(source, by: { try await Shell.check(Command("sh", ["-c", $0])) })
-            try await lab.trivet("volume", "copy", Self.volume, "--from", source).expect(0).says("compared and equal")
+            try await lab.trivet("volume", "copy", Self.volume, "--from", source).expect(0).says(
+                "all contents were verified"
+            )
             try await Self.expectAll(of: lab, on: "merlin")
             // Twice nothing is sent.
             try await lab.trivet("volume", "copy", Self.volume, "--from", source).expect(0).says("0 files sent")
@@ -84,7 +86,7 @@ extension EndToEnd.VolumeCopy {
             // On a fast machine the last file is through, and it is the next look at the host that fails.
             let words = cut.expect(1).words
             #expect(
-                words.contains("copying \(source) into \(Self.volume) stopped") || words.contains("does not answer")
+                words.contains("copying \(source) into \(Self.volume) failed") || words.contains("does not respond")
             )
             try await lab.lab("heal", "kestrel", "--outside")
             // The host does not know that the way was cut: the first copy's connection is still open there.

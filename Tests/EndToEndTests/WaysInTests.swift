@@ -42,7 +42,7 @@ extension EndToEnd.WaysIn {
                 "ssh: daemon@\(try lab.host("osprey").outside)"
             )
             let result = try await lab.trivet("plan").expect(1)
-            result.says("merlin: ", "osprey: it refuses the key for daemon@", "ssh-copy-id")
+            result.says("merlin: ", "osprey: the SSH server refuses the key for daemon@", "ssh-copy-id")
         }
     }
 
@@ -55,7 +55,9 @@ extension EndToEnd.WaysIn {
             try await lab.on("merlin", change).expect(0)
             let refused = try await lab.trivet("plan").expect(1)
             refused.says("merlin: its SSH host key is not the one that is pinned", "trivet trust merlin --replace")
-            try await lab.trivet("trust", "merlin", "--yes").expect(1).says("another key is pinned")
+            try await lab.trivet("trust", "merlin", "--yes").expect(1).says(
+                "the SSH host key differs from the pinned key"
+            )
             let fingerprint = try await lab.on("merlin", "ssh-keygen -l -f \(key).pub | cut -d' ' -f2").output.filter {
                 !$0.isNewline
             }

@@ -13,7 +13,8 @@ extension EndToEnd.Workers {
         try await lab.onAll("docker pull --quiet registry.internal:5000/hello:1")
         try await lab.trivet("apply", "--yes").expect(0)
         try await Self.expectHello(of: lab)
-        let listing = try await lab.trivet("status").expect(0).says("any one host can fail").output
+        let listing = try await lab.trivet("status").expect(0).says("the estate can survive the loss of any one host")
+            .output
         #expect(listing.split(separator: "\n").contains { $0.hasPrefix(worker) && $0.contains("worker") })
 
         let managers = lab.names.filter { $0 != worker }

@@ -48,9 +48,9 @@ extension EndToEnd.WrongFiles {
         result.expect(2)
         result.says(
             "site.yaml:4:5: services.web.privileged: Swarm cannot honour `privileged`",
-            "name single capabilities"
+            "grant individual capabilities"
         )
-        result.says("site.yaml:6:5: services.built.build: a cluster cannot build images")
+        result.says("site.yaml:6:5: services.built.build: Swarm cannot build images")
         result.says("8080/tcp is already published by `one`")
     }
 

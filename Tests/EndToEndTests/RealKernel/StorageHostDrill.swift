@@ -52,7 +52,7 @@ private struct StorageHostDrill {
             """
         )
         let uses = ["in use as swap", "in use by raid1 md0", "in use by lvm old-data", "mounted at /mnt"]
-        let plan = try await lab.run(["plan"], timeout: 900).expect(1).says("something is on it", "gpt")
+        let plan = try await lab.run(["plan"], timeout: 900).expect(1).says("because it is not empty", "gpt")
         let wipe = try await lab.run(wiping, timeout: 900).expect(1).says("is in use", "vgchange -an")
         for use in uses { #expect(plan.words.contains(use) && wipe.words.contains(use), "\(plan.words)\(wipe.words)") }
         #expect(try await lab.output(on: server, "wipefs --noheadings --output TYPE \(disk)1") == "ext4")
@@ -65,7 +65,7 @@ private struct StorageHostDrill {
     }
 
     func apply() async throws {
-        try await lab.succeed("apply", "--yes").says("make an OSD")
+        try await lab.succeed("apply", "--yes").says("create an OSD")
         try await lab.settles()
         #expect(try await lab.output(on: server, "readlink /var/lib/ceph/osd/ceph-*/block") == stableName)
     }
