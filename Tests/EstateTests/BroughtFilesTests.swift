@@ -23,7 +23,8 @@ import Testing
         let stack = try #require(result.stacks.first)
         #expect(
             stack.remarks == [
-                "./data/db is the volume site_data-db", "./pages/ is the volume site_pages", "./run is a config",
+                "./data/db becomes the volume site_data-db", "./pages/ becomes the volume site_pages",
+                "./run becomes a config",
             ]
         )
         #expect(stack.volumes.map(\.seed) == [nil, "pages"] && stack.volumes.map(\.exclusive) == [true, false])
@@ -34,7 +35,7 @@ import Testing
 
     @Test(arguments: [
         ("'./nginx.conf:/a'", "there is no file"), ("'./empty:/a'", "is empty"),
-        ("'./a/b:/a', './a-b:/b'", "another of this name"),
+        ("'./a/b:/a', './a-b:/b'", "that name is already in use"),
         ("'~/data:/a'", "on this machine"),
     ])
     func `has a fault where a path cannot mean the same`(volumes: String, words: String) {
@@ -53,7 +54,7 @@ import Testing
         ),
         (
             "labels: { traefik.http.routers.r.rule: 'Host(`a.example`)', traefik.http.routers.r.middlewares: authelia }",
-            "lets everybody in"
+            "is open to everyone"
         ),
         (
             "labels: { caddy_1: 'https://a.example', caddy_1.reverse_proxy: '{{upstreams 3000}}' }",

@@ -79,7 +79,7 @@ import Testing
         let compose = "services: { web: { image: 'Not ${TOKEN}' } }"
         #expect(read(compose, environment: [value]).faults.contains { $0.remedy == "run `trivet secret set token`" })
         let faults = read(compose, environment: [value], secrets: ["token": Secret("hunter2")]).faults
-        #expect(faults.map(\.problem) == ["`Not [secret token]` cannot name an image"])
+        #expect(faults.map(\.problem) == ["`Not [secret token]` is not a valid image name"])
     }
 
     @Test(arguments: [
@@ -127,12 +127,12 @@ import Testing
     @Test func `a port that Swarm would drop without a word is noted`() {
         let lost = { (ports: String) in
             read("services: { web: { image: nginx, ports: [\(ports)] } }").notes.filter {
-                $0.text.contains("leads nowhere")
+                $0.text.contains("will not work")
             }
         }
         #expect(
             lost("'8080:80', '8081:80'").map(\.text) == [
-                "Swarm publishes port 80 once: of 8080 and 8081 one leads nowhere"
+                "Swarm publishes port 80 only once: either host port 8080 or 8081 will not work"
             ]
         )
         #expect(lost("'5353:53/udp', '5353:53/tcp', '80', '8080:80'").isEmpty)

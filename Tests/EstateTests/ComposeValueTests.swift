@@ -134,9 +134,12 @@ import Testing
             "labels: ['traefik.http.routers.a.rule=Host(`a.example`)', 'traefik.http.services.a.loadbalancer.server.port=3000']",
             "a.example: web:3000"
         ),
-        ("environment: ['TZ=\"Europe/Stockholm\"']", "the quotes belong to the value"),
-        ("environment: ['CACHE:6379']", "write `CACHE=…`"),
-        ("deploy: { placement: { constraints: [node.hostname == old] } }", "no host of the estate meets it"),
+        ("environment: ['TZ=\"Europe/Stockholm\"']", "the quotes are part of the value"),
+        ("environment: ['CACHE:6379']", "use `CACHE=…`"),
+        (
+            "deploy: { placement: { constraints: [node.hostname == old] } }",
+            "no host in the estate file satisfies this constraint"
+        ),
         ("deploy: { placement: { constraints: [node.labels.disk==big] } }", "`labels: { disk: big }`"),
     ])
     func `what is accepted and hardly meant has a note`(service: String, words: String) {
@@ -152,12 +155,12 @@ import Testing
     }
 
     @Test(arguments: [
-        ("replicas: 2", "write `deploy: { replicas: … }`"),
+        ("replicas: 2", "use `deploy: { replicas: … }`"),
         ("deploy: { restart: always }", "did you mean `restart_policy`?"),
-        ("deploy: { resources: { reservations: { devices: [] } } }", "outside of the cluster"),
-        ("ports: !unset []", "write a list of ports"), ("ports: ['8100-8110:80']", "write one of them"),
+        ("deploy: { resources: { reservations: { devices: [] } } }", "outside the cluster"),
+        ("ports: !unset []", "use a list of ports"), ("ports: ['8100-8110:80']", "use one of them"),
         ("network_mode: none", "internal: true"), ("command: 'sh -c \"nginx'", "close the quote"),
-        ("\u{a0}restart: always", "no-break spaces"),
+        ("\u{a0}restart: always", "non-breaking spaces"),
         ("user: $_SERVER", "`$$_SERVER`"),
     ])
     func `a fault says what to write instead`(service: String, words: String) {

@@ -64,7 +64,7 @@ import Testing
         )
         #expect(reading.secretUses == [use])
         #expect(use.missing(among: ["push-key"]).remedy == "run `trivet secret set pull`")
-        #expect(use.missing(among: ["pul"]).remedy == "did you mean `pul`? Else run `trivet secret set pull`")
+        #expect(use.missing(among: ["pul"]).remedy == "did you mean `pul`? Otherwise, run `trivet secret set pull`")
     }
 
     @Test func `no damage to a file ends the program`() {

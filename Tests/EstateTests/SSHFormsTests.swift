@@ -27,7 +27,7 @@ import Testing
 
     @Test func `a port key is answered with the right form`() {
         let faults = read(host: "{ ssh: root@203.0.113.13, port: 2222 }").faults
-        #expect(faults.map(\.remedy) == ["write the port into the login, such as `ssh: root@203.0.113.11:2222`"])
+        #expect(faults.map(\.remedy) == ["include the port in the login, such as `ssh: root@203.0.113.11:2222`"])
     }
 
     @Test func `admin takes ranges of both families`() throws {

@@ -19,10 +19,13 @@ import Testing
 
     @Test func `a refusal tells how to end a change that takes more than five minutes`() throws {
         let young = try Self.refusal(after: 299)
-        #expect(young.words == nil && young.next == "wait until that is done, then run the same command again")
+        #expect(
+            young.words == nil
+                && young.next == "wait until the other command has finished, then run the same command again"
+        )
         let old = try Self.refusal(after: 300, runs: ["docker stack deploy"])
-        #expect(old.what == young.what && old.words == "runs: docker stack deploy")
-        #expect(old.next?.contains("`trivet host shell kestrel -- kill 4711` ends it") == true)
+        #expect(old.what == young.what && old.words == "running: docker stack deploy")
+        #expect(old.next?.contains("stop it with `trivet host shell kestrel -- kill 4711`") == true)
     }
 
     @Test func `a lock names the process that holds it, and refuses another`() async throws {

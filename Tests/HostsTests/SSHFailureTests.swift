@@ -46,8 +46,8 @@ struct SSHFailureTests {
 
     @Test(
         arguments: [
-            (["198.51.100.7"], "198.51.100.7 alone, by `network.admin`"),
-            ([], "no outside address, by `network.admin`"),
+            (["198.51.100.7"], "`network.admin` allows only 198.51.100.7"),
+            ([], "`network.admin` allows no external address"),
             (nil, "no firewall is in the way"),
         ] as [([String]?, String)]
     )
@@ -59,7 +59,7 @@ struct SSHFailureTests {
             host: Self.host,
             connector: Connector(directory: "/none", admin: admin)
         )
-        #expect(failure.what == "root@203.0.113.11 does not answer")
+        #expect(failure.what == "root@203.0.113.11 does not respond")
         #expect(failure.next?.contains(words) == true)
     }
 }

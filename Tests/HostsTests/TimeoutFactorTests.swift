@@ -11,7 +11,7 @@ import Timeouts
         let failure = await TimeoutFactor.$override.withValue(4) {
             await #expect(throws: Failure.self) { try await Shell.run(Command("sleep", ["600"], timeout: 0.25)) }
         }
-        #expect(failure?.what == "`sleep 600` did not end within 1 s and was stopped")
+        #expect(failure?.what == "`sleep 600` did not finish within 1 s and was stopped")
     }
 
     @Test func `polling goes on for the stretched time`() async throws {

@@ -87,7 +87,7 @@ struct AdoptionTests {
         #expect(
             text.contains("$$5") && text.contains("NET_ADMIN") && !text.contains("PATH") && !text.contains("serve\n")
         )
-        #expect(adoption.report.contains("says something else"))
+        #expect(adoption.report.contains("does not match them"))
     }
 
     @Test func `the file of a stack is found in the volume of Portainer`() throws {
@@ -103,7 +103,7 @@ struct AdoptionTests {
         let adoption = try Self.adopted { _, old in
             old.found["web"]?["nginx"]?.replace("location", with: "auth_basic on; location")
         }
-        #expect(adoption.entries.map(\.routes) == [[]] && adoption.report.contains("restricts who gets in"))
+        #expect(adoption.entries.map(\.routes) == [[]] && adoption.report.contains("restricts access to this site"))
     }
 
     @Test func `what no Swarm runs, and what shares its files, is told and not added`() throws {
@@ -113,7 +113,7 @@ struct AdoptionTests {
                 "<VirtualHost *:80>\nServerName a.example\nDocumentRoot /opt/wiki/data\n</VirtualHost>"
         }
         #expect(privileged.estateText == Self.text && privileged.report.contains("is privileged"))
-        #expect(shared.files.isEmpty && shared.report.contains("it shares /opt/wiki/data with wiki"))
+        #expect(shared.files.isEmpty && shared.report.contains("the application shares /opt/wiki/data with wiki"))
     }
 
     @Test(arguments: [

@@ -150,7 +150,7 @@ import Testing
         let unit = Unit("docker.service", rejoined: Command("true"), caution: "containers stop")
         let change = Self.change(unit, from: flushed)
         #expect(change?.action == .restart && change?.oneAtATime == true && change?.caution == "containers stop")
-        #expect(change?.details == ["because somebody took away what it had made in the kernel, such as its rules"])
+        #expect(change?.details == ["because kernel state that it set up, such as its firewall rules, was removed"])
     }
 
     @Test func `only what is missing is installed, and a loose hold is taken again`() {
@@ -158,7 +158,7 @@ import Testing
         #expect(Self.change(packages, from: .init(installed: ["b": "1"], held: []))?.summary == "install a")
         #expect(
             Self.change(packages, from: .init(installed: ["a": "1", "b": "1"], held: []))?.summary
-                == "hold a at its version"
+                == "hold a at the installed version"
         )
         #expect(Self.change(packages, from: .init(installed: ["a": "1", "b": "1"], held: ["a"])) == nil)
     }
@@ -210,7 +210,7 @@ import Testing
     @Test(
         arguments: [
             (["8000/tcp": 0], nil),
-            (["8000/tcp": 8081], "web: port 8000/tcp: 8081 of the host → one that Docker chooses"),
+            (["8000/tcp": 8081], "web: port 8000/tcp: host port 8081 → one that Docker chooses"),
             ([:], "web: port 8000/tcp: not published → one that Docker chooses"),
         ] as [([String: Int], String?)]
     )
@@ -270,9 +270,9 @@ import Testing
 
     @Test(arguments: [
         // What the registry has, what the plan says, what is deployed.
-        (["i:1": "sha256:new", "i:1@sha256:a": "sha256:a"], "as it ran last", "i:1@sha256:a"),
-        ([:], "as it ran last", "i:1@sha256:a"),
-        (["i:1": "sha256:new"], "the one that ran last cannot be had from its registry", "i:1@sha256:new"),
+        (["i:1": "sha256:new", "i:1@sha256:a": "sha256:a"], "pinned to the image that last ran", "i:1@sha256:a"),
+        ([:], "pinned to the image that last ran", "i:1@sha256:a"),
+        (["i:1": "sha256:new"], "the image that last ran is not available from its registry", "i:1@sha256:new"),
     ])
     func `in an estate that is recovered the image runs again that ran last`(
         published: [String: String],
@@ -298,8 +298,8 @@ import Testing
 
     @Test func `a user whose number must be the same on all hosts gets it`() {
         let user = User("x", id: 77)
-        #expect(Self.change(user, from: User.Observed(exists: false))?.details == ["with the number 77"])
-        #expect(Self.change(user, from: User.Observed(exists: true, id: 100))?.details == ["number 100 → 77"])
+        #expect(Self.change(user, from: User.Observed(exists: false))?.details == ["with UID 77"])
+        #expect(Self.change(user, from: User.Observed(exists: true, id: 100))?.details == ["UID 100 → 77"])
         #expect(Self.change(user, from: User.Observed(exists: true, id: 77)) == nil)
         #expect(Self.change(User("x"), from: User.Observed(exists: true, id: 100)) == nil)
     }

@@ -62,7 +62,7 @@ import Testing
         // What is still heard of the one before does not count.
         view.set(.usable, of: 0)
         #expect(view.members[0].condition == .removed)
-        #expect(view.states == "b is usable, a was not asked yet")
+        #expect(view.states == "b is usable, a has not been checked yet")
     }
 
     @Test func `a silent member is lost as soon as the last of the others has gone on without it`() async throws {
@@ -78,7 +78,7 @@ import Testing
         for index in 0..<3 { stage.fleet.note(index, report(7, 3), version: nil) }
         stage.fleet.note(0, silent: "no answer")
         stage.fleet.note(1, report(8, 2), version: nil)
-        #expect(stage.fleet.view.members[0].condition == .unusable("does not answer (no answer)"))
+        #expect(stage.fleet.view.members[0].condition == .unusable("does not respond (no answer)"))
         stage.fleet.note(2, report(8, 2), version: nil)
         #expect(stage.fleet.view.members[0].condition == .lost("is lost (no answer)"))
         #expect(stage.fleet.view.writer == 1)
@@ -139,7 +139,7 @@ import Testing
             """#
         try Data(valid.utf8).write(to: URL(filePath: path))
         reloader.reload()
-        #expect(stage.fleet.view.states == "z was not asked yet")
+        #expect(stage.fleet.view.states == "z has not been checked yet")
         #expect(stage.config.rules.settings.host == "z")
     }
 }

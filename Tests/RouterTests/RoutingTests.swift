@@ -229,7 +229,7 @@ import Testing
             ["wsrep_on": "ON", "wsrep_cluster_status": "Primary", "wsrep_ready": "ON", "wsrep_local_state": "4"],
             MemberCondition.usable
         ),
-        (["wsrep_on": "ON", "wsrep_cluster_status": "non-Primary"], .unusable("is not in the majority's part")),
+        (["wsrep_on": "ON", "wsrep_cluster_status": "non-Primary"], .unusable("is not in the primary component")),
         (
             [
                 "wsrep_on": "ON", "wsrep_cluster_status": "Primary", "wsrep_ready": "ON", "wsrep_local_state": "2",
@@ -242,7 +242,7 @@ import Testing
             ], .unusable("is Joining")
         ),
         (["wsrep_on": "OFF", "read_only": "0"], .usable), (["read_only": "1"], .readable("is read-only")),
-        ([:], .unusable("said nothing of itself")),
+        ([:], .unusable("reported no status")),
     ])
     func `a member's own words decide its use`(values: [String: String], condition: MemberCondition) {
         #expect(MemberReport(values: values).condition == condition)

@@ -126,7 +126,7 @@ import Testing
         try await withRouter(dying: "SELECT @x") { client, _ in
             _ = try await client.ask("SET @x = 1")
             let error = await #expect(throws: ErrorPacket.self) { try await client.ask("SELECT @x") }
-            #expect(error?.message == "trivet: a was lost, and with it the session's user variables")
+            #expect(error?.message == "trivet: lost the connection to a, and with it the session's user variables")
         }
     }
 

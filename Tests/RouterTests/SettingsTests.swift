@@ -31,13 +31,14 @@ import Testing
     }
 
     @Test(arguments: [
-        (#","color":1"#, "color: there is no such key"),
-        (#","limits":{"queue":"x"}"#, "limits/queue: it is not a number"),
-        (#","limits":{"queue":-1}"#, "limits/queue: it must be from 0.1 to 3600"),
-        (#","threads":"two""#, "threads: it is not a whole number"), (#","tls":{}"#, "tls/authority: it is missing"),
+        (#","color":1"#, "color: unknown key"),
+        (#","limits":{"queue":"x"}"#, "limits/queue: the value must be a number"),
+        (#","limits":{"queue":-1}"#, "limits/queue: the value must be from 0.1 to 3600"),
+        (#","threads":"two""#, "threads: the value must be a whole number"),
+        (#","tls":{}"#, "tls/authority: this required key is missing"),
         (
             #","tls":{"authority":"a","certificate":"b","key":"c","clients":"maybe"}"#,
-            "tls/clients: it must be one of off"
+            "tls/clients: the value must be one of off"
         ),
     ])
     func `a fault names its key`(extra: String, words: String) {
@@ -51,6 +52,6 @@ import Testing
             with: #"[{"name":"u","password":"p"},{"name":"u","password":"q"}]"#
         )
         let fault = #expect(throws: SettingsObject.InvalidSetting.self) { try decode(twice) }
-        #expect(fault?.description == "users: u is there twice")
+        #expect(fault?.description == "users: u is listed twice")
     }
 }

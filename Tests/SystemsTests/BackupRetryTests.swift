@@ -101,7 +101,7 @@ import Testing
         let problems = estate([try attempt(on: "a", 0...10, status: 1, output)]).problems(now: noon)
         #expect(
             problems == [
-                "saving volume/pages failed on a: ssh: Connection refused; Fatal: EOF; the last good backup is from 5 h ago"
+                "backing up volume/pages failed on a: ssh: Connection refused; Fatal: EOF; the last good backup is from 5 h ago"
             ]
         )
     }
@@ -116,7 +116,7 @@ import Testing
     @Test func `a lock is named only while the job waits for it`() throws {
         let wait = "lock: waiting for lock 7308b3b5"
         let waiting = try attempt(on: "a", 0...0, status: nil, wait)
-        #expect(estate([waiting]).warnings == ["saving volume/pages on a is waiting for lock 7308b3b5"])
+        #expect(estate([waiting]).warnings == ["backing up volume/pages on a is waiting for lock 7308b3b5"])
         #expect(try attempt(on: "a", 0...0, status: nil, "\(wait)\nlock: no longer waiting").lockWait == nil)
     }
 

@@ -86,7 +86,7 @@ import Testing
         var estate = estate(saved: [Self.pages: Self.night], records: [failed])
         #expect(schedule.next(estate, now: Self.night + 124).isEmpty)
         #expect(schedule.next(estate, now: Self.night + 125).count == 1)
-        #expect(estate.problems(now: Self.night).first?.contains("saving db/forum failed on a") == true)
+        #expect(estate.problems(now: Self.night).first?.contains("backing up db/forum failed on a") == true)
         estate.hosts[1].wishes = [.init(item: Self.forum, since: Self.night + 60)]
         #expect(schedule.next(estate, now: Self.night + 61).count == 1)
     }
@@ -147,7 +147,7 @@ import Testing
     }
 
     @Test func `a database that did not come back as it was is tried again the next day`() throws {
-        let words = "12 rows restored, 5000 the time before"
+        let words = "12 rows restored, 5000 in the previous test"
         var later = estate(saved: [Self.pages: Self.night + 86400, Self.forum: Self.night + 86400])
         later.hosts[0].records = try later.hosts[0].records.map { record in
             guard record.job == .prove(Self.forum) else { return record }
@@ -182,7 +182,7 @@ import Testing
             problem: "Fatal: unable to open repository: EOF"
         )
         var new = EstateBackups(hosts: [HostBackups(host: "a", shelf: shelf)], settings: schedule.settings)
-        #expect(new.problems(now: Self.night) == ["backups are not set up yet: `trivet backup init` does it"])
+        #expect(new.problems(now: Self.night) == ["backups are not set up yet: run `trivet backup init`"])
         new.hosts[0].records = [try record(Self.forum, Self.night - 600, "END 1797559500 0")]
         #expect(!new.awaitsSetup && new.problems(now: Self.night).first?.contains("unable to open") == true)
     }
@@ -204,7 +204,7 @@ import Testing
 
     @Test func `what is two hours behind is late`() {
         let late = estate(saved: [Self.pages: Self.night - 100_000, Self.forum: Self.night])
-        #expect(late.problems(now: Self.night) == ["volume/site_pages was last saved 27 h ago"])
+        #expect(late.problems(now: Self.night) == ["volume/site_pages was last backed up 27 h ago"])
     }
 }
 
@@ -222,7 +222,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("", "it was interrupted"), ("END 1797560009 90", "the dump broke off, and nothing was saved"),
+        ("", "the job was interrupted"), ("END 1797560009 90", "the dump was incomplete, so nothing was saved"),
         ("END 1797560009 3", "some files could not be read"),
         (
             #"{"message_type":"error","error":{"Op":"open","Path":"/a","Err":13},"item":"/a"}"# + "\nEND 1797560009 3",

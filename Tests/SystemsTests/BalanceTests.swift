@@ -54,7 +54,7 @@ struct BalanceTests {
         let unasked = try Self.moves(services)
         #expect(unasked.count >= 6 && unasked.allSatisfy { $0.hasPrefix("s") })
         let balance = Balance(memory: Self.memory, services: services)
-        #expect(balance.plan(isAsked: false).stays["db"]?.hasPrefix("4 s without an answer") == true)
+        #expect(balance.plan(isAsked: false).stays["db"]?.hasPrefix("a move causes 4 s of downtime") == true)
         #expect(balance.plan(isAsked: true).moves.map(\.outage) == [0, 0, 0, 0, 4])
     }
 
@@ -85,7 +85,7 @@ struct BalanceTests {
         }
         #expect(
             Balance.Service(one, among: [one], nodes: [], containers: [], peak: 0, volumes: nil).hindrance
-                == "/data lies on its host"
+                == "/data is stored locally on its host"
         )
     }
 

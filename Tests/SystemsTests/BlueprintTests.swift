@@ -147,9 +147,9 @@ import Testing
     @Test(
         arguments: [
             ("eth0", "eth1", nil), ("br0", "bridge0", nil),
-            ("br-lan", "eth1", "the private network's interface is called br-lan"),
-            ("eth0", "br-wan", "the default route's interface is called br-wan"),
-            ("eth0", "docker1", "the default route's interface is called docker1"),
+            ("br-lan", "eth1", "the private network's interface is named br-lan"),
+            ("eth0", "br-wan", "the default route's interface is named br-wan"),
+            ("eth0", "docker1", "the default route's interface is named docker1"),
         ] as [(String, String, String?)]
     )
     func `a network card that is called as those of containers is an obstacle`(

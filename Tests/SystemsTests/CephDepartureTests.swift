@@ -49,7 +49,7 @@ import Testing
         world.kill(2, of: "c")
         #expect(try world.actions().isEmpty)
         let refusal = try #require(world.formation.refusals(world.seen).first)
-        #expect(refusal.what == "the disk /dev/vdb of osd.2 is gone")
+        #expect(refusal.what == "the disk /dev/vdb of osd.2 is missing")
         #expect(refusal.next?.contains("hosts.c.disks") ?? false)
     }
 
@@ -88,8 +88,8 @@ import Testing
     }
 
     @Test(arguments: [
-        (active: 87, lost: 0, words: "1 of 88 placement groups do not serve"),
-        (active: 88, lost: 3, words: "of 3 objects no copy is found"),
+        (active: 87, lost: 0, words: "1 of 88 placement groups are inactive"),
+        (active: 88, lost: 3, words: "3 objects have no available replica"),
     ])
     func `while a part of the data may need it nothing is removed, and the reason is said`(
         active: Int,
@@ -150,7 +150,7 @@ import Testing
         world.seen.cluster?.used = 3 << 30
         let actions = try world.actions()
         #expect(actions == [.start(unit: "ceph-mgr@a", host: "a"), .retire(osd: 5, host: "c", bytes: 20 << 30)])
-        #expect(actions[1].change.details.last == "20 GiB move to the other disks: some 7 min at 50 MiB a second")
+        #expect(actions[1].change.details.last == "20 GiB will move to other disks: about 7 min at 50 MiB per second")
         try world.converge()
         #expect(world.seen.cluster?.osds.keys.sorted() == [0, 1, 2, 3, 4])
     }

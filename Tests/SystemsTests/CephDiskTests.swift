@@ -29,7 +29,7 @@ import Testing
         world.seen.hosts["b"]?.disks[Self.disk]?.bytes = 2 << 30
         let refusal = try #require(world.formation.refusals(world.seen).first)
         #expect(refusal.description.contains("too small for Ceph: it has 2 GiB"))
-        #expect(refusal.next == "name a disk of at least 5 GiB in hosts.b.disks")
+        #expect(refusal.next == "list a disk of at least 5 GiB in hosts.b.disks")
         #expect(throws: Failure.self) { try world.actions() }
     }
 
@@ -97,8 +97,9 @@ import Testing
 
     @Test(arguments: [
         (Label(uuid: "osd-2", osd: 2, fsid: "other"), "another Ceph"),
-        (Label(uuid: "former", osd: 2, fsid: CephWorld.fsid), "does not know"),
-        (Label(uuid: "former", osd: 7, fsid: CephWorld.fsid), "does not know"), (Label(uuid: "x"), "unfinished"),
+        (Label(uuid: "former", osd: 2, fsid: CephWorld.fsid), "no longer part of the cluster"),
+        (Label(uuid: "former", osd: 7, fsid: CephWorld.fsid), "no longer part of the cluster"),
+        (Label(uuid: "x"), "unfinished"),
     ])
     func `an OSD that is none of this cluster's is never touched`(label: Label, words: String) throws {
         var world = try CephWorld.whole()

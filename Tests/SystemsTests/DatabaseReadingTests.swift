@@ -171,7 +171,9 @@ import Testing
             DatabaseStatus(GaleraWorld.goal, hosts: hosts).problems
         }
         let late = HostDatabase(unit: .running)
-        #expect(problems(["a": late, "b": late]) == ["MariaDB on a does not answer", "MariaDB on b does not answer"])
+        #expect(
+            problems(["a": late, "b": late]) == ["MariaDB on a does not respond", "MariaDB on b does not respond"]
+        )
         #expect(problems(["a": late, "b": .lonely()]).contains { $0.hasPrefix("quorum lost") })
     }
 }
@@ -194,6 +196,8 @@ import Testing
     @Test func `routers that do not are a problem`() {
         let status = Self.status(["a": "b", "b": "b", "c": "c"])
         #expect(status.writer == nil)
-        #expect(status.problems.contains("the routers disagree about the writer: to b from a and b, to c from c"))
+        #expect(
+            status.problems.contains("the routers disagree about the writer: writes go to b from a and b, to c from c")
+        )
     }
 }

@@ -75,7 +75,7 @@ struct ForecastTests {
         #expect(Self.space(0.919).refusal(of: "merlin") == nil)
         let failure = try #require(Self.space(0.92).refusal(of: "merlin"))
         #expect(failure.kind == .refused && failure.host == "merlin")
-        #expect(failure.what == "its disk (/var/lib/docker) is 92 % full, so no stack is deployed")
+        #expect(failure.what == "the disk (/var/lib/docker) is 92 % full, so deployments are blocked")
         #expect(failure.next?.contains("/var/lib/docker") == true)
     }
 
@@ -89,13 +89,13 @@ struct ForecastTests {
         #expect(estate(Self.space(0.85)).notes == ["the disk /var/lib/docker of merlin is 85 % full"])
         #expect(
             estate(Self.space(0.5, fullAt: Self.now + 864_000)).notes == [
-                "the disk /var/lib/docker of merlin is 50 % full; as it fills now it is full on 2027-01-25"
+                "the disk /var/lib/docker of merlin is 50 % full; at the current rate it will be full on 2027-01-25"
             ]
         )
         #expect(estate(Self.space(0.85)).verdict.problems.contains { $0.contains("disk") } == false)
         #expect(
             estate(Self.space(0.93)).verdict.problems.contains(
-                "the disk of merlin with /var/lib/docker is 93 % full: nothing is deployed"
+                "the disk of merlin with /var/lib/docker is 93 % full: deployments are blocked"
             )
         )
     }
@@ -111,7 +111,7 @@ struct ForecastTests {
             routes: [],
             storage: storage
         )
-        #expect(estate.notes == ["Ceph is 50 % full; as it fills now it takes no more on 2027-01-15"])
+        #expect(estate.notes == ["Ceph is 50 % full; at the current rate it will stop accepting writes on 2027-01-15"])
         storage.space = nil
         #expect(storage.limit == nil)
     }

@@ -41,7 +41,7 @@ typealias Action = GaleraFormation.Action
         #expect(
             world.apply()
                 == .act([
-                    .setAside(host: "c", reason: "it holds shop, which never was in the cluster"),
+                    .setAside(host: "c", reason: "it holds shop, which the cluster never had"),
                     .join(host: "c", donors: ["b"]),
                 ])
         )
@@ -122,9 +122,9 @@ typealias Action = GaleraFormation.Action
     }
 
     static let surplus: [(HostDatabase, String)] = [
-        (.down(101), "it goes to change 101, the cluster only to 100"),
-        (.down(7, cluster: "other"), "it is of another cluster, other"),
-        (HostDatabase(unit: .failed, unreadable: "corrupt"), "how far it goes cannot be told: corrupt"),
+        (.down(101), "it is at transaction 101, but the cluster is only at 100"),
+        (.down(7, cluster: "other"), "its data belongs to another cluster, other"),
+        (HostDatabase(unit: .failed, unreadable: "corrupt"), "its Galera position cannot be read: corrupt"),
     ]
 
     @Test(arguments: surplus)
@@ -185,7 +185,7 @@ typealias Action = GaleraFormation.Action
             return DatabaseStatus(DatabaseCluster(engine: .galera, members: members), hosts: hosts)
         }
         let split = status(["a": ["u1"], "b": ["u2", "u3"], "c": ["u3", "u2"]])
-        #expect(split.problems.first?.hasPrefix("two clusters take writes") == true)
+        #expect(split.problems.first?.hasPrefix("split brain: two database clusters accept writes") == true)
         #expect(split.decision?.contains("one on a, another on b, c") == true)
         #expect(status(["a": ["u1"], "b": ["u2", "u1"], "c": ["u3", "u2", "u1"]]).problems.isEmpty)
     }

@@ -122,7 +122,7 @@ import Testing
         }
         world.leaderless = 15
         #expect(
-            world.agents() == .act([.stop(host: "a", reason: "it waits for members of which none can write")])
+            world.agents() == .act([.stop(host: "a", reason: "it is waiting to join a cluster that has no quorum")])
         )
     }
 
@@ -132,7 +132,7 @@ import Testing
             Issue.record("it was decided")
             return
         }
-        #expect(failure.words == "a: 6a1c, change 9\nb: other, change 9\nc: 6a1c, change 9")
+        #expect(failure.words == "a: 6a1c, transaction 9\nb: other, transaction 9\nc: 6a1c, transaction 9")
     }
 
     @Test func `data whose end cannot be read requires manual action`() {

@@ -26,7 +26,7 @@ import Testing
             [Self.task("site_web.1", state)],
             [SwarmSample.service("site_web", replicas: 2, running: 2)]
         )
-        #expect(step == .wait("site_web.1 to end there"))
+        #expect(step == .wait("site_web.1 to stop on the host"))
     }
 
     @Test(arguments: ["shutdown", "failed", "rejected", "complete"])
@@ -93,20 +93,20 @@ import Testing
     @Test func `it is refused in the verdict's words while no host can fail`() throws {
         let refusal = HostDrain.refusal(of: "h2", status: Self.status(answering: 2), volumes: nil)
         #expect(
-            try #require(refusal).words?.contains("no host can fail right now: 2 of 3 managers are reachable") == true
+            try #require(refusal).words?.contains("not fault-tolerant: 2 of 3 Swarm managers are reachable") == true
         )
     }
 
     @Test func `a reboot that was begun is told with the command that goes on with it`() {
         let problems = Self.status(drained: ["h2"], rebooting: "h2").verdict.problems
-        #expect(problems.contains("h2 is being rebooted, `trivet host reboot h2` goes on with it"))
+        #expect(problems.contains("h2 is being rebooted; `trivet host reboot h2` continues if that was interrupted"))
         #expect(!problems.contains { $0.contains("trivet host resume") })
     }
 
     @Test func `one host at a time, and what is begun may be finished`() throws {
         let status = Self.status(drained: ["h3"])
         let refusal = try #require(HostDrain.refusal(of: "h2", status: status, volumes: nil))
-        #expect(refusal.what == "h3 is drained already, and one host at a time may be")
+        #expect(refusal.what == "h3 is already drained, and only one host can be drained at a time")
         #expect(refusal.next?.contains("trivet host resume h3") == true)
         #expect(HostDrain.refusal(of: "h3", status: status, volumes: nil) == nil)
     }
@@ -123,7 +123,7 @@ import Testing
         func what(_ volumes: EstateVolumes) -> String? {
             HostDrain.refusal(of: "h2", status: Self.status(), volumes: volumes)?.what
         }
-        #expect(what(volumes(host: "h2", isRunning: true)) == "volumes in use lie on it alone: v")
+        #expect(what(volumes(host: "h2", isRunning: true)) == "volumes in use exist only on this host: v")
         #expect(what(volumes(host: "h2", isRunning: false)) == nil)
         #expect(what(volumes(host: "h1", isRunning: true)) == nil)
         #expect(what(volumes(host: nil, isRunning: true)) == nil)

@@ -32,12 +32,12 @@ import Testing
     }
 
     @Test func `nothing begins on a host that does not answer`() {
-        #expect(Self.next(Self.seen(note: nil, boot: nil)) == .wait("it to answer"))
+        #expect(Self.next(Self.seen(note: nil, boot: nil)) == .wait("the host to respond"))
     }
 
     @Test func `what it runs is followed away first, then Ceph is told, then it goes`() {
         let running = HostDrain.ObservedState(isDrained: true, running: ["site_web.1"])
-        #expect(Self.next(Self.seen(drain: running)) == .wait("site_web.1 to end there"))
+        #expect(Self.next(Self.seen(drain: running)) == .wait("site_web.1 to stop on the host"))
         #expect(Self.next(Self.seen(ceph: HostCephState(hasDisks: true))) == .hold)
         #expect(Self.next(Self.seen()) == .reboot)
         #expect(Self.next(Self.seen(ceph: HostCephState(hasDisks: false))) == .reboot)
@@ -50,20 +50,22 @@ import Testing
     }
 
     @Test func `it is not rebooted while nobody can speak for Ceph`() {
-        #expect(Self.next(Self.seen(ceph: nil)) == .wait("Ceph's monitors to agree"))
+        #expect(Self.next(Self.seen(ceph: nil)) == .wait("Ceph's monitors to reach a quorum"))
         #expect(HostReboot.next(Self.seen(ceph: nil), hasCeph: false) == .reboot)
     }
 
     @Test func `a host that is back gets its flag taken away and its services again once all of it is back`() {
-        let away = HostCephState(hasDisks: true, isHeld: true, missing: ["its monitor", "osd.1"])
-        let recovering = HostCephState(hasDisks: true, recovering: ["3 of 88 placement groups to be whole"])
+        let away = HostCephState(hasDisks: true, isHeld: true, missing: ["its Ceph monitor", "osd.1"])
+        let recovering = HostCephState(hasDisks: true, recovering: ["3 of 88 placement groups to become clean"])
         let whole = HostCephState(hasDisks: true)
-        #expect(Self.next(Self.seen(boot: nil)) == .wait("it to answer"))
-        #expect(Self.next(Self.seen(boot: "2", isReady: false)) == .wait("the Swarm to call it ready"))
-        #expect(Self.next(Self.seen(boot: "2", ceph: away)) == .wait("its monitor, osd.1"))
+        #expect(Self.next(Self.seen(boot: nil)) == .wait("the host to respond"))
+        #expect(Self.next(Self.seen(boot: "2", isReady: false)) == .wait("the Swarm to report the host as ready"))
+        #expect(Self.next(Self.seen(boot: "2", ceph: away)) == .wait("its Ceph monitor, osd.1"))
         #expect(Self.next(Self.seen(boot: "2")) == .release)
-        #expect(Self.next(Self.seen(boot: "2", ceph: recovering)) == .wait("3 of 88 placement groups to be whole"))
-        #expect(Self.next(Self.seen(boot: "2", lacks: ["its files"], ceph: whole)) == .wait("its files"))
+        #expect(Self.next(Self.seen(boot: "2", ceph: recovering)) == .wait("3 of 88 placement groups to become clean"))
+        #expect(
+            Self.next(Self.seen(boot: "2", lacks: ["its shared storage"], ceph: whole)) == .wait("its shared storage")
+        )
         #expect(Self.next(Self.seen(boot: "2", ceph: whole)) == .finish(resuming: true))
     }
 
@@ -96,7 +98,7 @@ import Testing
 
     @Test func `a host is upgraded once it is drained, and reboots if something runs what was replaced`() {
         let running = HostDrain.ObservedState(isDrained: true, running: ["site_web.1"])
-        #expect(Self.upgrading(nil, drain: running) == .wait("site_web.1 to end there"))
+        #expect(Self.upgrading(nil, drain: running) == .wait("site_web.1 to stop on the host"))
         #expect(Self.upgrading(nil, isHeld: false) == .look)
         #expect(Self.upgrading(Self.waiting, isHeld: false) == .hold)
         #expect(Self.upgrading(Self.waiting) == .upgrade)
@@ -150,8 +152,8 @@ import Testing
         cluster.held = ["b"]
         cluster.cleanGroups = 80
         let state = HostCephState(of: "b", in: cluster)
-        #expect(state.isHeld && state.missing == ["its monitor", "osd.1"])
-        #expect(state.recovering == ["8 of 88 placement groups to be whole"])
+        #expect(state.isHeld && state.missing == ["its Ceph monitor", "osd.1"])
+        #expect(state.recovering == ["8 of 88 placement groups to become clean"])
         #expect(HostCephState(of: "a", in: cluster).missing.isEmpty)
     }
 }

@@ -32,7 +32,7 @@ import Testing
         #expect(
             Self.replacement.remains(seen) == [
                 "the Swarm's node c, a manager", "Ceph's monitor c",
-                "osd.2 and the copies on it, which are made again from the other hosts",
+                "osd.2 and its replicas, which Ceph rebuilds from the other hosts",
             ]
         )
     }
@@ -48,7 +48,7 @@ import Testing
         Case(
             testDescription: "the Swarm still sees it",
             change: { $0.nodes = SwarmFormationTests.nodes(["a", "b", "c"]) },
-            words: "the Swarm calls its node c ready"
+            words: "the Swarm reports its node c as ready"
         ),
         Case(testDescription: "no quorum of Ceph", change: { $0.cluster = nil }, words: "Ceph has no quorum"),
         Case(
@@ -59,22 +59,22 @@ import Testing
         Case(
             testDescription: "its disk works",
             change: { $0.cluster?.osds[2]?.isUp = true },
-            words: "Ceph calls osd.2 up"
+            words: "Ceph reports osd.2 as up"
         ),
         Case(
             testDescription: "a part of the data does not serve",
             change: { $0.cluster?.groups = 8 },
-            words: "its copies may be the only ones"
+            words: "the host's disks may hold the only replicas"
         ),
         Case(
             testDescription: "objects are lost",
             change: { $0.cluster?.lost = 1 },
-            words: "its copies may be the only ones"
+            words: "the host's disks may hold the only replicas"
         ),
         Case(
             testDescription: "the old machine answers with its Docker stopped",
             change: { $0.machine?.swarm = .noEngine(hasState: true) },
-            words: "no new one"
+            words: "machine is not new"
         ),
     ]
 

@@ -75,8 +75,9 @@ struct CertificateLifetimeTests {
     /// Caddy renews with a third left: 30 days of 90, 8 hours of 24.
     @Test(
         arguments: [
-            (90 * 24, 23 * 24, nil), (90 * 24, 22 * 24, "ends in 22 days"), (24, 7, nil), (24, 5, "ends in 5 hours"),
-            (24, 0, "has ended"), (24, -9, "has ended"),
+            (90 * 24, 23 * 24, nil), (90 * 24, 22 * 24, "expires in 22 days"), (24, 7, nil),
+            (24, 5, "expires in 5 hours"),
+            (24, 0, "has expired"), (24, -9, "has expired"),
         ] as [(Int, Int, String?)]
     )
     func `a certificate is late when less than a quarter of its own lifetime is left`(
@@ -129,13 +130,13 @@ struct CertificateLifetimeTests {
             edges: [EdgeStatus(host: "kestrel", certificates: [Self.certificate])],
             look: .init()
         )
-        #expect(report.problems == ["the name leads nowhere in the DNS: make an A record for it to 203.0.113.11"])
+        #expect(report.problems == ["the name does not resolve in DNS: create an A record that points to 203.0.113.11"])
         #expect(self.report(Self.tunnel, look: .init()).problems.first?.contains("run `trivet apply`") == true)
     }
 
     @Test func `a name without a record is told so, and not that it has no certificate`() {
         let report = report(Self.acme, edges: [EdgeStatus(host: "kestrel")], look: .init())
-        #expect(report.problems == ["the name leads nowhere in the DNS: make an A record for it to 203.0.113.11"])
+        #expect(report.problems == ["the name does not resolve in DNS: create an A record that points to 203.0.113.11"])
     }
 
     @Test func `a record leads to no address of the private network`() {
@@ -150,13 +151,13 @@ struct CertificateLifetimeTests {
             answers: ["203.0.113.11": 503],
             failures: ["203.0.113.12": "connection refused"]
         )
-        let edges = [EdgeStatus(host: "kestrel"), EdgeStatus(host: "merlin", problem: "Caddy does not answer")]
+        let edges = [EdgeStatus(host: "kestrel"), EdgeStatus(host: "merlin", problem: "Caddy does not respond")]
         let problems = report(Self.acme, edges: edges, look: look).problems
         #expect(
             problems == [
-                "203.0.113.11 answers 503", "no answer at 203.0.113.12: connection refused",
-                "no certificate on kestrel: see `trivet status` for the authority's words",
-                "the edge on merlin: Caddy does not answer",
+                "203.0.113.11 responds with 503", "no response from 203.0.113.12: connection refused",
+                "no certificate on kestrel: see `trivet status` for the certificate authority's error",
+                "the edge on merlin: Caddy does not respond",
             ]
         )
     }

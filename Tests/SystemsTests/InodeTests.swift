@@ -11,7 +11,7 @@ import Testing
 
     @Test func `a disk without free inodes is full`() {
         let status = status(bytes: 10, inodes: 100)
-        #expect(status.health(of: "a")?.problems == ["the disk of a is 100 % full (inodes): nothing is deployed"])
+        #expect(status.health(of: "a")?.problems == ["the disk of a is 100 % full (inodes): deployments are blocked"])
         #expect(status.refusal(of: "a")?.next?.contains("--inodes") == true)
     }
 

@@ -37,7 +37,7 @@ import Testing
     @Test func `an APT that cannot say what waits is told in its own words`() {
         let updates = PackageUpdates(CommandResult(status: 100, errors: "E: Unmet dependencies.\n"))
         #expect(!updates.isInstalled)
-        let note = "APT on kestrel cannot say which updates wait: E: Unmet dependencies."
+        let note = "APT on kestrel cannot list the pending updates: E: Unmet dependencies."
         #expect(updates.note(of: "kestrel", now: Date()) == note)
     }
 
@@ -59,9 +59,9 @@ import Testing
     static let other = PackageUpdates.Package("tzdata", installed: "1", candidate: "2")
 
     @Test(arguments: [
-        (PackageUpdates([security]), "kestrel waits for 1 security update (runc)"),
-        (PackageUpdates([security, other]), "kestrel waits for 1 security update (runc) and 1 other update"),
-        (PackageUpdates([other, other], outdated: ["kernel"]), "kestrel waits for 2 updates and a reboot"),
+        (PackageUpdates([security]), "kestrel needs 1 security update (runc)"),
+        (PackageUpdates([security, other]), "kestrel needs 1 security update (runc) and 1 other update"),
+        (PackageUpdates([other, other], outdated: ["kernel"]), "kestrel needs 2 updates and a reboot"),
         (PackageUpdates(), nil),
     ])
     func `what waits is told from the first day`(updates: PackageUpdates, note: String?) {
@@ -78,7 +78,7 @@ import Testing
         }
         let late = "h1 has been waiting 15 days for 1 security update (runc)"
         #expect(!status(days: 13).verdict.problems.contains { $0.contains("waiting") })
-        #expect(status(days: 13).notes == ["h1 waits for 1 security update (runc)"])
+        #expect(status(days: 13).notes == ["h1 needs 1 security update (runc)"])
         #expect(status(days: 15).verdict.problems.contains(late) && status(days: 15).notes.isEmpty)
     }
 

@@ -89,7 +89,7 @@ import Testing
 
     @Test func `another system is the only thing said about it`() throws {
         let found = try obstacles("system ubuntu\nname Ubuntu 24.04 LTS\nfirewall ufw")
-        #expect(found.map(\.what) == ["it runs Ubuntu 24.04 LTS, and Trivet needs Debian 13 or 12"])
+        #expect(found.map(\.what) == ["the server runs Ubuntu 24.04 LTS, and Trivet needs Debian 13 or 12"])
     }
 
     @Test func `a server of 512 MB is refused, and one of 1 GB is taken`() throws {

@@ -36,7 +36,7 @@ import Testing
     @Test(
         arguments: [
             ("kestrel", nil), ("merlin", "trivet host resume merlin"),
-            ("osprey", "`trivet status` tells what is wrong there"),
+            ("osprey", "run `trivet status` to check that host"),
             ("heron", "trivet apply"),
         ] as [(String, String?)]
     )

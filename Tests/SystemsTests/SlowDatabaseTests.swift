@@ -46,7 +46,7 @@ import Testing
         world.hosts["b"]?.idleSeconds = 60
         #expect(world.agents() == .act([]))
         world.hosts["c"] = .synced(400)
-        #expect(world.agents() == .act([.leave(host: "b", reason: "the others wait for it, and it writes nothing")]))
+        #expect(world.agents() == .act([.leave(host: "b", reason: "it is frozen and blocks the other members")]))
     }
 
     @Test func `after an outage the others wait for a long crash recovery`() {
@@ -67,7 +67,7 @@ import Testing
         var world = GaleraWorld(hosts: ["a": .synced(), "b": .synced(), "c": .synced()])
         for name in GaleraWorld.names { world.hosts[name]?.statement = Self.alter }
         let expected =
-            #"database writes wait for "ALTER TABLE big MODIFY n BIGINT" on the table stats.big (26 s so far), which runs on a, b, c"#
+            #"database writes are waiting for "ALTER TABLE big MODIFY n BIGINT" on the table stats.big (26 s so far), which runs on a, b, c"#
         #expect(Self.status(world).problems == [expected])
     }
 

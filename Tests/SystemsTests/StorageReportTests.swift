@@ -35,35 +35,37 @@ import Testing
         Case(
             testDescription: "being emptied",
             disk: disk(in: false, parts: 12),
-            state: "being emptied, 12 parts left",
-            advice: "osd.2 of merlin takes no data: `trivet apply` removes it once it is empty, or adds it again"
+            state: "being emptied, 12 placement groups left",
+            advice:
+                "osd.2 of merlin is marked out: run `trivet apply` to remove it once it is empty, or to use it again"
         ),
         Case(
             testDescription: "dead with its host there",
             disk: disk(up: false, since: Date(timeIntervalSince1970: 1_795_422_697)),
-            state: "dead since 2026-11-23 08:31 UTC",
+            state: "down since 2026-11-23 08:31 UTC",
             advice:
-                "osd.2 of merlin is dead, and its host is there: `trivet plan` says whether its disk is; with an empty disk in its place `trivet apply` makes a new one"
+                "osd.2 of merlin is down, but its host is up: run `trivet plan` to check the disk. To replace it, install an empty disk and run `trivet apply`"
         ),
         Case(
             testDescription: "away with its host",
             disk: disk(up: false),
             hasAgent: false,
-            state: "dead",
+            state: "down",
             advice:
-                "osd.2 of merlin is away with its host: bring merlin back; with a new machine in its place `trivet host replace merlin`"
+                "osd.2 of merlin is down because its host is unreachable: bring merlin back, or set up a new server with `trivet host replace merlin`"
         ),
         Case(
             testDescription: "dead, of a host that left",
             disk: disk(of: "heron", up: false),
-            state: "dead",
-            advice: "osd.2 of heron is dead, and heron has left the estate: `trivet apply` removes it"
+            state: "down",
+            advice: "osd.2 of heron is down, and heron has left the estate: run `trivet apply` to remove it"
         ),
         Case(
             testDescription: "alive, of a host that left",
             disk: disk(of: "heron"),
             state: "up",
-            advice: "osd.2 of heron still holds data, and heron has left the estate: `trivet plan` says what to do"
+            advice:
+                "osd.2 of heron still holds data, and heron has left the estate: run `trivet plan` for the next steps"
         ),
     ]
 

@@ -37,19 +37,21 @@ import Testing
         Case(
             testDescription: "Ceph does not answer",
             status: changed { $0.silence = "too few of its monitors can be reached" },
-            problems: ["Ceph does not answer, the files cannot be used: too few of its monitors can be reached"],
-            refusal: "Ceph does not answer"
+            problems: [
+                "Ceph does not respond, so shared storage is unavailable: too few of its monitors can be reached"
+            ],
+            refusal: "Ceph does not respond"
         ),
         Case(
             testDescription: "one of three monitors is away",
             status: changed { $0.monitors.working = 2 },
-            problems: ["2 of 3 monitors of Ceph are there"],
-            refusal: "2 of 3 monitors of Ceph are there"
+            problems: ["2 of 3 Ceph monitors are up"],
+            refusal: "2 of 3 Ceph monitors are up"
         ),
         Case(
             testDescription: "one of five monitors is away",
             status: changed { $0.monitors = .init(all: 5, working: 4) },
-            problems: ["4 of 5 monitors of Ceph are there"]
+            problems: ["4 of 5 Ceph monitors are up"]
         ),
         Case(
             testDescription: "a disk is down and its copies are missing",
@@ -59,9 +61,9 @@ import Testing
                 $0.copies.missingShare = 0.333
                 $0.copies.thin = 100
             },
-            problems: ["2 of 3 disks of Ceph are up", "100 % of the files' data has fewer copies than it should"],
-            refusal: "the files lack copies",
-            doing: ["333 copies are missing (33 %); they are made again when the disks are back"]
+            problems: ["2 of 3 Ceph disks are up", "100 % of the data in Ceph has too few replicas"],
+            refusal: "some data in Ceph has too few replicas",
+            doing: ["333 replicas are missing (33 %); they will be rebuilt when the disks are back"]
         ),
         Case(
             testDescription: "the missing copies are being made",
@@ -72,9 +74,9 @@ import Testing
                 $0.copies.recovering = 1
                 $0.pace = .init(objects: 5, bytes: 20 << 20)
             },
-            problems: ["4 % of the files' data has fewer copies than it should"],
-            refusal: "the files lack copies",
-            doing: ["600 copies are missing (2 %) and are being made, 20 MiB a second, about 2 min left"]
+            problems: ["4 % of the data in Ceph has too few replicas"],
+            refusal: "some data in Ceph has too few replicas",
+            doing: ["600 replicas are missing (2 %) and are being rebuilt, 20 MiB per second, about 2 min left"]
         ),
         Case(
             testDescription: "copies are being moved to a new disk",
@@ -83,7 +85,7 @@ import Testing
                 $0.copies.recovering = 2
                 $0.pace = .init(objects: 1, bytes: 4 << 20)
             },
-            doing: ["7200 copies are being moved to where they belong, 4 MiB a second, about 2 h left"]
+            doing: ["7200 replicas are being rebalanced, 4 MiB per second, about 2 h left"]
         ),
         Case(
             testDescription: "data cannot be read",
@@ -92,8 +94,10 @@ import Testing
                 $0.copies.thin = 1
                 $0.copies.lost = 2
             },
-            problems: ["of 2 objects no copy is found", "1 % of the files' data cannot be read or written now"],
-            refusal: "the files are not whole"
+            problems: [
+                "2 Ceph objects have no available replica", "1 % of the data in Ceph cannot be read or written now",
+            ],
+            refusal: "some data in Ceph is unavailable"
         ),
         Case(
             testDescription: "a metadata server takes over",
@@ -101,12 +105,12 @@ import Testing
                 $0.serverIsReady = false
                 $0.standbys = 1
             },
-            problems: ["another metadata server is taking over: the files answer again in a moment"]
+            problems: ["another metadata server is taking over: shared storage will respond again shortly"]
         ),
         Case(
             testDescription: "no metadata server stands by",
             status: changed { $0.standbys = 0 },
-            refusal: "Ceph has no metadata server in reserve"
+            refusal: "Ceph has no standby metadata server"
         ),
         Case(
             testDescription: "there is no metadata server at all",
@@ -114,13 +118,13 @@ import Testing
                 $0.server = nil
                 $0.standbys = 0
             },
-            problems: ["Ceph has no metadata server: the files cannot be used"],
-            refusal: "Ceph has no metadata server in reserve"
+            problems: ["Ceph has no metadata server: shared storage is unavailable"],
+            refusal: "Ceph has no standby metadata server"
         ),
         Case(
             testDescription: "the disks fill up",
             status: changed { $0.space = .init(used: 80, total: 100) },
-            problems: ["the files' disks are 80 % full"]
+            problems: ["the Ceph disks are 80 % full"]
         ),
         Case(
             testDescription: "Ceph warns of something else",
@@ -175,7 +179,7 @@ import Testing
 
     @Test func `a monitor's slow operations come with the command that ends them`() {
         let told = "Ceph warns: 1 slow ops, oldest one blocked for 469 sec, mon.kestrel has slow ops"
-        #expect(StorageStatus.addingRemedy(told).hasSuffix("-- systemctl restart ceph-mon@kestrel` ends it"))
+        #expect(StorageStatus.addingRemedy(told).hasSuffix("-- systemctl restart ceph-mon@kestrel`"))
         #expect(
             StorageStatus.addingRemedy("Ceph warns: 1 slow ops, osd.2 has slow ops")
                 == "Ceph warns: 1 slow ops, osd.2 has slow ops"

@@ -53,7 +53,7 @@ import Testing
         let failure = #expect(throws: Failure.self) {
             try Self.formation.actions(seen: ["a": .member(alone), "b": .inactive, "c": .inactive]).get()
         }
-        #expect(failure?.next?.contains("From one server to three") == true)
+        #expect(failure?.next?.contains("docs/getting-started/three-servers.md") == true)
     }
 
     @Test func `a whole Swarm needs nothing`() throws {

@@ -72,7 +72,7 @@ struct UpdateTests {
         unit.isOwn = true
         #expect(try Self.reason(unit, memory, hours: 0) { $0.unsettled = ["site_web"] } == "")
         #expect(
-            try Self.reason(unit, memory, hours: 0) { $0.gate = "merlin does not answer" } == "merlin does not answer"
+            try Self.reason(unit, memory, hours: 0) { $0.gate = "merlin does not respond" } == "merlin does not respond"
         )
     }
 
@@ -83,7 +83,7 @@ struct UpdateTests {
             $0["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"] = [["Type": "volume", "Source": "data"]]
         }
         var (unit, memory) = try Self.offered([service])
-        #expect(try Self.reason(unit, memory, hours: 73) == "its window is 02:00-05:00")
+        #expect(try Self.reason(unit, memory, hours: 73) == "its update window is 02:00-05:00")
         #expect(try Self.reason(unit, memory, hours: 75).contains("neither snapshots nor a backup"))
         #expect(try Self.reason(unit, memory, hours: 75) { $0.restorable = [BackupItem(.volume, "data")] } == "")
         unit.settings.databases = ["site"]
@@ -119,7 +119,8 @@ struct UpdateTests {
         let done = try Self.task("job", Self.new, "complete")
         #expect(try run.next(services: [job(Self.old), Self.service()], tasks: []) == .write(service: "site_job"))
         #expect(
-            try run.next(services: half, tasks: [Self.task("job", Self.new, "running")]) == .wait("site_job starts")
+            try run.next(services: half, tasks: [Self.task("job", Self.new, "running")])
+                == .wait("site_job is starting")
         )
         #expect(run.next(services: half, tasks: [done]) == .write(service: "site_web"))
         #expect(try run.next(services: whole, tasks: [done, Self.task("web", Self.new, "running")]) == .serving)

@@ -22,7 +22,7 @@ import Testing
     @Test func `an image passes once it has served for the whole trial, with a probe every five seconds`() throws {
         var trial = UpdateTrial(run, now: .zero)
         let serving = try seen(UpdateTests.new, "running")
-        let watching = UpdateTrial.Action.wait("the new image serves, and is watched for 2 min")
+        let watching = UpdateTrial.Action.wait("the new image is running; monitoring it for 2 min")
         #expect(trial.next(run, try seen(UpdateTests.old, "running"), now: .zero) == .write(service: "site_web"))
         #expect(trial.next(run, serving, now: .seconds(10)) == .countErrors(within: .seconds(-2)))
         #expect(trial.counted(errors: 0, run, serving, now: .seconds(10)) == watching)
@@ -40,14 +40,14 @@ import Testing
         if isDisturbed { trial.noteDisturbance() }
         let action = trial.counted(errors: 3, run, try seen(UpdateTests.new, "running"), now: .seconds(5))
         #expect(
-            action == .conclude(.rollBack(reason: "its routes answered with 3 server errors", isSure: !isDisturbed))
+            action == .conclude(.rollBack(reason: "its routes responded with 3 server errors", isSure: !isDisturbed))
         )
     }
 
     @Test func `tasks that never start roll it back after the timeout`() throws {
         var trial = UpdateTrial(run, now: .zero)
         let pending = try seen(UpdateTests.new, "pending")
-        #expect(trial.next(run, pending, now: .seconds(435)) == .wait("site_web starts"))
+        #expect(trial.next(run, pending, now: .seconds(435)) == .wait("site_web is starting"))
         #expect(
             trial.next(run, pending, now: .seconds(436))
                 == .conclude(.rollBack(reason: "its tasks did not start in time", isSure: false))
@@ -64,7 +64,7 @@ import Testing
             tasks: [try UpdateTests.task("migrate", UpdateTests.new, state)]
         )
         var trial = UpdateTrial(run, now: .zero)
-        #expect(trial.next(run, seen, now: .seconds(5 * 3600)) == .wait("site_migrate starts"))
+        #expect(trial.next(run, seen, now: .seconds(5 * 3600)) == .wait("site_migrate is starting"))
         #expect(
             trial.next(run, seen, now: .seconds(25 * 3600))
                 == .conclude(.rollBack(reason: "its tasks did not start in time", isSure: false))

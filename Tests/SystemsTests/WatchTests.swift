@@ -10,7 +10,7 @@ struct WatchTests {
         let labels = ["instance": "front page", "__name__": "probe_http_status_code"]
         #expect(
             AlertsReport.Watch.probed([.init(labels: labels, value: .nan)]).map(\.now) == [
-                "gives no answer that will do"
+                "gives no valid response"
             ]
         )
         var day = DailyMetrics(now: Date(timeIntervalSince1970: 1_000_000))
@@ -76,16 +76,16 @@ struct WatchTests {
     @Test(arguments: [
         (
             ["probe_success": 1, "probe_http_status_code": 200, "probe_duration_seconds": 0.123],
-            "answers 200 in 0.13 s"
+            "responds with 200 in 0.13 s"
         ),
-        (["probe_success": 1, "probe_duration_seconds": 0.01], "answers in 0.01 s"),
-        (["probe_success": 0, "probe_http_status_code": 500], "answers 500"),
+        (["probe_success": 1, "probe_duration_seconds": 0.01], "responds in 0.01 s"),
+        (["probe_success": 0, "probe_http_status_code": 500], "responds with 500"),
         (
             ["probe_success": 0, "probe_http_status_code": 200, "probe_failed_due_to_regex": 1],
-            "answers 200, without the text"
+            "responds with 200, but without the expected text"
         ),
         (["probe_success": 0, "probe_http_status_code": 0], "SSL certificate problem: certificate has expired"),
-        (["probe_success": 0], "gives no answer that will do"),
+        (["probe_success": 0], "gives no valid response"),
     ])
     func `what the prober saw is told in words`(values: [String: Double], words: String) {
         let page = "https://weather.example/"
@@ -101,8 +101,8 @@ struct WatchTests {
     }
 
     @Test(arguments: [
-        ("mail.weather.example:993", "takes no connection"),
-        ("mail.weather.example", "the DNS does not know it, or has another address"),
+        ("mail.weather.example:993", "does not accept connections"),
+        ("mail.weather.example", "does not resolve to the expected address"),
     ])
     func `what else is watched says in words of its own that it fails`(target: String, words: String) {
         let labels = ["instance": "mail", "target": target, "__name__": "probe_success"]

@@ -49,7 +49,10 @@ import Trust
         try FileManager.default.removeItem(atPath: path)
         #expect(Authority.fault(in: directory, secrets: secrets)?.problem.contains("missing") == true)
         try FileManager.default.copyItem(atPath: Authority.path(in: other), toPath: path)
-        #expect(Authority.fault(in: directory, secrets: secrets)?.problem.contains("different authorities") == true)
+        #expect(
+            Authority.fault(in: directory, secrets: secrets)?.problem.contains("different certificate authorities")
+                == true
+        )
     }
 
     @Test func `a seal is of these files and of this line alone`() async throws {
