@@ -135,14 +135,14 @@ extension EndToEnd.Upgrading {
         }
     }
 
-    /// A program of `bench/` on a host's network.
+    /// Runs a program from `bench/clients/` on a host's network.
     private static func inside(_ lab: TestLab, _ host: String, _ name: String, _ arguments: [String], _ seconds: Int)
         async throws
         -> CommandResult
     {
         let program = [
             "netns", "exec", "tl\(lab.number)-\(host)", "env", "MYSQL_PWD=of-the-tests",
-            "\(UnderTest.project)/bench/\(name)",
+            "\(UnderTest.project)/bench/clients/\(name)",
         ]
         return try await Shell.run(Command("ip", program + arguments, timeout: Double(seconds) + 120))
     }
