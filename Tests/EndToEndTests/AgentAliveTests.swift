@@ -45,7 +45,8 @@ extension EndToEnd.AgentAlive {
         let lab = try await Labs.shared.weather()
         let place = "--resolve agent.merlin:9740:\(try lab.host("merlin").private) https://agent.merlin:9740/v1/status"
         let stranger = try await lab.on("kestrel", "curl -sk -m 5 \(place)")
-        #expect(stranger.status != 0 && stranger.output.isEmpty)
+        #expect(stranger.status != 0)
+        #expect(stranger.output.isEmpty)
         let own = "--cacert /etc/trivet/tls/ca.pem --cert /etc/trivet/tls/host.pem --key /etc/trivet/tls/host.key"
         try await lab.on("kestrel", "curl -sf -m 5 \(own) \(place)").expect(0).says("merlin")
         let other = own.replacing("tls/host.pem", with: "registry/cert.pem").replacing(
@@ -56,7 +57,8 @@ extension EndToEnd.AgentAlive {
         let forge = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=kestrel"
         try await lab.on("kestrel", "\(forge) -keyout /tmp/forged.key -out /tmp/forged.pem").expect(0)
         let liar = try await lab.on("kestrel", "curl -sk -m 5 --cert /tmp/forged.pem --key /tmp/forged.key \(place)")
-        #expect(liar.status != 0 && liar.output.isEmpty)
+        #expect(liar.status != 0)
+        #expect(liar.output.isEmpty)
     }
 
     @Test func `the estate's authority is replaced, and all is well with the next one`() async throws {
@@ -121,7 +123,9 @@ extension EndToEnd.AgentAlive {
         try await lab.on("kestrel", "touch /tmp/stop").expect(0)
         let answers = try await codes.lines
         #expect(answers.count > 10)
-        #expect(Set(answers).count == 1 && !answers.contains("503") && !answers.contains("000"), "\(Set(answers))")
+        #expect(Set(answers).count == 1, "\(Set(answers))")
+        #expect(!answers.contains("503"), "\(Set(answers))")
+        #expect(!answers.contains("000"), "\(Set(answers))")
     }
 
     @Test func `a Caddy that is restarted has its routes within seconds`() async throws {

@@ -18,10 +18,12 @@ extension EndToEnd.FromOutside {
             }
         }
         let plain = try await lab.visit("http://weather.example/a?b=c", at: lab.hosts[1].outside, root: root)
-        #expect(plain.code == 308 && plain.headers.contains("location: https://weather.example/a?b=c"))
+        #expect(plain.code == 308)
+        #expect(plain.headers.contains("location: https://weather.example/a?b=c"))
         for page in ["metrics", "metrics/"] {
             let metrics = try await lab.visit("https://weather.example/\(page)", at: lab.hosts[2].outside, root: root)
-            #expect(metrics.code == 404 && metrics.body.contains("private network"))
+            #expect(metrics.code == 404)
+            #expect(metrics.body.contains("private network"))
         }
         let names = TestLab.pages.map { "\(lab.hosts[0].outside) \($0.0)\n" }.joined()
         let routes = try await lab.withNames(names, "routes", "--root", root)
@@ -68,13 +70,15 @@ extension EndToEnd.FromOutside {
     static func logIn(_ lab: TestLab, at address: String, root: String) async throws {
         let site = "https://blog.weather.example"
         let closed = try await lab.visit("\(site)/wp-admin/", at: address, root: root)
-        #expect(closed.code == 302 && closed.headers.contains("location: \(site)/wp-login.php"), "\(closed.headers)")
+        #expect(closed.code == 302, "\(closed.headers)")
+        #expect(closed.headers.contains("location: \(site)/wp-login.php"), "\(closed.headers)")
         let form = [
             "-b", "wordpress_test_cookie=WP%20Cookie%20check", "--data-urlencode", "log=admin",
             "--data-urlencode", "pwd=blog-admin-of-the-tests",
         ]
         let open = try await lab.visit("\(site)/wp-login.php", at: address, root: root, form)
-        #expect(open.code == 302 && open.headers.contains("location: \(site)/wp-admin/"), "\(open.headers)")
+        #expect(open.code == 302, "\(open.headers)")
+        #expect(open.headers.contains("location: \(site)/wp-admin/"), "\(open.headers)")
         // Sent over HTTPS alone: it knows how it was asked.
         #expect(open.headers.contains("wordpress_sec_"), "\(open.headers)")
     }
@@ -161,7 +165,8 @@ extension EndToEnd.FromOutside {
         try cloud.lab.edit("trivet.yaml", "console: { name: console.weather.example }", "")
         try await cloud.trivet("apply", "--yes").expect(0).says("delete the tunnel")
         let state = try await cloud.state()
-        #expect(state.records.isEmpty && state.tunnels.allSatisfy { $0.deleted_at != nil })
+        #expect(state.records.isEmpty)
+        #expect(state.tunnels.allSatisfy { $0.deleted_at != nil })
         try await cloud.lab.onAll("! systemctl is-active trivet-tunnel.service")
     }
 }

@@ -21,7 +21,8 @@ extension EndToEnd.Operating {
         try await lab.trivet("logs", "site_feeder").expect(0).says("site_feeder", "feeding http://station")
         let tail = try await lab.trivet("logs", "site_feeder.1", "--tail", "1", "--format", "json").expect(0)
         let hosts = try tail.lines.map { try JSONDecoder().decode(LogAnswer.self, from: Data($0.utf8)).host }
-        #expect(hosts.count == 1 && hosts.allSatisfy(lab.names.contains))
+        #expect(hosts.count == 1)
+        #expect(hosts.allSatisfy(lab.names.contains))
         try await lab.trivet("logs", "site", "blog_web", "--since", "1d").expect(0).says("site_web", "blog_web")
         let feeder = try await lab.containers().first { $0.service == "feeder" || $0.service == "site_feeder" }
         let id = try #require(feeder?.id)

@@ -9,7 +9,8 @@ extension EndToEnd.Serving {
         let page = try await lab.ask("weather.example", edge: "osprey")
         #expect(page.body.contains("The weather on the roof"))
         let nobody = try await lab.ask("nobody.example", edge: "kestrel")
-        #expect(nobody.code == 404 && nobody.body.contains("No route leads from this host name"))
+        #expect(nobody.code == 404)
+        #expect(nobody.body.contains("No route leads from this host name"))
         let status = try await lab.trivet("status")
         status.expect(0).says(
             "all is well",

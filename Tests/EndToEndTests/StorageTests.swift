@@ -17,7 +17,8 @@ extension EndToEnd.Storage {
         let place = try #require(try await lab.places(of: Self.service).first)
         let row = try await lab.trivet("volume", "list").expect(0).output.split(separator: "\n")
             .first { $0.hasPrefix(Self.volume) }
-        #expect(row?.contains(place) == true && row?.contains("256 MiB") == true)
+        #expect(row?.contains(place) == true)
+        #expect(row?.contains("256 MiB") == true)
     }
 
     @Test func `the host of a volume loses its power: another takes over what was acknowledged, and status says so`()

@@ -23,7 +23,8 @@ extension EndToEnd.Stranger {
         )
         let listening = foreign.lines.joined(separator: " ")
         let abroad = "\(try lab.host(other).private) \(try lab.host(other).outside)"
-        #expect(listening.contains("5000") && listening.contains("22"))
+        #expect(listening.contains("5000"))
+        #expect(listening.contains("22"))
         let script = """
             id=$(\(container) | head -n 1); inside="nsenter -t $(docker inspect -f '{{.State.Pid}}' $id) -n"
             own=$(ip -o address show scope global | awk '{ sub("/.*", "", $4); print $4 }')

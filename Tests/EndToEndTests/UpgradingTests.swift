@@ -61,9 +61,13 @@ extension EndToEnd.Upgrading {
 
         let (page, rows) = (try await visits, try await writes)
         print("\(version) without \(away): page \(page), rows \(rows)")
-        #expect(page.count > 200 && page.away < 60, "\(page)")
-        #expect(rows["acknowledged", default: 0] > 1000 && rows["away", default: .infinity] < 15, "\(rows)")
-        #expect(rows["denied"] == 0 && rows["lost"] == 0 && rows["doubled"] == 0, "\(rows)")
+        #expect(page.count > 200, "\(page)")
+        #expect(page.away < 60, "\(page)")
+        #expect(rows["acknowledged", default: 0] > 1000, "\(rows)")
+        #expect(rows["away", default: .infinity] < 15, "\(rows)")
+        #expect(rows["denied"] == 0, "\(rows)")
+        #expect(rows["lost"] == 0, "\(rows)")
+        #expect(rows["doubled"] == 0, "\(rows)")
         for host in lab.names {
             #expect(try await lab.ask("CHECKSUM TABLE notes.kept", on: host) == sum)
             try await lab.on(host, "cat /srv/trivet/volumes/hello_files/page /var/lib/trivet/format").expect(0).says(

@@ -13,7 +13,8 @@ extension EndToEnd.VolumeCopy {
         let lab = try await Labs.shared.weather()
         try await Self.withStack(lab) { source in
             let config = try await lab.on("osprey", "cat /etc/trivet/volumes.json").expect(0).output
-            #expect(config.contains(Self.volume) && config.contains("site_readings"))
+            #expect(config.contains(Self.volume))
+            #expect(config.contains("site_readings"))
             try await Self.fill(source, by: { try await Shell.check(Command("sh", ["-c", $0])) })
             try await lab.trivet("volume", "copy", Self.volume, "--from", source).expect(0).says(
                 "all contents were verified"

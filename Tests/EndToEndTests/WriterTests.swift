@@ -9,7 +9,8 @@ extension EndToEnd.Database {
         let before = try await lab.agreedWriter()
         try await lab.trivet("db", "restart", before.name).expect(0)
         let after = try await lab.agreedWriter()
-        #expect(after.name != before.name && after.epoch > before.epoch)
+        #expect(after.name != before.name)
+        #expect(after.epoch > before.epoch)
     }
 
     @Test func `a drained host's member is not the writer`() async throws {

@@ -119,7 +119,8 @@ private struct OneServerDrill {
             let steps = ["downloading", "upgrading", "draining"].compactMap {
                 upgrade.errors.firstRange(of: "\(server)  \($0)")?.lowerBound
             }
-            #expect(steps.count == 3 && steps == steps.sorted(), "\(upgrade.errors)")
+            #expect(steps.count == 3, "\(upgrade.errors)")
+            #expect(steps == steps.sorted(), "\(upgrade.errors)")
         }
         let after = try await lab.output(on: server, "uname -r")
         #expect(after != before)

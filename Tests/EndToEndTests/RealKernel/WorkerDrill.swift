@@ -213,10 +213,8 @@ private struct WorkerDrill {
         try await lab.succeed("host", "reboot", worker, "--force")
         let console = HostFile.text("/var/lib/trivet/lab/\(lab.name)/hosts/\(worker)/console") ?? ""
         #expect(console.contains("reboot: Restarting system"))
-        #expect(
-            !console.contains("timed out, issuing SIGKILL") && !console.contains("Waiting for process"),
-            "\(console.suffix(3000))"
-        )
+        #expect(!console.contains("timed out, issuing SIGKILL"), "\(console.suffix(3000))")
+        #expect(!console.contains("Waiting for process"), "\(console.suffix(3000))")
         #expect(try await !lab.output(on: worker, "dmesg").contains("recovery required"))
         #expect(try await lab.on(worker, "systemctl is-active trivet-fsync-guard").succeeded)
         try await bringCounterToWorker()
