@@ -47,7 +47,8 @@ struct CephSocketTests {
 
     @Test func `a mount tells its client, and that it was blocklisted`() {
         let mounted = Self.mounted(CephSamples.blocklisted)
-        #expect(mounted?.address == "10.78.0.3:0/1835819978" && mounted?.isBlocked == true)
+        #expect(mounted?.address == "10.78.0.3:0/1835819978")
+        #expect(mounted?.isBlocked == true)
         #expect(mounted?.metadata.place == "/srv/vol")
     }
 

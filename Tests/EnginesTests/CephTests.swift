@@ -37,10 +37,14 @@ struct CephTests {
         let tools = Self.saying(CephSamples.well)
         let status = try await tools.client.status()
         #expect(tools.commands == ["ceph --name client.trivet-fence --connect-timeout 3 --format json status"])
-        #expect(status.quorum == ["h1", "h2", "h3"] && status.monitors?.count == 3)
-        #expect(status.osds?.up == 3 && status.osds?.in == 3 && status.osds?.count == 3)
+        #expect(status.quorum == ["h1", "h2", "h3"])
+        #expect(status.monitors?.count == 3)
+        #expect(status.osds?.up == 3)
+        #expect(status.osds?.in == 3)
+        #expect(status.osds?.count == 3)
         #expect(status.groups?.states?.map { "\($0.count) \($0.name)" } == ["32 active+clean"])
-        #expect(status.groups?.recoveredObjects == 2 && status.groups?.recoveredBytes == 247)
+        #expect(status.groups?.recoveredObjects == 2)
+        #expect(status.groups?.recoveredBytes == 247)
         #expect(status.groups?.degraded == nil)
         #expect(status.fileSystem?.ranks?.map { "\($0.name) \($0.status)" } == ["h3 up:active"])
         #expect(status.fileSystem?.standbys == 2)
@@ -52,7 +56,8 @@ struct CephTests {
         #expect(degraded.groups?.degraded == 173)
         #expect(degraded.groups?.degradedShare.map { Int($0 * 1000) } == 333)
         let away = try await Self.saying(CephSamples.hostAway).client.status()
-        #expect(away.quorum == ["h1", "h2"] && away.monitors?.count == 3)
+        #expect(away.quorum == ["h1", "h2"])
+        #expect(away.monitors?.count == 3)
         #expect(away.groups?.states?.first { $0.name == "stale+active+clean" }?.count == 7)
     }
 
@@ -65,16 +70,19 @@ struct CephTests {
     @Test func `disks are read by host, and how full they are`() async throws {
         let tree = try await Self.saying(CephSamples.tree).client.osdTree()
         #expect(tree.hosts.mapValues { $0.map(\.name) } == ["h1": ["osd.0"], "h2": ["osd.1"], "h3": ["osd.2"]])
-        #expect(tree.hosts["h1"]?.first?.status == "up" && tree.hosts["h1"]?.first?.reweight == 1)
+        #expect(tree.hosts["h1"]?.first?.status == "up")
+        #expect(tree.hosts["h1"]?.first?.reweight == 1)
         let usage = try await Self.saying(CephSamples.osdUsage).client.osdUsage()
-        #expect(usage.nodes.map(\.id) == [0, 1, 2] && usage.nodes.first?.usedKilobytes == 26992)
+        #expect(usage.nodes.map(\.id) == [0, 1, 2])
+        #expect(usage.nodes.first?.usedKilobytes == 26992)
         let pools = try await Self.saying(CephSamples.usage).client.usage().pools
         #expect(pools.first { $0.name == "trivet_data" }?.stats.left == 8_132_797_952)
     }
 
     @Test func `the active metadata server is told from those that stand by`() async throws {
         let systems = try await Self.saying(CephSamples.fileSystems).client.fileSystems()
-        #expect(systems.serving.map(\.name) == ["h3"] && systems.serving.first?.state == "up:active")
+        #expect(systems.serving.map(\.name) == ["h3"])
+        #expect(systems.serving.first?.state == "up:active")
         #expect(systems.standbys.map(\.name) == ["h1", "h2"])
     }
 
@@ -183,6 +191,7 @@ extension CephTests {
         let failure = await #expect(throws: Ceph.Failure.self) {
             try await Tools { _ in Ceph.Output(status: 1, errors: errors) }.client.block("10.0.0.2:0/1", seconds: 60)
         }
-        #expect(failure?.message == "Error EPERM: Permission denied." && failure?.code == .denied)
+        #expect(failure?.message == "Error EPERM: Permission denied.")
+        #expect(failure?.code == .denied)
     }
 }

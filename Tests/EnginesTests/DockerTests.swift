@@ -30,7 +30,8 @@ struct DockerTests {
         defer { stub.stop() }
         let services = try await docker.services(filters: ["label": ["trivet.estate=home"]])
         #expect(services.map(\.spec.name) == ["site_web"])
-        #expect(services.first?.tasks?.running == 1 && services.first?.tasks?.desired == 2)
+        #expect(services.first?.tasks?.running == 1)
+        #expect(services.first?.tasks?.desired == 2)
         #expect(services.first?.updateStatus?.state == .completed)
         #expect(services.first?.spec.taskTemplate?.containerSpec?.health?.timeout == 2_000_000_000)
         #expect(
@@ -145,7 +146,8 @@ extension DockerTests {
         }
         defer { stub.stop() }
         let images = try await docker.images()
-        #expect(images.map(\.id) == ["sha256:1"] && images.first?.digests == ["r:5000/a@sha256:2"])
+        #expect(images.map(\.id) == ["sha256:1"])
+        #expect(images.first?.digests == ["r:5000/a@sha256:2"])
         try await docker.remove(image: "r:5000/a:1")
         #expect(stub.requests.last?.method == "DELETE")
         #expect(stub.requests.last?.target == "/v1.41/images/r:5000/a:1?force=false&noprune=true")

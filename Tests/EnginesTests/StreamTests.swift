@@ -30,7 +30,8 @@ struct StreamTests {
         for try await line in try await docker.logs(service: "s1", .init(tail: 10)) { lines.append(line) }
         #expect(lines.map(\.text) == ["hello world", "", "Error from daemon: node n2 is gone"])
         #expect(lines.map(\.isError) == [false, true, true])
-        #expect(lines.first?.task == "t1" && lines.first?.node == "n1")
+        #expect(lines.first?.task == "t1")
+        #expect(lines.first?.node == "n1")
         #expect(lines.first?.time == "2026-11-23T05:00:00.1Z")
         #expect(stub.requests.last?.target.contains("tail=10") == true)
     }

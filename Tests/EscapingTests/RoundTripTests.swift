@@ -116,8 +116,8 @@ import Testing
         expect(names.map { Paths.name(of: Paths.join("/\($0)", "\($0)/../\($0)")) }, equal: names)
         expect(names.map { Paths.directory(of: "\($0)/\($0)") }, equal: names)
         #expect(!names.contains { Paths.staysInside("\($0)/../\($0)") || Paths.staysInside("/\($0)") })
-        #expect(
-            !Paths.isWithin("/\u{e9}/a", "/e\u{301}") && !Paths.isWithin("/ab", "/a") && !Paths.isWithin("../a", "")
-        )
+        #expect(!Paths.isWithin("/\u{e9}/a", "/e\u{301}"))
+        #expect(!Paths.isWithin("/ab", "/a"))
+        #expect(!Paths.isWithin("../a", ""))
     }
 }

@@ -12,7 +12,8 @@ import Testing
             "volumes: ['./a.css:/a'], deploy: { restart_policy: { condition: always } }",
             files: ["a.css": ""]
         )["web"]
-        #expect(web?["configs"]?.items.count == 1 && web?["deploy"]?["restart_policy"]?["condition"]?.text == "any")
+        #expect(web?["configs"]?.items.count == 1)
+        #expect(web?["deploy"]?["restart_policy"]?["condition"]?.text == "any")
     }
 
     @Test func `has configs for its files and volumes for its directories`() throws {
@@ -27,10 +28,10 @@ import Testing
                 "./run becomes a config",
             ]
         )
-        #expect(stack.volumes.map(\.seed) == [nil, "pages"] && stack.volumes.map(\.exclusive) == [true, false])
-        #expect(
-            stack.volumes.last?.owner == "33" && result["web"]?["configs"]?.items.first?["mode"]?.text == "\(0o555)"
-        )
+        #expect(stack.volumes.map(\.seed) == [nil, "pages"])
+        #expect(stack.volumes.map(\.exclusive) == [true, false])
+        #expect(stack.volumes.last?.owner == "33")
+        #expect(result["web"]?["configs"]?.items.first?["mode"]?.text == "\(0o555)")
     }
 
     @Test(arguments: [
@@ -78,7 +79,8 @@ import Testing
         )
         #expect(result.stacks.first?.rounds.map { $0.map(\.name) } == [["db"], ["migrate"], ["proxy", "web"]])
         let job = result["migrate"]?["deploy"]
-        #expect(job?["mode"]?.text == "replicated-job" && job?["update_config"] == nil)
+        #expect(job?["mode"]?.text == "replicated-job")
+        #expect(job?["update_config"] == nil)
         #expect(web("depends_on: { web: { condition: service_completed_successfully } }").faults.count == 1)
     }
 

@@ -148,7 +148,8 @@ import Testing
     @Test func `the order of services and keys changes nothing`() {
         let one = read("services: { a: { image: nginx, user: root }, b: { image: nginx } }").stack
         let two = read("services: { b: { image: nginx }, a: { user: root, image: nginx } }").stack
-        #expect(one != nil && one == two)
+        #expect(one != nil)
+        #expect(one == two)
     }
 
     @Test(arguments: [
@@ -194,7 +195,8 @@ import Testing
                 .services
                 .map(\.configuration)
         }
-        #expect(digests[0] != nil && digests[0] != digests[1])
+        #expect(digests[0] != nil)
+        #expect(digests[0] != digests[1])
     }
 
     @Test(arguments: [

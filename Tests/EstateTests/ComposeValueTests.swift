@@ -33,7 +33,8 @@ import Testing
         ]
         let service = "env_file: [a.env, b.env], environment: { OWN: own }"
         let written = lines(read(service, files: files, environment: ["LEVEL": "project"]))
-        #expect(written.contains(#"A: "https://www.weather.example/""#) && written.contains("B: projectown"))
+        #expect(written.contains(#"A: "https://www.weather.example/""#))
+        #expect(written.contains("B: projectown"))
     }
 
     @Test func `the estate's variables go before those of the dotenv file, also within it`() {
@@ -112,7 +113,8 @@ import Testing
         let names = ["", ", template_driver: golang"].map { driver in
             lines(read("tty: true", "configs: { a: { content: b\(driver) } }")).first { $0.hasPrefix("name: ") }
         }
-        #expect(names[0] != nil && names[0] != names[1])
+        #expect(names[0] != nil)
+        #expect(names[0] != names[1])
     }
 
     @Test func `a text that Windows saved in UTF-16 is read`() {
@@ -144,12 +146,14 @@ import Testing
     ])
     func `what is accepted and hardly meant has a note`(service: String, words: String) {
         let reading = read(service)
-        #expect(reading.faults.isEmpty && reading.notes.contains { $0.text.contains(words) }, "\(reading.notes)")
+        #expect(reading.faults.isEmpty, "\(reading.notes)")
+        #expect(reading.notes.contains { $0.text.contains(words) }, "\(reading.notes)")
     }
 
     @Test func `a volume with Docker's own driver keeps its files, and a note says where`() {
         let reading = read("volumes: ['a:/a']", "volumes: { a: { driver: local } }")
-        #expect(reading.stack?.volumes == [] && reading.notes.contains { $0.text.contains("on one host") })
+        #expect(reading.stack?.volumes == [])
+        #expect(reading.notes.contains { $0.text.contains("on one host") })
         let bind = "volumes: { a: { driver_opts: { type: none, o: bind, device: ./pages } } }"
         #expect(read("volumes: ['a:/a']", bind).faults.map(\.line) == [3])
     }
@@ -165,7 +169,8 @@ import Testing
     ])
     func `a fault says what to write instead`(service: String, words: String) {
         let faults = read(service).faults
-        #expect(faults.count == 1 && faults.allSatisfy { $0.remedy.contains(words) }, "\(faults)")
+        #expect(faults.count == 1, "\(faults)")
+        #expect(faults.allSatisfy { $0.remedy.contains(words) }, "\(faults)")
     }
 
     @Test(arguments: [

@@ -24,7 +24,8 @@ import Testing
         let server = try #require(blocks.first { $0.hasPrefix("\"hcloud_server\"") })
         let volume = try #require(blocks.first { $0.hasPrefix("\"hcloud_volume\"") })
         #expect(server.contains("placement_group_id = hcloud_placement_group.spread.id"))
-        #expect(volume.contains("delete_protection = true") && volume.contains("prevent_destroy = true"))
+        #expect(volume.contains("delete_protection = true"))
+        #expect(volume.contains("prevent_destroy = true"))
     }
 
     @Test func `says of service keys what is kept, ignored and refused`() {

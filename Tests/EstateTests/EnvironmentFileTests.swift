@@ -119,7 +119,8 @@ import Testing
     ])
     func `that Compose refuses has a fault with its place`(text: String, column: Int) {
         let faults = read(text).faults.faults
-        #expect(faults.map(\.line) == [1] && faults.map(\.column) == [column])
+        #expect(faults.map(\.line) == [1])
+        #expect(faults.map(\.column) == [column])
     }
 
     @Test func `has all its faults at once`() {
@@ -144,6 +145,7 @@ import Testing
 
     @Test func `does not show what may be a part of a secret`() {
         let notes = read("PASSWORD=\"abc\"hunter2\nMIIEhunter2\n").faults.notes
-        #expect(notes.count == 2 && !notes.contains { $0.text.contains("hunter2") })
+        #expect(notes.count == 2)
+        #expect(!notes.contains { $0.text.contains("hunter2") })
     }
 }

@@ -43,7 +43,8 @@ import Testing
     func `that have no value are faults with their place`(text: String) {
         let reading = command(text)
         #expect(reading.faults.count == 1)
-        #expect(reading.faults.first?.line == 4 && reading.faults.first?.column == 15, "\(reading.faults)")
+        #expect(reading.faults.first?.line == 4, "\(reading.faults)")
+        #expect(reading.faults.first?.column == 15, "\(reading.faults)")
         #expect(reading.faults.first?.path == "services.a.hostname")
     }
 

@@ -33,8 +33,10 @@ import Testing
     @Test func `admin takes ranges of both families`() throws {
         let network = try #require(read(host: "box", admin: #"["2001:DB8:7:0f::9/52", 198.51.100.7]"#).value?.network)
         #expect(network.adminRanges == ["198.51.100.7", "2001:db8:7::/52"])
-        #expect(network.isAdmin("2001:db8:7:fff::1") && network.isAdmin("198.51.100.7"))
-        #expect(!network.isAdmin("2001:db8:7:1000::1") && !network.isAdmin("198.51.100.8"))
+        #expect(network.isAdmin("2001:db8:7:fff::1"))
+        #expect(network.isAdmin("198.51.100.7"))
+        #expect(!network.isAdmin("2001:db8:7:1000::1"))
+        #expect(!network.isAdmin("198.51.100.8"))
     }
 
     @Test(arguments: ["2001:db8::/129", "2001:db8::/", "fe80::1%eth0", "2001:db8::/64/1"])

@@ -61,7 +61,8 @@ func checked(_ files: [String: String], stack: String = "compose: compose.yaml",
             "db/db.yaml": "services: { db: { image: 'b:$TAG', user: $USER, env_file: x.env, volumes: ['./data:/d'] } }",
             "db/.env": "TAG=2\nUSER=bob", "db/x.env": "X=1",
         ])
-        #expect(result.stacks.first?.services.map(\.image) == ["b:2", "a:1"] && result["db"]?["user"]?.text == "ann")
+        #expect(result.stacks.first?.services.map(\.image) == ["b:2", "a:1"])
+        #expect(result["db"]?["user"]?.text == "ann")
         #expect(result.stacks.first?.volumes.map(\.name) == ["site_db-data"])
     }
 
@@ -76,6 +77,7 @@ func checked(_ files: [String: String], stack: String = "compose: compose.yaml",
     func `has each fault once, in the file where it stands`(compose: String, place: String, words: String) {
         let faults = checked(["compose.yaml": compose, "other": "services:\n  web: { image: a, tty: maybe }"]).faults
             .map(\.description)
-        #expect(faults.count == 1 && faults.allSatisfy { $0.hasPrefix(place) && $0.contains(words) }, "\(faults)")
+        #expect(faults.count == 1, "\(faults)")
+        #expect(faults.allSatisfy { $0.hasPrefix(place) && $0.contains(words) }, "\(faults)")
     }
 }

@@ -19,12 +19,11 @@ import Testing
 
     @Test func `a refusal tells how to end a change that takes more than five minutes`() throws {
         let young = try Self.refusal(after: 299)
-        #expect(
-            young.words == nil
-                && young.next == "wait until the other command has finished, then run the same command again"
-        )
+        #expect(young.words == nil)
+        #expect(young.next == "wait until the other command has finished, then run the same command again")
         let old = try Self.refusal(after: 300, runs: ["docker stack deploy"])
-        #expect(old.what == young.what && old.words == "running: docker stack deploy")
+        #expect(old.what == young.what)
+        #expect(old.words == "running: docker stack deploy")
         #expect(old.next?.contains("stop it with `trivet host shell kestrel -- kill 4711`") == true)
     }
 
@@ -33,7 +32,8 @@ import Testing
         defer { try? FileManager.default.removeItem(atPath: path) }
         try await ApplyLock(path: path).take(Self.ada)
         let noted = try JSONDecoder().decode(LockHolder.self, from: Data(HostFile.read(path) ?? []))
-        #expect(noted.process == getpid() && noted.who == "ada@laptop")
+        #expect(noted.process == getpid())
+        #expect(noted.who == "ada@laptop")
         let second = ApplyLock(path: path)
         await #expect(throws: Failure.self) { try await second.take(Self.ada) }
     }

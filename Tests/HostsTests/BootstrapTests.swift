@@ -30,7 +30,8 @@ struct BootstrapTests {
 
     @Test func `another version lies beside the one that a host's services run`() async throws {
         try await connect(with: "#!/bin/sh\nexec cat > /dev/null\n") { (place, result) async throws in
-            #expect(result.succeeded && !result.output.contains(Bootstrap.copyFailed), "\(result)")
+            #expect(result.succeeded, "\(result)")
+            #expect(!result.output.contains(Bootstrap.copyFailed), "\(result)")
             #expect(try String(contentsOfFile: "\(place)/trivet", encoding: .utf8) == "the one that runs")
             #expect(FileManager.default.fileExists(atPath: "\(place)/trivet.next"))
         }

@@ -18,6 +18,7 @@ struct FirstResponseTests {
 
     @Test func `where none answers, what was wrong with each is told`() async {
         let first = await firstResponse(of: ["broken", "broken"], Self.ask)
-        #expect(first.answer == nil && first.problems.count == 2)
+        #expect(first.answer == nil)
+        #expect(first.problems.count == 2)
     }
 }

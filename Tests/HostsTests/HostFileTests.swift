@@ -34,7 +34,8 @@ struct HostFileTests {
                 withDestinationPath: "\(place)/other"
             )
             try HostFile.write("\(place)/file", Array("new".utf8), mode: "0600", owner: nil, group: nil)
-            #expect(HostFile.text("\(place)/file") == "new" && HostFile.text("\(place)/other") == "old")
+            #expect(HostFile.text("\(place)/file") == "new")
+            #expect(HostFile.text("\(place)/other") == "old")
             #expect(Self.mode("\(place)/file") == "0600")
         }
     }

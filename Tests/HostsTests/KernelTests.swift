@@ -24,7 +24,8 @@ struct KernelTests {
         #expect(answer(message(4, [1, 2, 3]) + message(2, text)) == "active")
         #expect(answer(message(2, [1, 117, 0, 0, 1, 1, 0, 0])) == "257")
         #expect(answer(message(2, [1, 116, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0])) == "4294967296")
-        #expect(answer(message(3, text)) == nil && answer(message(2, text).dropLast()) == nil)
+        #expect(answer(message(3, text)) == nil)
+        #expect(answer(message(2, text).dropLast()) == nil)
     }
 
     @Test func `a thread that hangs is left behind, and no second one joins it`() async throws {

@@ -18,6 +18,7 @@ struct ProcessReplacementTests {
     @Test func `the program keeps its exit code, its input and its output`() async throws {
         let result = try await Self.run("cat; exit 7", to: "<<< said")
         #expect(result.status == 7)
-        #expect(result.output == "said\n" && result.errors.isEmpty)
+        #expect(result.output == "said\n")
+        #expect(result.errors.isEmpty)
     }
 }

@@ -60,7 +60,8 @@ import Testing
     @Test func `what fails is said under the request's own number`() async throws {
         let replies = try await Self.replies(to: [.run(Command("true")), .agent(AgentRequest("GET", "/"))])
         let failed = replies.filter { if case .failed = $0.message { true } else { false } }
-        #expect(failed.map(\.number) == [1] && replies.count == 2)
+        #expect(failed.map(\.number) == [1])
+        #expect(replies.count == 2)
     }
 
     @Test func `observations come in the order of the resources`() async throws {

@@ -182,7 +182,9 @@ struct StackOutputTests {
         var there = Stack.Observed.Service(name: "feeder", image: "feeder", replicas: 1, configuration: "c")
         there.restart = "any"
         let kept = deployed(text, over: [there]) ?? ""
-        #expect(kept.contains("condition: any") && kept.contains("rollback") && !kept.contains("trivet.ended"))
+        #expect(kept.contains("condition: any"))
+        #expect(kept.contains("rollback"))
+        #expect(!kept.contains("trivet.ended"))
         (there.configuration, there.ended, there.runningTasks) = ("old", "t1", 0)
         let changed = deployed(text, over: [there]) ?? ""
         #expect(["on-failure", "trivet.ended: t1", "failure_action: continue"].allSatisfy(changed.contains))
@@ -194,14 +196,16 @@ struct StackOutputTests {
             stack.lacksNetwork(CommandResult(status: status, output: "", errors: errors))
         }
         let refused = "failed to create service trial_app: Error response from daemon: network trial_default not found"
-        #expect(lacks(refused) && !lacks(refused, status: 0))
+        #expect(lacks(refused))
+        #expect(!lacks(refused, status: 0))
         #expect(!lacks("network proxy declared as external, but could not be found"))
     }
 
     @Test func `a registry's login is read from Docker's settings`() {
         let token = Data("ann:a:b".utf8).base64EncodedString()
         let logins = Stack.logins(#"{"auths":{"r.example":{"auth":"\#(token)"}}}"#)
-        #expect(logins["r.example"]?.user == "ann" && logins["r.example"]?.password == "a:b")
+        #expect(logins["r.example"]?.user == "ann")
+        #expect(logins["r.example"]?.password == "a:b")
         #expect(Stack.logins("{}").isEmpty)
     }
 }

@@ -114,19 +114,13 @@ import Testing
     ])
     func `does what Coolify, Dokploy and Umbrel would do`(files: [String: String]) throws {
         let (addition, result) = try add(files)
-        #expect(
-            addition.faults == []
-                && addition.spec.routes == [Route(hostName: "app.example", service: "web", port: 3000)]
-        )
+        #expect(addition.faults == [])
+        #expect(addition.spec.routes == [Route(hostName: "app.example", service: "web", port: 3000)])
         #expect(result["web"]?["environment"]?["URL"]?.text == "https://app.example")
-        #expect(
-            addition.secrets.values.map { $0.reveal().count } == [64]
-                && !addition.written.keys.contains { $0.hasPrefix("..") }
-        )
-        #expect(
-            result.stacks.first?.attachments.map(\.content) == ["$own"]
-                && result.stacks.first?.volumes.map(\.name) == ["app_data"]
-        )
+        #expect(addition.secrets.values.map { $0.reveal().count } == [64])
+        #expect(!addition.written.keys.contains { $0.hasPrefix("..") })
+        #expect(result.stacks.first?.attachments.map(\.content) == ["$own"])
+        #expect(result.stacks.first?.volumes.map(\.name) == ["app_data"])
         #expect(try add(files, routes: []).0.faults.map { $0.remedy.contains("--route") } == [true])
     }
 

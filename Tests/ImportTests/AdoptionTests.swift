@@ -62,20 +62,20 @@ struct AdoptionTests {
         let adoption = try Self.adopted()
         #expect(adoption.entries.flatMap(\.obstacles) == [])
         let estate = try #require(EstateReader.read(adoption.estateText, file: "").value)
-        #expect(
-            estate.stacks.map(\.from) == ["root@old"]
-                && estate.stacks.flatMap(\.routes).map(\.hostName) == ["wiki.example"]
-        )
+        #expect(estate.stacks.map(\.from) == ["root@old"])
+        #expect(estate.stacks.flatMap(\.routes).map(\.hostName) == ["wiki.example"])
         #expect(estate.jobs.map(\.command) == [["sh", "-c", "tidy --all"]])
         #expect(adoption.secrets[estate.database?.databases.first?.owner.password.name ?? ""]?.reveal() == "123456")
         #expect(adoption.files["stacks/wiki/compose.yml"]?.hasPrefix("# mine") == true)
         let all = adoption.files.values.joined() + adoption.estateText + adoption.report
-        #expect(!all.contains("123456") && !all.contains("inline-token"))
-        #expect(
-            all.contains("10.77.255.1") && all.contains("wiki:2@sha256:a") && all.contains("Galera needs a primary key")
-        )
+        #expect(!all.contains("123456"))
+        #expect(!all.contains("inline-token"))
+        #expect(all.contains("10.77.255.1"))
+        #expect(all.contains("wiki:2@sha256:a"))
+        #expect(all.contains("Galera needs a primary key"))
         let again = try Self.adopted(text: adoption.estateText)
-        #expect(again.estateText == adoption.estateText && again.files.isEmpty)
+        #expect(again.estateText == adoption.estateText)
+        #expect(again.files.isEmpty)
     }
 
     @Test func `a file that was edited since gives way to what runs, without what its image says`() throws {
@@ -84,9 +84,10 @@ struct AdoptionTests {
             container["HostConfig"]["CapAdd"] = ["NET_ADMIN"]
         }
         let text = try #require(adoption.files["stacks/wiki/compose.yaml"])
-        #expect(
-            text.contains("$$5") && text.contains("NET_ADMIN") && !text.contains("PATH") && !text.contains("serve\n")
-        )
+        #expect(text.contains("$$5"))
+        #expect(text.contains("NET_ADMIN"))
+        #expect(!text.contains("PATH"))
+        #expect(!text.contains("serve\n"))
         #expect(adoption.report.contains("does not match them"))
     }
 
@@ -103,7 +104,8 @@ struct AdoptionTests {
         let adoption = try Self.adopted { _, old in
             old.found["web"]?["nginx"]?.replace("location", with: "auth_basic on; location")
         }
-        #expect(adoption.entries.map(\.routes) == [[]] && adoption.report.contains("restricts access to this site"))
+        #expect(adoption.entries.map(\.routes) == [[]])
+        #expect(adoption.report.contains("restricts access to this site"))
     }
 
     @Test func `what no Swarm runs, and what shares its files, is told and not added`() throws {
@@ -112,8 +114,10 @@ struct AdoptionTests {
             old.found["web"]?["apache"] =
                 "<VirtualHost *:80>\nServerName a.example\nDocumentRoot /opt/wiki/data\n</VirtualHost>"
         }
-        #expect(privileged.estateText == Self.text && privileged.report.contains("is privileged"))
-        #expect(shared.files.isEmpty && shared.report.contains("the application shares /opt/wiki/data with wiki"))
+        #expect(privileged.estateText == Self.text)
+        #expect(privileged.report.contains("is privileged"))
+        #expect(shared.files.isEmpty)
+        #expect(shared.report.contains("the application shares /opt/wiki/data with wiki"))
     }
 
     @Test(arguments: [

@@ -57,7 +57,8 @@ import Testing
             ]
             for (statement, words) in refusals {
                 let result = try await load(statement, into: server)
-                #expect(!result.succeeded && result.errors.contains(words), "\(statement): \(result.errors)")
+                #expect(!result.succeeded, "\(statement): \(result.errors)")
+                #expect(result.errors.contains(words), "\(statement): \(result.errors)")
             }
             let smuggled =
                 #"MASTER_LOG_FILE='\', MASTER_LOG_POS=1 MASTER_LOG_FILE='; DROP USER forum; -- ', MASTER_LOG_POS=1"#
@@ -87,10 +88,8 @@ import Testing
             load_image sha256:b wiki:1
             """#
         let result = try await Shell.run(Command("bash", ["-c", functions + "\n" + call]))
-        #expect(
-            !result.succeeded
-                && result.errors.hasPrefix("tag sha256:a anchor:1\nrmi -f debian:latest\nold has sent other")
-        )
+        #expect(!result.succeeded)
+        #expect(result.errors.hasPrefix("tag sha256:a anchor:1\nrmi -f debian:latest\nold has sent other"))
     }
 
     @Test func `get no entries that an old server has hidden behind a line break`() throws {
@@ -101,9 +100,8 @@ import Testing
             old.found["directory"] = [path: "1 1"]
         }
         let obstacles = adoption.entries.flatMap(\.obstacles).joined()
-        #expect(
-            adoption.files.isEmpty && obstacles.contains("not a valid path")
-                && obstacles.contains("not a valid image ID")
-        )
+        #expect(adoption.files.isEmpty)
+        #expect(obstacles.contains("not a valid path"))
+        #expect(obstacles.contains("not a valid image ID"))
     }
 }

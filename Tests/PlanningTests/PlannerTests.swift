@@ -149,7 +149,9 @@ import Testing
         let flushed = Unit.Observed(active: .active, enabled: .enabled, isWhole: false)
         let unit = Unit("docker.service", rejoined: Command("true"), caution: "containers stop")
         let change = Self.change(unit, from: flushed)
-        #expect(change?.action == .restart && change?.oneAtATime == true && change?.caution == "containers stop")
+        #expect(change?.action == .restart)
+        #expect(change?.oneAtATime == true)
+        #expect(change?.caution == "containers stop")
         #expect(change?.details == ["because kernel state that it set up, such as its firewall rules, was removed"])
     }
 

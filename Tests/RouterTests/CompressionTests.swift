@@ -23,7 +23,8 @@ import Testing
             steps: while true {
                 switch unpacker.next() {
                 case .piece(let bytes):
-                    #expect(bytes.readableBytes > 0 && bytes.readableBytes <= CompressedFrame.maxChunkSize)
+                    #expect(bytes.readableBytes > 0)
+                    #expect(bytes.readableBytes <= CompressedFrame.maxChunkSize)
                     result.writeImmutableBuffer(bytes)
                 case .wait: break steps
                 case .broken: return nil

@@ -15,7 +15,8 @@ import Testing
             #expect(read == [["a", "0"]])
             let asked = a.statements.filter { !$0.hasPrefix("DELETE") }
             #expect(asked.count == 6)
-            #expect(asked[0] == WriteMark.open && asked[1].hasPrefix("INSERT INTO `d`.trivet_writes"))
+            #expect(asked[0] == WriteMark.open)
+            #expect(asked[1].hasPrefix("INSERT INTO `d`.trivet_writes"))
             #expect(asked[2...4] == ["INSERT INTO t VALUES (1)", WriteMark.commit, WriteMark.close])
             // Not in a transaction: it was asked outside of one.
             #expect(asked[5] == "SELECT @@x")
@@ -84,7 +85,8 @@ import Testing
                 #expect(error?.code == 1213)
             }
             #expect(a.statements.suffix(2).first?.hasPrefix("INSERT INTO `d`.trivet_writes") == true)
-            #expect(!b.statements.contains("UPDATE wrote") && !b.statements.contains("COMMIT"))
+            #expect(!b.statements.contains("UPDATE wrote"))
+            #expect(!b.statements.contains("COMMIT"))
         }
     }
 

@@ -56,8 +56,10 @@ import Testing
             [.init(name: "b", address: "10.0.0.2", port: 1), .init(name: "a", address: "10.0.0.9", port: 1)],
             host: "a"
         )
-        #expect(view.order == [1, 2] && view.local == 2)
-        #expect(view.members[0].condition == .removed && view.members[1].condition == .usable)
+        #expect(view.order == [1, 2])
+        #expect(view.local == 2)
+        #expect(view.members[0].condition == .removed)
+        #expect(view.members[1].condition == .usable)
         #expect(view.members[2].condition == .unknown)
         // What is still heard of the one before does not count.
         view.set(.usable, of: 0)

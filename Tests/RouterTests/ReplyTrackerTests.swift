@@ -120,7 +120,8 @@ import Testing
             loop: while buffer.readableBytes > 0, !tracker.isDone {
                 switch tracker.next(buffer, at: buffer.readerIndex) {
                 case .pass(let count), .packet(let count, _):
-                    #expect(count > 0 && count <= buffer.readableBytes)
+                    #expect(count > 0)
+                    #expect(count <= buffer.readableBytes)
                     buffer.moveReaderIndex(forwardBy: count)
                     if tracker.isUploading { tracker.uploaded() }
                 case .wait, .broken: break loop

@@ -120,7 +120,8 @@ import Testing
     @Test func `nobody alone can fill the queue in front of it`() {
         let registry = SessionRegistry()
         #expect([1, 2, 3].map { _ in registry.waits("10.0.0.1", most: 2) } == [true, true, false])
-        #expect(registry.waits("10.0.0.2", most: 2) && registry.reserveLoginSlot("10.0.0.1", most: 1))
+        #expect(registry.waits("10.0.0.2", most: 2))
+        #expect(registry.reserveLoginSlot("10.0.0.1", most: 1))
         registry.waited("10.0.0.1")
         #expect(registry.waits("10.0.0.1", most: 2))
     }
@@ -154,7 +155,8 @@ import Testing
         let isAsked = watermark.begin(1, now: .uptimeNanoseconds(1))
         let second = watermark.wrote()
         let isAskedTwice = watermark.begin(1, now: .uptimeNanoseconds(2))
-        #expect(isAsked && !isAskedTwice)
+        #expect(isAsked)
+        #expect(!isAskedTwice)
         watermark.end(1, isReached: true)
         #expect(watermark.hasReached(1, first))
         #expect(!watermark.hasReached(1, second))
@@ -169,7 +171,9 @@ import Testing
         #expect(!watermark.hasReached(1, mark))
         let isAskedAtOnce = watermark.begin(1, now: .uptimeNanoseconds(1))
         let isAskedLater = watermark.begin(1, now: .uptimeNanoseconds(0) + ReplicationWatermark.pace)
-        #expect(isAsked && !isAskedAtOnce && isAskedLater)
+        #expect(isAsked)
+        #expect(!isAskedAtOnce)
+        #expect(isAskedLater)
     }
 
     // MARK: The writer
@@ -212,7 +216,8 @@ import Testing
         choose(&choice, [("a", true), ("b", true), ("c", true)], "c")
         let isNewsAgain = choice.hear(.init(writer: "a", epoch: 4))
         let isOldNews = choice.hear(.init(writer: "b", epoch: 3))
-        #expect(!isNewsAgain && !isOldNews)
+        #expect(!isNewsAgain)
+        #expect(!isOldNews)
         choose(&choice, [("a", true), ("b", true), ("c", true)], "c")
     }
 

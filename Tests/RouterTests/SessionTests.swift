@@ -214,7 +214,8 @@ import Testing
             let own = try await client.ask("SELECT 2")
             #expect(own == [["b", "0"]])
             let (writer, reader) = (members[0].statements, members[1].statements)
-            #expect(writer.first == "SET wsrep_sync_wait=1" && reader.first == "SET wsrep_sync_wait=1")
+            #expect(writer.first == "SET wsrep_sync_wait=1")
+            #expect(reader.first == "SET wsrep_sync_wait=1")
         }
     }
 
@@ -228,7 +229,8 @@ import Testing
         state.apply(answer)
         #expect(!state.waits)
         state.waitForAll()
-        #expect(state.waits && state.replay(since: 2) == "SET wsrep_sync_wait=1")
+        #expect(state.waits)
+        #expect(state.replay(since: 2) == "SET wsrep_sync_wait=1")
         state.reset()
         #expect(!state.waits)
     }

@@ -184,7 +184,8 @@ import Testing
         var new = EstateBackups(hosts: [HostBackups(host: "a", shelf: shelf)], settings: schedule.settings)
         #expect(new.problems(now: Self.night) == ["backups are not set up yet: run `trivet backup init`"])
         new.hosts[0].records = [try record(Self.forum, Self.night - 600, "END 1797559500 0")]
-        #expect(!new.awaitsSetup && new.problems(now: Self.night).first?.contains("unable to open") == true)
+        #expect(!new.awaitsSetup)
+        #expect(new.problems(now: Self.night).first?.contains("unable to open") == true)
     }
 
     @Test func `what a host says of an old place counts no more when the repository was read`() throws {
@@ -214,11 +215,16 @@ import Testing
     @Test func `a log tells how far a backup is, and what it came to`() throws {
         let status = #"{"message_type":"status","percent_done":0.43,"total_files":9}"#
         let running = try #require(BackupRecord(log: "\(Self.head)\n\(status)\n", host: "a", isAlive: true))
-        #expect(running.isRunning && running.share == 0.43 && running.problem == nil)
+        #expect(running.isRunning)
+        #expect(running.share == 0.43)
+        #expect(running.problem == nil)
         let summary = #"{"message_type":"summary","files_new":2,"data_added":1413,"total_bytes_processed":4096}"#
         let log = "\(Self.head)\n\(status)\n\(summary)\n\nEND 1797560009 0\n"
         let ended = try #require(BackupRecord(log: log, host: "a", isAlive: false))
-        #expect(ended.read == 4096 && ended.added == 1413 && ended.problem == nil && !ended.isRunning)
+        #expect(ended.read == 4096)
+        #expect(ended.added == 1413)
+        #expect(ended.problem == nil)
+        #expect(!ended.isRunning)
     }
 
     @Test(arguments: [
@@ -256,7 +262,8 @@ import Testing
         let writes = script.split(separator: "\n").filter { line in
             ["cp -- ", "tee $changes", "chown "].contains { line.contains($0) }
         }
-        #expect(writes.count == 2 && writes.allSatisfy { $0.contains("own cp") || $0.contains("own tee") }, "\(writes)")
+        #expect(writes.count == 2, "\(writes)")
+        #expect(writes.allSatisfy { $0.contains("own cp") || $0.contains("own tee") }, "\(writes)")
     }
 
     @Test func `a name means a database or a volume, and a whole name one of them`() {

@@ -52,7 +52,8 @@ struct BalanceTests {
             (10..<20).map { Self.service("s\($0)", "A") }
             + ["db", "mail"].map { Self.service($0, "A", gigabytes: 2) { $0.startsFirst = false } }
         let unasked = try Self.moves(services)
-        #expect(unasked.count >= 6 && unasked.allSatisfy { $0.hasPrefix("s") })
+        #expect(unasked.count >= 6)
+        #expect(unasked.allSatisfy { $0.hasPrefix("s") })
         let balance = Balance(memory: Self.memory, services: services)
         #expect(balance.plan(isAsked: false).stays["db"]?.hasPrefix("a move causes 4 s of downtime") == true)
         #expect(balance.plan(isAsked: true).moves.map(\.outage) == [0, 0, 0, 0, 4])
@@ -76,7 +77,9 @@ struct BalanceTests {
             Self.service("ill", "A") { $0.hindrance = "not healthy" },
         ]
         let plan = Balance(memory: Self.memory, services: services).plan(isAsked: false)
-        #expect(plan.moves.isEmpty && plan.stays.count == 5 && Set(plan.stays.values).count == 4)
+        #expect(plan.moves.isEmpty)
+        #expect(plan.stays.count == 5)
+        #expect(Set(plan.stays.values).count == 4)
     }
 
     @Test func `a service with files of its host never moves`() throws {

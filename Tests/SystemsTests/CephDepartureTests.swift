@@ -37,7 +37,8 @@ import Testing
                 .prepare(disk: Self.disk, host: "c", bytes: 8 << 30),
             ]
         )
-        #expect(actions[0].change.summary == "remove osd.2 of c" && actions[0].change.action == .remove)
+        #expect(actions[0].change.summary == "remove osd.2 of c")
+        #expect(actions[0].change.action == .remove)
         #expect(actions[0].change.caution != nil)
         try world.converge()
         #expect(try world.actions().isEmpty)
@@ -104,7 +105,8 @@ import Testing
         world.seen.cluster?.lost = lost
         #expect(try Self.removed(world).isEmpty)
         let refusal = try #require(world.formation.refusals(world.seen).first)
-        #expect(refusal.host == "c" && refusal.words?.contains(words) ?? false)
+        #expect(refusal.host == "c")
+        #expect(refusal.words?.contains(words) ?? false)
     }
 
     @Test func `of two disks of a host only the dead one's OSD goes`() throws {

@@ -60,7 +60,8 @@ import Testing
         world.seen.hosts["a"]?.osds[0].path = "/dev/disk/by-id/scsi-1"
         world.seen.hosts["a"]?.disks[Self.disk] = HostCeph.Disk(device: "other", bytes: 80 << 30, contents: ["gpt"])
         let refusals = world.formation.refusals(world.seen)
-        #expect(refusals.count == 1 && refusals.allSatisfy { $0.what.contains("is on /dev/disk/by-id/scsi-1") })
+        #expect(refusals.count == 1)
+        #expect(refusals.allSatisfy { $0.what.contains("is on /dev/disk/by-id/scsi-1") })
         #expect(!refusals.contains { $0.description.contains("wipe") })
         #expect(world.formation.leaving(world.seen).isEmpty)
     }

@@ -38,12 +38,14 @@ import Testing
         let span = try Self.span(first, second)
         // The mark, the list, and two changes with their words.
         #expect(span.first == Self.place("0", 4 + 39 + 2 * 71))
-        #expect(span.end == Self.place("1", 4 + 55 + 71) && !span.hasGap)
+        #expect(span.end == Self.place("1", 4 + 55 + 71))
+        #expect(!span.hasGap)
     }
 
     @Test func `all changes to the end of the logs, where the moment is now`() throws {
         let span = try Self.span(Self.log([(77, 10)], [(901, 77, 13)]))
-        #expect(span.first == Self.place("0", 43) && span.end == Self.place("0", 43 + 71))
+        #expect(span.first == Self.place("0", 43))
+        #expect(span.end == Self.place("0", 43 + 71))
         let broken = try Self.span(Self.log([(77, 10)], [(901, 77, 13)], isCutOff: true))
         #expect(broken.end == Self.place("0", 43 + 32))
     }

@@ -32,21 +32,27 @@ import Testing
     @Test func `progress is read from the line that rsync draws again`() throws {
         let line = "       30000003  99%  366.40MB/s    0:00:00 (xfr#2, to-chk=1/6)"
         let progress = try #require(CopyProgress(line))
-        #expect(progress.bytes == 30_000_003 && progress.files == 2 && progress.left == 1)
+        #expect(progress.bytes == 30_000_003)
+        #expect(progress.files == 2)
+        #expect(progress.left == 1)
         #expect(progress.rate == "366.40MB/s")
         let begun = try #require(CopyProgress("          32768   0%    0.00kB/s    0:00:00  "))
-        #expect(begun.files == 0 && begun.left == nil)
+        #expect(begun.files == 0)
+        #expect(begun.left == nil)
         #expect(CopyProgress("rsync: [receiver] write failed: Disk quota exceeded (122)") == nil)
     }
 
     @Test func `a complaint right behind a line of progress is heard`() {
         let complaint = "rsync: [receiver] write failed on \"big\": Disk quota exceeded (122)"
         let glued = CopyProgress.parts(of: "          32768   0%    0.00kB/s    0:00:00  " + complaint)
-        #expect(glued.progress?.bytes == 32768 && glued.rest == complaint)
+        #expect(glued.progress?.bytes == 32768)
+        #expect(glued.rest == complaint)
         let alone = CopyProgress.parts(of: "          32768   0%    0.00kB/s    0:00:00  ")
-        #expect(alone.progress != nil && alone.rest == nil)
+        #expect(alone.progress != nil)
+        #expect(alone.rest == nil)
         let name = CopyProgress.parts(of: "<f+++++++++ rsync: notes")
-        #expect(name.progress == nil && name.rest == "<f+++++++++ rsync: notes")
+        #expect(name.progress == nil)
+        #expect(name.rest == "<f+++++++++ rsync: notes")
     }
 
     @Test(arguments: [

@@ -5,9 +5,14 @@ import Testing
 @Suite struct DatabaseLoadTests {
     @Test func `another server is named by an address`() throws {
         let plain = try DatabaseSource("mysql://forum@old.example/forum")
-        #expect(plain.port == 3306 && plain.security == .offered && "\(plain)" == "forum on old.example")
+        #expect(plain.port == 3306)
+        #expect(plain.security == .offered)
+        #expect("\(plain)" == "forum on old.example")
         let full = try DatabaseSource("mariadb://a%40b@192.0.2.7:3307/shop?tls=verified")
-        #expect(full.user == "a@b" && full.host == "192.0.2.7" && full.port == 3307 && full.security == .verified)
+        #expect(full.user == "a@b")
+        #expect(full.host == "192.0.2.7")
+        #expect(full.port == 3307)
+        #expect(full.security == .verified)
     }
 
     @Test(arguments: [

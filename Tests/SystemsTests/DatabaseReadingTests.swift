@@ -55,7 +55,8 @@ import Testing
         goal.accounts.removeFirst()
         let actions = contents.actions(for: goal, isWhole: false)
         guard case .grant(let account, let reasons, _) = try #require(actions.first) else { return }
-        #expect(account.takesAnyCertificate && !reasons.contains { $0.contains("certificate") })
+        #expect(account.takesAnyCertificate)
+        #expect(!reasons.contains { $0.contains("certificate") })
         #expect(DatabaseStatements.make(actions[0]).reveal().contains("REQUIRE X509"))
         #expect(
             DatabaseContents().actions(for: goal, isWhole: false).last
@@ -189,7 +190,8 @@ import Testing
 
     @Test func `routers that write to the same member agree, and one that has none has no say`() {
         let status = Self.status(["a": "b", "b": "b", "c": nil])
-        #expect(status.writer == "b" && status.epoch == 3)
+        #expect(status.writer == "b")
+        #expect(status.epoch == 3)
         #expect(!status.problems.contains { $0.contains("disagree") })
     }
 

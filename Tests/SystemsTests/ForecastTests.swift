@@ -74,7 +74,8 @@ struct ForecastTests {
     @Test func `at the last threshold nothing is deployed, and the reason names host, disk and fill`() throws {
         #expect(Self.space(0.919).refusal(of: "merlin") == nil)
         let failure = try #require(Self.space(0.92).refusal(of: "merlin"))
-        #expect(failure.kind == .refused && failure.host == "merlin")
+        #expect(failure.kind == .refused)
+        #expect(failure.host == "merlin")
         #expect(failure.what == "the disk (/var/lib/docker) is 92 % full, so deployments are blocked")
         #expect(failure.next?.contains("/var/lib/docker") == true)
     }
@@ -85,7 +86,8 @@ struct ForecastTests {
             host.health[SystemName("space")] = space?.health(of: "merlin")
             return EstateStatus(estate: "home", at: Self.now, hosts: [host], services: [], routes: [])
         }
-        #expect(estate(nil).notes.isEmpty && estate(Self.space(0.5)).notes.isEmpty)
+        #expect(estate(nil).notes.isEmpty)
+        #expect(estate(Self.space(0.5)).notes.isEmpty)
         #expect(estate(Self.space(0.85)).notes == ["the disk /var/lib/docker of merlin is 85 % full"])
         #expect(
             estate(Self.space(0.5, fullAt: Self.now + 864_000)).notes == [

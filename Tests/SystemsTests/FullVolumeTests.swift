@@ -15,6 +15,7 @@ import Testing
 
     @Test func `the registry is called by its name`() {
         let problem = FullVolume(nil, size: 96 << 20, quota: 100 << 20)?.problem
-        #expect(problem?.hasPrefix("the registry is full: ") == true && problem?.contains("registry.quota") == true)
+        #expect(problem?.hasPrefix("the registry is full: ") == true)
+        #expect(problem?.contains("registry.quota") == true)
     }
 }

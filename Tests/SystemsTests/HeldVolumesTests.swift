@@ -20,9 +20,11 @@ import Testing
     @Test func `a volume is held until the last of its mounts is gone`() {
         var held = Self.held("a", "b")
         held.drop("site_pages", id: "a")
-        #expect(held.isHeld("site_pages") && held.loose.isEmpty)
+        #expect(held.isHeld("site_pages"))
+        #expect(held.loose.isEmpty)
         held.drop("site_pages", id: "b")
-        #expect(!held.isHeld("site_pages") && held.loose == ["site_pages"])
+        #expect(!held.isHeld("site_pages"))
+        #expect(held.loose == ["site_pages"])
     }
 
     @Test func `the same mount told twice counts once`() {
@@ -99,7 +101,8 @@ import Testing
         held.begin(boot: "1")
         #expect(held.held == ["site_pages"])
         held.begin(boot: "2")
-        #expect(held.held.isEmpty && held.loose == ["site_pages"])
+        #expect(held.held.isEmpty)
+        #expect(held.loose == ["site_pages"])
     }
 
     @Test(arguments: [(119, true), (120, false)])

@@ -152,7 +152,8 @@ import Testing
         cluster.held = ["b"]
         cluster.cleanGroups = 80
         let state = HostCephState(of: "b", in: cluster)
-        #expect(state.isHeld && state.missing == ["its Ceph monitor", "osd.1"])
+        #expect(state.isHeld)
+        #expect(state.missing == ["its Ceph monitor", "osd.1"])
         #expect(state.recovering == ["8 of 88 placement groups to become clean"])
         #expect(HostCephState(of: "a", in: cluster).missing.isEmpty)
     }

@@ -80,7 +80,9 @@ import Testing
 
     @Test(arguments: cases) func `nothing is removed, and the reason is said`(_ example: Case) throws {
         let refusal = try #require(Self.replacement.refusal(try Self.changed(example.change)))
-        #expect(refusal.what.contains(example.words) && refusal.host == "c" && refusal.next != nil)
+        #expect(refusal.what.contains(example.words))
+        #expect(refusal.host == "c")
+        #expect(refusal.next != nil)
     }
 
     @Test func `an old machine that is alive keeps a new one from being trusted`() throws {
@@ -112,7 +114,8 @@ import Testing
                 ceph: world.seen.hosts["c"] ?? HostCeph()
             )
         )
-        #expect(Self.replacement.refusal(seen) == nil && Self.replacement.remains(seen).isEmpty)
+        #expect(Self.replacement.refusal(seen) == nil)
+        #expect(Self.replacement.remains(seen).isEmpty)
         let step = Plan.Step(
             host: "a",
             system: SystemName("base"),
@@ -139,6 +142,7 @@ import Testing
     @Test func `without Ceph only the Swarm counts`() throws {
         let seen = try Self.changed { $0.cluster = nil }
         let plain = HostReplacement(host: "c", hasCeph: false)
-        #expect(plain.refusal(seen) == nil && plain.remains(seen) == ["the Swarm's node c, a manager"])
+        #expect(plain.refusal(seen) == nil)
+        #expect(plain.remains(seen) == ["the Swarm's node c, a manager"])
     }
 }

@@ -114,7 +114,9 @@ struct CertificateLifetimeTests {
         let edges = [EdgeStatus(host: "kestrel", certificates: [Self.certificate])]
         let report = report(Self.acme, edges: edges, look: look)
         #expect(report.problems == [])
-        #expect(report.way == .certificate && report.answer == 200 && report.until == Self.certificate.until)
+        #expect(report.way == .certificate)
+        #expect(report.answer == 200)
+        #expect(report.until == Self.certificate.until)
     }
 
     @Test func `a site is opened by HTTPS wherever it has a certificate`() {

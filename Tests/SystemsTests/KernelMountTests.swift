@@ -29,7 +29,8 @@ import Testing
     @Test func `stopping the mount flushes for a limited time and then aborts the client`() throws {
         let stops = try unit().filter { $0.hasPrefix("ExecStop=") }
         try #require(stops.count == 2)
-        #expect(stops[0].contains("timeout") && stops[0].contains("sync --file-system /srv/trivet"))
+        #expect(stops[0].contains("timeout"))
+        #expect(stops[0].contains("sync --file-system /srv/trivet"))
         #expect(stops[1].contains("umount --force --lazy"))
     }
 
@@ -37,7 +38,9 @@ import Testing
         throws
     {
         let start = try #require(try unit().first { $0.hasPrefix("ExecStart=") })
-        #expect(start.contains(",noshare") && start.contains(",osdkeepalive=1") && !start.contains("recover_session"))
+        #expect(start.contains(",noshare"))
+        #expect(start.contains(",osdkeepalive=1"))
+        #expect(!start.contains("recover_session"))
     }
 
     @Test func `the fsync guard runs before the kernel's client mounts, in an apply and at boot`() throws {
@@ -53,7 +56,8 @@ import Testing
             return file.content.shown
         }
         let unit = try #require(units.first)
-        #expect(unit.contains("\nBefore=trivet-mount.service\n") && unit.contains("\nType=notify\n"))
+        #expect(unit.contains("\nBefore=trivet-mount.service\n"))
+        #expect(unit.contains("\nType=notify\n"))
     }
 
     @Test func `a kernel that the fsync guard cannot trace gets ceph-fuse, which caches no writes`() {

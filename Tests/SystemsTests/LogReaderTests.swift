@@ -103,7 +103,8 @@ struct LogReaderTests {
         }
         let gone = LogTarget.container("gone")
         let lines = try await LogReader(LogRange()).past(of: [Self.target, gone], agent.ask)
-        #expect(lines.count == 5 && lines.last?.source == "gone")
+        #expect(lines.count == 5)
+        #expect(lines.last?.source == "gone")
         await #expect(throws: CocoaError.self) { try await LogReader(LogRange()).past(of: [gone], agent.ask) }
     }
 }

@@ -31,7 +31,9 @@ import Testing
                 .init("runc", installed: "1.1.15-2", candidate: "1.1.15-3", isSecurity: true),
             ]
         )
-        #expect(updates.outdated == ["kernel", "docker"] && updates.needsReboot && !updates.isInstalled)
+        #expect(updates.outdated == ["kernel", "docker"])
+        #expect(updates.needsReboot)
+        #expect(!updates.isInstalled)
     }
 
     @Test func `an APT that cannot say what waits is told in its own words`() {
@@ -79,7 +81,8 @@ import Testing
         let late = "h1 has been waiting 15 days for 1 security update (runc)"
         #expect(!status(days: 13).verdict.problems.contains { $0.contains("waiting") })
         #expect(status(days: 13).notes == ["h1 needs 1 security update (runc)"])
-        #expect(status(days: 15).verdict.problems.contains(late) && status(days: 15).notes.isEmpty)
+        #expect(status(days: 15).verdict.problems.contains(late))
+        #expect(status(days: 15).notes.isEmpty)
     }
 
     @Test func `package lists that nobody refreshes are told, since nothing new is in them`() throws {

@@ -84,7 +84,8 @@ extension SwarmSample {
     @Test func `why a task ended is not covered by what the next one waits for`() {
         let ended = RollOut.TaskError(task: "1", node: "a", words: "task: non-zero exit (3)")
         let waits = RollOut.TaskError(task: "2", words: "no suitable node")
-        #expect(ended.followed(by: waits) == ended && waits.followed(by: ended) == ended)
+        #expect(ended.followed(by: waits) == ended)
+        #expect(waits.followed(by: ended) == ended)
     }
 
     @Test func `what a health check said is told beside the log, also when the container is gone`() {

@@ -33,7 +33,8 @@ import Timeouts
         let host = design.estate.hosts[0]
         let agent = try text(of: "trivet-agent.service", among: AgentsSystem.resources(for: host, in: design))
         let standIn = try text(of: "stand-in.service", among: VolumeDriver.resources(for: host, in: design))
-        #expect(agent.contains("TimeoutStartSec=\(90 * factor)\n") && agent.contains("WatchdogSec=\(30 * factor)\n"))
+        #expect(agent.contains("TimeoutStartSec=\(90 * factor)\n"))
+        #expect(agent.contains("WatchdogSec=\(30 * factor)\n"))
         #expect(standIn.contains("TimeoutStartSec=\(90 * factor)\n"))
     }
 

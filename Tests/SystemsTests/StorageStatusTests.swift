@@ -158,7 +158,8 @@ import Testing
         }
         for isLate in [true, false] {
             let status = StorageStatus.unanswered("x", isLate: isLate, files: files, isAlone: isAlone, now: now)
-            #expect(status.severity == severity && status.refusal != nil)
+            #expect(status.severity == severity)
+            #expect(status.refusal != nil)
         }
     }
 

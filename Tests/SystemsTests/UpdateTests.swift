@@ -149,11 +149,13 @@ struct UpdateTests {
         for count in 0...1 {
             memory.fail("site_web", because: "exit code 1", isSure: false, known: [], at: Self.now)
             memory.end("site_web", now: Self.now)
-            #expect(memory.refusals.count == count && memory.notices.count == count)
+            #expect(memory.refusals.count == count)
+            #expect(memory.notices.count == count)
         }
         #expect(memory.refusal(of: "app:latest@sha256:new", in: "site") != nil)
         let six = Self.now + 21_600
-        #expect(memory.due(now: six, zone: 0).isEmpty && memory.due(now: six, zone: 3600).count == 1)
+        #expect(memory.due(now: six, zone: 0).isEmpty)
+        #expect(memory.due(now: six, zone: 3600).count == 1)
     }
 
     @Test func `a bare 429 doubles the pause, and is news once after a day`() {

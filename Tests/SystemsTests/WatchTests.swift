@@ -97,7 +97,8 @@ struct WatchTests {
         #expect(AlertsReport.Watch.unresponsivePages(samples) == (isSilent ? [page] : []))
         let reasons = isSilent ? [page: "SSL certificate problem: certificate has expired"] : [:]
         let watches = AlertsReport.Watch.probed(samples, reasons: reasons)
-        #expect(watches.map(\.now) == [words] && watches.map(\.isWell) == [values["probe_success"] == 1])
+        #expect(watches.map(\.now) == [words])
+        #expect(watches.map(\.isWell) == [values["probe_success"] == 1])
     }
 
     @Test(arguments: [
@@ -121,9 +122,11 @@ struct WatchTests {
         #expect(result.faults.isEmpty, "\(result.faults)")
         let stack = try #require(result.stacks.first)
         #expect(stack.services.map(\.image) == [StackSpec.grafanaImage])
-        #expect(stack.services.map(\.name) == ["server"] && stack.attachments.count == 2 + Dashboards.all.count)
+        #expect(stack.services.map(\.name) == ["server"])
+        #expect(stack.attachments.count == 2 + Dashboards.all.count)
         let contents = stack.attachments.map { $0.content.reveal() }
-        #expect(stack.text.shown.contains("10.77.255.1:80") && !stack.text.reveal().contains("$"))
+        #expect(stack.text.shown.contains("10.77.255.1:80"))
+        #expect(!stack.text.reveal().contains("$"))
         #expect(contents.contains { $0.contains("[$__rate_interval]") })
         for content in contents {
             #expect(throws: Never.self) { try JSONSerialization.jsonObject(with: Data(content.utf8)) }

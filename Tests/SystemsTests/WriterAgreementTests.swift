@@ -66,7 +66,8 @@ import Testing
         let first = agreement.next(seen, now: 100)
         let later = agreement.next(seen, now: 102)
         let last = agreement.next(seen, now: 103)
-        #expect(first == seen.standing && later == seen.standing)
+        #expect(first == seen.standing)
+        #expect(later == seen.standing)
         #expect(last == .init(writer: "b", epoch: 8))
     }
 

@@ -24,7 +24,8 @@ import Trust
         try await store.set("forum-db", Secret("hunter2"))
         #expect(try await store.load()["forum-db"]?.reveal() == "hunter2")
         let file = try String(contentsOfFile: store.path, encoding: .utf8)
-        #expect(!file.contains("hunter2") && !file.contains("forum-db"))
+        #expect(!file.contains("hunter2"))
+        #expect(!file.contains("forum-db"))
         #expect(try await store.remove("forum-db"))
         #expect(try await store.load().isEmpty)
     }
@@ -157,7 +158,9 @@ import Trust
             } while steps.last != .finish
             #expect(steps == [.trustNext, .signByNext, .distrustOld, .finish])
             #expect(trusted == [1, 2, 2, 1])
-            #expect(signers[0] == signers[1] && signers[1] != signers[2] && signers[2] == signers[3])
+            #expect(signers[0] == signers[1])
+            #expect(signers[1] != signers[2])
+            #expect(signers[2] == signers[3])
             #expect(watch.count == 1)
             let secrets = try await store.load()
             #expect(try Authority(directory: directory, secrets: secrets).renewal.step == .trustNext)
@@ -183,7 +186,9 @@ import Trust
             #expect(before.watch.reveal() == Digest.hex(watch))
             try await authority.perform(.trustNext, estate: "test", directory: directory, store: store)
             let after = try Authority(directory: directory, secrets: try await store.load()).certificates(for: estate)
-            #expect(after.identity == before.identity && after.watch == before.watch && after.uploads == before.uploads)
+            #expect(after.identity == before.identity)
+            #expect(after.watch == before.watch)
+            #expect(after.uploads == before.uploads)
         }
     }
 
@@ -201,7 +206,8 @@ import Trust
             #expect(try named() == ["a", "b", "c"])
             let uploads = try authority.certificates(for: estate).uploads
             #expect(try authority.certificates(for: estate).uploads == uploads)
-            #expect(uploads.hasSecrets && uploads.reveal().count == 64)
+            #expect(uploads.hasSecrets)
+            #expect(uploads.reveal().count == 64)
         }
     }
 
