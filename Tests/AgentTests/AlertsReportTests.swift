@@ -28,7 +28,7 @@ struct AlertsReportTests {
         let before = AlertsReport([down], [], routes: [Self.route("weather.example", tasks: 0)])
         #expect(before.alerts.map(\.quiet) == [nil])
         let after = AlertsReport([down], [], routes: [Self.route("weather.example", tasks: 1)])
-        #expect(after.alerts.first?.quiet?.contains("well again") == true)
+        #expect(after.alerts.first?.quiet?.contains("healthy again") == true)
     }
 
     @Test func `a watch that is well again is not called failing`() {
@@ -53,6 +53,6 @@ struct AlertsReportTests {
         let errors = "curl: (60) SSL certificate problem: certificate has expired\nMore details here: https://curl.se\n"
         let refused = FreshnessSources.silence(CommandResult(status: 60, errors: errors))
         #expect(refused == "SSL certificate problem: certificate has expired")
-        #expect(FreshnessSources.silence(CommandResult(status: 0)) == "answers, and did not in time")
+        #expect(FreshnessSources.silence(CommandResult(status: 0)) == "responds now, but timed out in the last check")
     }
 }

@@ -61,6 +61,6 @@ final class BackupRunnerTests: Sendable {
         let runner = makeRunner()
         try await runner.start(.tidy)
         unit.isLoaded.store(false, ordering: .relaxed)
-        #expect(await runner.records().map(\.problem) == ["it was interrupted"])
+        #expect(await runner.records().map(\.problem) == ["the job was interrupted"])
     }
 }

@@ -143,7 +143,7 @@ struct CephGateTests {
         try await fixture.gate("a").acquire("v")
         fixture.world.change { $0.words["a"] = .held }
         let failure = await #expect(throws: Planning.Failure.self) { try await fixture.gate("b").acquire("v") }
-        #expect(failure?.what == "the volume v is in use on a, and only one host may have it")
+        #expect(failure?.what == "the volume v is in use on a, and only one host may use it at a time")
         #expect(failure?.kind == .locked)
     }
 

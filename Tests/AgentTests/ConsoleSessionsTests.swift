@@ -78,23 +78,26 @@ struct ConsoleSessionsTests {
         #expect(await sessions.visitor(first)?.person == "ann")
         #expect(await sessions.visitor(first)?.role == .view)
         #expect(
-            await words { _ = try await sessions.enter(Authenticator().answer(link, link: link)) }.contains("was used")
+            await words { _ = try await sessions.enter(Authenticator().answer(link, link: link)) }
+                .contains("was already used")
         )
         let challenge = sessions.challenge()
         let second = try await sessions.enter(phone.answer(challenge))
         #expect(await sessions.visitor(second)?.person == "ann")
-        #expect(await words { _ = try await sessions.enter(phone.answer(challenge)) }.contains("answered before"))
+        #expect(
+            await words { _ = try await sessions.enter(phone.answer(challenge)) }.contains("challenge was already used")
+        )
     }
 
     @Test func `a link says whether it still lets in a device before a passkey is made for it`() async throws {
         let (used, old) = (await sessions.link(for: "ann", .view), await sessions.link(for: "ann", .view))
         #expect(await words { try await sessions.check(used) } == "in")
         _ = try await sessions.enter(Authenticator().answer(used, link: used))
-        #expect(await words { try await sessions.check(used) }.contains("`trivet console --add ann` prints another"))
+        #expect(await words { try await sessions.check(used) }.contains("a new one with `trivet console --add ann`"))
         #expect(await words { try await sessions.check(old) } == "in")
         clock.pass(901)
-        #expect(await words { try await sessions.check(old) }.contains("too old"))
-        #expect(await words { try await sessions.check(old + "0") }.contains("not one of this console's"))
+        #expect(await words { try await sessions.check(old) }.contains("expired"))
+        #expect(await words { try await sessions.check(old + "0") }.contains("not a valid invitation"))
     }
 
     @Test func `nobody gets in by what another page, time or key has signed`() async throws {
@@ -120,7 +123,7 @@ struct ConsoleSessionsTests {
         #expect(await words { _ = try await sessions.enter(Authenticator().answer(forged, link: forged)) } != "in")
         clock.pass(901)
         #expect(
-            await words { _ = try await sessions.enter(Authenticator().answer(link, link: link)) }.contains("too old")
+            await words { _ = try await sessions.enter(Authenticator().answer(link, link: link)) }.contains("expired")
         )
         #expect(await people.content.devices.isEmpty)
     }

@@ -16,7 +16,7 @@ import Testing
     @Test func `the sessions of all routers stand together, and a router that is silent is named`() async throws {
         let own = StubServer { _ in .json(Self.said) }
         let peer = StubServer { _ in .json("[]") }
-        let lost = StubServer { _ in .json(#"{"message":"its router does not answer"}"#, status: 503) }
+        let lost = StubServer { _ in .json(#"{"message":"the database router does not respond"}"#, status: 503) }
         defer { for stub in [own, peer, lost] { stub.stop() } }
         let found = await EstateSessions.read(
             host: "kestrel",

@@ -53,7 +53,7 @@ struct DockerReaderTests {
     @Test func `a Docker that hangs is a problem of its host`() async {
         #expect(
             await Self.read(hanging: ["/info", "/nodes", "/containers", "/version"], patience: 0.1).problem
-                == "Docker does not answer"
+                == "Docker does not respond"
         )
     }
 }

@@ -7,7 +7,7 @@ import Testing
 
 struct EndingsTests {
     @Test(
-        arguments: [(61, []), (59, ["a certificate of its services ends in 59 days: `trivet apply` renews it"])]
+        arguments: [(61, []), (59, ["a service certificate expires in 59 days: renew it with `trivet apply`"])]
             as [(Int, [String])]
     )
     func `a certificate that ends soon is told of long before`(days: Int, told: [String]) async throws {

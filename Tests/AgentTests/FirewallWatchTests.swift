@@ -22,6 +22,10 @@ struct FirewallWatchTests {
         }
         await watch.look()
         await watch.look()
-        #expect(try await journal.entries(since: nil, limit: 9).map(\.detail) == ["its table inet trivet was gone"])
+        #expect(
+            try await journal.entries(since: nil, limit: 9).map(\.detail) == [
+                "the nftables table inet trivet was missing"
+            ]
+        )
     }
 }

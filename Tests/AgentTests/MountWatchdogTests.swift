@@ -122,7 +122,7 @@ struct MountCareTests {
         }
     }
 
-    @Test(arguments: [true, false], [MountCheckResult.hangs, .fails("it is no directory")])
+    @Test(arguments: [true, false], [MountCheckResult.hangs, .fails("the mount point is not a directory")])
     func
         `files that hang or fail are remounted at once when Ceph has blocklisted their client, though it does not know`(
             isBlocklisted: Bool,

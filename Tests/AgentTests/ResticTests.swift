@@ -61,7 +61,7 @@ struct ResticTests {
         #expect(try await repository.run(BackupCommands.prepare(repository.access.target)).status == 1)
         try await repository.make()
         #expect(
-            try await repository.run(BackupCommands.prepare(repository.access.target)).output.contains("there already")
+            try await repository.run(BackupCommands.prepare(repository.access.target)).output.contains("already exists")
         )
     }
 

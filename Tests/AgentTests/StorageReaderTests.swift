@@ -83,7 +83,7 @@ struct StorageReaderTests {
             .replacingOccurrences(of: "MON_DISK_LOW", with: "OSDMAP_FLAGS")
             .replacingOccurrences(of: "mons h1,h2,h3 are low on available space", with: "noout flag(s) set")
         let status = try #require(await Self.reader(Self.ceph(["status": flagged])).status())
-        let end = "`trivet host shell h1 -- ceph osd unset noout` ends it"
+        let end = "to clear it, run `trivet host shell h1 -- ceph osd unset noout`"
         #expect(status.warnings == ["Ceph warns: noout flag(s) set; \(end)"])
     }
 
@@ -96,7 +96,7 @@ struct StorageReaderTests {
             """
         let answers = ["status": flagged, "health detail": detail]
         let status = try #require(await Self.reader(Self.ceph(answers)).status())
-        let end = "`trivet host shell h1 -- ceph osd unset-group noout h2` ends it"
+        let end = "to clear it, run `trivet host shell h1 -- ceph osd unset-group noout h2`"
         #expect(status.warnings == ["Ceph warns: host h2 has flags noout; \(end)"])
     }
 
@@ -111,7 +111,7 @@ struct StorageReaderTests {
         #expect(report.disks.map(\.parts) == [32, 32, 32])
         #expect(report.left == nil)
         #expect(report.details.contains("  osd.2 (root=default,host=h3) is down"))
-        #expect(!report.mayLoseAHost && report.refusal == "the files are not whole")
+        #expect(!report.mayLoseAHost && report.refusal == "some data in Ceph is unavailable")
     }
 
     @Test func `a report is there before those who ask for it give up`() async throws {
@@ -137,7 +137,7 @@ struct StorageReaderTests {
         async throws
     {
         let report = try #require(await Self.reader(Self.ceph([:])).report())
-        #expect(report.problems == ["Ceph answers slowly: no answer within 3 s"])
+        #expect(report.problems == ["Ceph responds slowly: no response within 3 s"])
         #expect(report.status.severity == 1 && !report.mayLoseAHost)
         #expect(report.places.map(\.host) == ["h1", "h2", "h3"] && report.disks.isEmpty)
     }
@@ -152,7 +152,7 @@ struct StorageReaderTests {
         let status = try #require(await Self.reader(Self.ceph([:]), watch: watch).status())
         #expect(
             status.problems == [
-                "Ceph does not answer, the files cannot be used: too few of its monitors can be reached"
+                "Ceph does not respond, so shared storage is unavailable: too few of its monitors can be reached"
             ]
         )
         #expect(status.severity == 2)

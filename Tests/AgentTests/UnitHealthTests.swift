@@ -17,7 +17,7 @@ struct UnitHealthTests {
             (nil, false, []),
             (
                 ["inactive", "activating"], true,
-                ["chrony.service is inactive", "the firewall's table inet trivet is gone"]
+                ["chrony.service is inactive", "the firewall table inet trivet is missing"]
             ),
         ] as [([String]?, Bool, [String])]
     )

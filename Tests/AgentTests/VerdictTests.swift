@@ -13,6 +13,7 @@ struct VerdictTests {
         var routes: [RouteStatus] = []
         var storage: StorageStatus?
         var line: String
+        var problems: [String] = []
     }
 
     static let electing = estate(3).map { host in
@@ -39,60 +40,76 @@ struct VerdictTests {
     }()
 
     static let cases = [
-        Case(testDescription: "three managers", hosts: estate(3), line: "all is well; any one host can fail"),
-        Case(testDescription: "one host", hosts: estate(1), line: "all is well; no host can fail: there is only one"),
+        Case(
+            testDescription: "three managers",
+            hosts: estate(3),
+            line: "all is well; the estate can survive the loss of any one host"
+        ),
+        Case(
+            testDescription: "one host",
+            hosts: estate(1),
+            line: "all is well; not fault-tolerant: there is only one host"
+        ),
         Case(
             testDescription: "two managers",
             hosts: estate(2),
-            line: "all is well; no host can fail: with two managers both are needed"
+            line: "all is well; not fault-tolerant: both Swarm managers are needed for a quorum"
         ),
-        Case(testDescription: "five managers", hosts: estate(5), line: "all is well; any one host can fail"),
+        Case(
+            testDescription: "five managers",
+            hosts: estate(5),
+            line: "all is well; the estate can survive the loss of any one host"
+        ),
         Case(
             testDescription: "one of three is silent",
             hosts: estate(3, silent: ["h2"]),
-            line: "not well: h2 does not answer; no host can fail right now: 2 of 3 managers are reachable"
+            line: "not healthy (1 problem); not fault-tolerant: 2 of 3 Swarm managers are reachable",
+            problems: ["h2 does not respond"]
         ),
         Case(
             testDescription: "one manager and two workers",
             hosts: estate(3, managers: 1),
-            line: "all is well; h1 must not fail: it is the only manager"
+            line: "all is well; not fault-tolerant: h1 is the only Swarm manager"
         ),
         Case(
             testDescription: "two of three are silent",
             hosts: estate(3, silent: ["h2", "h3"]),
-            line: "not well: h2 does not answer, h3 does not answer, the Swarm has no quorum: what runs keeps running, "
-                + "nothing can be started or moved; no host can fail: there is no quorum"
+            line: "not healthy (3 problems); the Swarm has lost its quorum",
+            problems: [
+                "the Swarm has lost its quorum: it cannot start or move tasks, but does not stop running ones",
+                "h2 does not respond", "h3 does not respond",
+            ]
         ),
         Case(
             testDescription: "an election",
             hosts: electing,
-            line: "not well: the Swarm is electing a leader: what runs keeps running, and soon all else goes on; "
-                + "no host can fail right now: the Swarm is electing a leader"
+            line: "not healthy (1 problem); not fault-tolerant: the Swarm is electing a leader",
+            problems: ["the Swarm is electing a leader: containers keep running, and scheduling resumes shortly"]
         ),
         Case(
             testDescription: "a volume at its quota",
             hosts: [full] + estate(3).dropFirst(),
-            line:
-                "not well: the volume site_pages is full: 990 KiB of 1 MiB; its quota in the estate file gives it more; "
-                + "any one host can fail"
+            line: "not healthy (1 problem); the estate can survive the loss of any one host",
+            problems: ["the volume site_pages is full: 990 KiB of 1 MiB; raise its `quota` in the estate file"]
         ),
         Case(
             testDescription: "a service below its replicas",
             hosts: estate(3),
             services: [service(running: 1, desired: 2)],
-            line: "not well: site_web runs 1 of 2; any one host can fail"
+            line: "not healthy (1 problem); the estate can survive the loss of any one host",
+            problems: ["site_web runs 1 of 2 replicas"]
         ),
         Case(
             testDescription: "a service that is being updated",
             hosts: estate(3),
             services: [service(running: 1, desired: 2, update: "updating")],
-            line: "all is well; any one host can fail"
+            line: "all is well; the estate can survive the loss of any one host"
         ),
         Case(
             testDescription: "an update that was rolled back and serves as before",
             hosts: estate(3),
             services: [service(running: 2, desired: 2, update: "rollback_completed")],
-            line: "all is well; any one host can fail"
+            line: "all is well; the estate can survive the loss of any one host"
         ),
         Case(
             testDescription: "a long error, which stands in full below",
@@ -105,85 +122,87 @@ struct VerdictTests {
                     problem: String(repeating: "solving challenges ", count: 9)
                 )
             ],
-            line:
-                "not well: a.example: solving challenges solving challenges solving challenges solving challenges solving …"
-                + "; any one host can fail"
+            line: "not healthy (1 problem); the estate can survive the loss of any one host",
+            problems: ["a.example: \(String(repeating: "solving challenges ", count: 9))"]
         ),
         Case(
             testDescription: "a route without a task",
             hosts: estate(3),
             routes: [RouteStatus(host: "a.example", service: "site_web", upstreams: 0)],
-            line: "not well: a.example has no healthy task behind it; any one host can fail"
+            line: "not healthy (1 problem); the estate can survive the loss of any one host",
+            problems: ["a.example has no healthy task behind it"]
         ),
         Case(
             testDescription: "a route whose task refuses connections",
             hosts: estate(3),
             routes: [RouteStatus(host: "a.example", service: "site_web", upstreams: 1, problem: "it refuses")],
-            line: "not well: a.example: it refuses; any one host can fail"
+            line: "not healthy (1 problem); the estate can survive the loss of any one host",
+            problems: ["a.example: it refuses"]
         ),
         Case(
             testDescription: "Ceph with all its copies",
             hosts: estate(3),
             storage: ceph(),
-            line: "all is well; any one host can fail"
+            line: "all is well; the estate can survive the loss of any one host"
         ),
         Case(
             testDescription: "Ceph that answers slowly",
             hosts: estate(3),
-            storage: StorageStatus(engine: "ceph", silence: "no answer within 3 s", doubt: .slow),
-            line: "not well: Ceph answers slowly: no answer within 3 s; "
-                + "whether a host can fail is not known: Ceph answers slowly"
+            storage: StorageStatus(engine: "ceph", silence: "no response within 3 s", doubt: .slow),
+            line: "not healthy (1 problem); fault tolerance is unknown: Ceph responds slowly",
+            problems: ["Ceph responds slowly: no response within 3 s"]
         ),
         Case(
             testDescription: "Ceph that lacks copies",
             hosts: estate(3),
             storage: ceph(thin: 5),
-            line: "not well: 5 % of the files' data has fewer copies than it should; "
-                + "no host can fail right now: the files lack copies"
+            line: "not healthy (1 problem); not fault-tolerant: some data in Ceph has too few replicas",
+            problems: ["5 % of the data in Ceph has too few replicas"]
         ),
         Case(
             testDescription: "Ceph with one monitor less, and as many managers of the Swarm",
             hosts: estate(3, silent: ["h2"]),
             storage: ceph(monitors: 2),
-            line: "not well: h2 does not answer, 2 of 3 monitors of Ceph are there; "
-                + "no host can fail right now: 2 of 3 managers are reachable"
+            line: "not healthy (2 problems); not fault-tolerant: 2 of 3 Swarm managers are reachable",
+            problems: ["h2 does not respond", "2 of 3 Ceph monitors are up"]
         ),
         Case(
             testDescription: "a host whose files do not answer",
             hosts: estate(3, files: ["h2": .init(.hung)]),
             storage: ceph(),
-            line: "not well: the files on h2 do not answer; no host can fail right now: the files on h2 cannot be used"
+            line: "not healthy (1 problem); not fault-tolerant: shared storage is unavailable on h2",
+            problems: ["CephFS on h2 is not responding"]
         ),
         Case(
             testDescription: "a host that is gone, and files that do not answer without it",
             hosts: estate(3, silent: ["h2"], files: ["h1": .init(.hung)]),
             storage: ceph(),
-            line: "not well: h2 does not answer, the files on h1 do not answer; "
-                + "no host can fail right now: 2 of 3 managers are reachable"
+            line: "not healthy (2 problems); not fault-tolerant: 2 of 3 Swarm managers are reachable",
+            problems: ["h2 does not respond", "CephFS on h1 is not responding"]
         ),
         Case(
             testDescription: "a directory on each host",
             hosts: estate(3),
             storage: StorageStatus(engine: "directory"),
-            line: "all is well; any one host can fail"
+            line: "all is well; the estate can survive the loss of any one host"
         ),
         Case(
             testDescription: "Docker stopped by hand",
             hosts: estate(3, stopped: "h3"),
-            line: "not well: Docker on h3 does not answer, the Swarm sees h3 as down; "
-                + "no host can fail right now: 2 of 3 managers are reachable"
+            line: "not healthy (2 problems); not fault-tolerant: 2 of 3 Swarm managers are reachable",
+            problems: ["Docker on h3 does not respond", "the Swarm sees h3 as down"]
         ),
     ]
 
     @Test(arguments: cases) func `the first line tells what is wrong and whether a host can fail`(_ example: Case) {
-        #expect(
-            Verdict.judge(
-                hosts: example.hosts,
-                services: example.services,
-                routes: example.routes,
-                storage: example.storage
-            ).line == example.line
+        let verdict = Verdict.judge(
+            hosts: example.hosts,
+            services: example.services,
+            routes: example.routes,
+            storage: example.storage
         )
+        #expect(verdict.line == example.line)
+        #expect(verdict.problems == example.problems)
     }
 
     @Test(arguments: [(0.5, true), (0.91, false)])
@@ -198,7 +217,7 @@ struct VerdictTests {
         var hosts = Self.estate(3)
         for index in hosts.indices { hosts[index].swarm?.nodes[2].availability = .drain }
         let verdict = Verdict.judge(hosts: hosts, services: [], routes: [])
-        #expect(verdict.problems == ["h3 is drained, `trivet host resume h3` ends it"])
+        #expect(verdict.problems == ["h3 is drained; run `trivet host resume h3` to use it again"])
         #expect(verdict.mayLoseAHost)
     }
 

@@ -105,7 +105,9 @@ struct VolumeControllerTests {
             try await later.reconcile(with: Self.used)
             #expect(await later.trouble(of: "site_pages") == "merlin has it")
             #expect(fixture.ended.volumes == ["site_pages", "site_pages"])
-            #expect(try await fixture.journal.entries().map(\.detail) == ["merlin has it; ended here: site_web.1"])
+            #expect(
+                try await fixture.journal.entries().map(\.detail) == ["merlin has it; killed on this host: site_web.1"]
+            )
         }
     }
 

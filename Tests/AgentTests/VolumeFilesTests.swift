@@ -47,7 +47,7 @@ struct VolumeFilesTests {
             let failure = await #expect(throws: Failure.self) {
                 try await fixture.files.make("a", quota: 1, within: 10)
             }
-            #expect(failure?.what.contains("not on the file system that the estate wants") == true)
+            #expect(failure?.what.contains("not on the configured file system") == true)
             #expect(!fixture.has("volumes/a") && !fixture.has(".making"))
         }
     }
@@ -99,7 +99,7 @@ struct VolumeFilesTests {
         let fixture = try VolumeFixture()
         try await fixture.run { () async throws in
             let failure = await #expect(throws: Failure.self) { try await fixture.files.makeSnapshot("s", of: "a") }
-            #expect(failure?.what.contains("only CephFS can make them") == true)
+            #expect(failure?.what.contains("snapshots require CephFS") == true)
         }
     }
 

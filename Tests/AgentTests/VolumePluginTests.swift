@@ -96,12 +96,12 @@ struct VolumePluginTests {
     }
 
     @Test(arguments: [
-        ("VolumeDriver.Mount", "", "no volume was named"),
-        ("VolumeDriver.Mount", #"{"Name":"site_pages"}"#, "no mount was named"),
-        ("VolumeDriver.Create", #"{"Name":"../../etc"}"#, "cannot name a volume"),
+        ("VolumeDriver.Mount", "", "has no volume name"),
+        ("VolumeDriver.Mount", #"{"Name":"site_pages"}"#, "has no mount ID"),
+        ("VolumeDriver.Create", #"{"Name":"../../etc"}"#, "is not a valid volume name"),
         ("VolumeDriver.Create", #"{"Name":"a","Opts":{"o":"bind"}}"#, "no option `o`"),
-        ("VolumeDriver.Create", #"{"Name":"a","Opts":{"quota":"much"}}"#, "is not a size"),
-        ("VolumeDriver.Unmount", "nonsense", "no volume was named"),
+        ("VolumeDriver.Create", #"{"Name":"a","Opts":{"quota":"much"}}"#, "is not a valid size"),
+        ("VolumeDriver.Unmount", "nonsense", "has no volume name"),
     ])
     func `a question that makes no sense is answered in words`(verb: String, body: String, words: String) async throws {
         try await Self.serving(VolumeFixture()) { wire async throws in

@@ -172,7 +172,7 @@ struct VolumeServicesTests {
                 let failure = await #expect(throws: Failure.self) {
                     _ = what == "quotas" ? try await api.setQuota(order) : try await api.snapshot(order)
                 }
-                #expect(failure?.kind == .invalid && failure?.what.contains("there are no \(what) here") == true)
+                #expect(failure?.kind == .invalid && failure?.what.contains("\(what) require CephFS") == true)
                 #expect(failure?.next?.contains("engine: ceph") == true)
             }
         }
@@ -185,7 +185,7 @@ struct VolumeServicesTests {
             let failure = await #expect(throws: Failure.self) {
                 try await Self.api(fixture).setQuota(VolumeRequest(volume: "a", who: "ann", quota: 1))
             }
-            #expect(failure?.what == "the estate file says the quota of a")
+            #expect(failure?.what == "the estate file sets the quota of a")
         }
     }
 }

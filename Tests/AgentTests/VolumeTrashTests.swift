@@ -40,7 +40,7 @@ struct VolumeTrashTests {
             free, #"{"a":[{"host":"merlin","container":"c7","isRunning":false}]}"#,
             "used by the stopped container c7 on merlin"
         ),
-        (free, "{}", "not on the file system"),
+        (free, "{}", "not on the configured file system"),
     ])
     func `on CephFS every other host must say that it does not use the volume`(
         holds: String,
@@ -63,7 +63,8 @@ struct VolumeTrashTests {
     @Test func `a host that does not answer may use the volume`() async throws {
         let silent = StubServer { _ in .silence }
         defer { silent.stop() }
-        #expect(try await Self.refusal(peers: PeersTests.peers([silent])).contains("cannot say whether it uses"))
+        let words = try await Self.refusal(peers: PeersTests.peers([silent]))
+        #expect(words.contains("cannot determine whether peer0 uses"))
     }
 
     @Test(arguments: [
@@ -148,7 +149,7 @@ struct VolumeTrashTests {
             let failure = await #expect(throws: Failure.self) {
                 try await fixture.trash.restore("a", removal: nil, who: "ann")
             }
-            #expect(failure?.what == "a volume a exists already")
+            #expect(failure?.what == "the volume a already exists")
             await #expect(throws: Failure.self) { try await fixture.trash.restore("b", removal: nil, who: "ann") }
             await #expect(throws: Failure.self) { try await fixture.trash.restore("a", removal: 6, who: "ann") }
         }

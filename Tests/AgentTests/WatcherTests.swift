@@ -74,7 +74,7 @@ struct WatcherTests {
 
     @Test(
         arguments: [
-            (["die 1"], "site_web.1.x ended with exit code 1"), (["die 0"], nil), (["kill", "die 143"], nil),
+            (["die 1"], "site_web.1.x exited with code 1"), (["die 0"], nil), (["kill", "die 143"], nil),
             (["oom", "die 137"], "site_web.1.x ran out of memory"),
         ] as [([String], String?)]
     )

@@ -141,7 +141,7 @@ import Testing
     @Test func `what the router says is read from its socket, and what it is told goes there`() async throws {
         let line = #"""
             {"assignment":{"epoch":7,"writer":"b"},"members":[{"condition":"is usable","name":"b","takesWrites":true},\#
-            {"condition":"was not asked yet","name":"c"}],"writer":"b"}
+            {"condition":"has not been checked yet","name":"c"}],"writer":"b"}
             """#
         let stub = StubServer { $0.method == "GET" ? .stream(Array("\(line)\n".utf8)) : .json("{}") }
         defer { stub.stop() }

@@ -14,7 +14,7 @@ struct FailuresTests {
     }
 
     @Test func `that the operator interrupted is no host's, and said once`() {
-        let stopped = Failure(.interrupted, "stopped as you asked", next: "trivet apply goes on from here")
+        let stopped = Failure(.interrupted, "interrupted", next: "run `trivet apply` to continue")
         let failures = Failures(all: [stopped.on("kestrel"), Failure(.failed, "it broke", host: "merlin"), stopped])
         #expect(failures.joined == [stopped, Failure(.failed, "it broke", host: "merlin")])
     }

@@ -18,11 +18,11 @@ import Testing
     }
 
     @Test func `whatever does not run on a host that answers is shown by its plan`() {
-        let words = ["trivet plan --host osprey    what is missing there; `trivet apply` fixes it"]
+        let words = ["trivet plan --host osprey    shows what is missing; `trivet apply` fixes it"]
         #expect(StatusText.next(Self.estate { $0.docker = nil }) == words)
         #expect(
             StatusText.next(
-                Self.estate { $0.health[EdgeSystem.name] = SystemHealth(problems: ["Caddy does not answer"]) }
+                Self.estate { $0.health[EdgeSystem.name] = SystemHealth(problems: ["Caddy does not respond"]) }
             ) == words
         )
         #expect(StatusText.next(Self.estate { $0.problem = "trivet-router.service has failed" }) == words)
@@ -47,6 +47,6 @@ import Testing
 
     @Test func `of a host that does not answer it is asked whether SSH reaches it`() {
         let next = StatusText.next(Self.estate { $0.answered = false })
-        #expect(next == ["trivet plan --host osprey    does SSH reach it, and what is missing there?"])
+        #expect(next == ["trivet plan --host osprey    tests SSH access and shows what is missing"])
     }
 }

@@ -34,7 +34,7 @@ import Testing
             try TimeArgument.range(tail: nil, since: "yesterdy", until: "25:00")
         }
         #expect(failure.kind == .invalid)
-        #expect(failure.what == "`yesterdy` is no time, `25:00` is no time")
+        #expect(failure.what == "`yesterdy` is not a valid time, `25:00` is not a valid time")
         #expect(throws: Failure.self) { try TimeArgument.range(tail: nil, since: "1h", until: "2h") }
     }
 

@@ -82,13 +82,13 @@ struct DayTests {
 
     @Test func `the page of a host says why it has no numbers`() {
         var snapshot = Self.snapshot(measured: 0)
-        #expect(Self.text(snapshot).contains("Nothing is measured yet"))
+        #expect(Self.text(snapshot).contains("There are no metrics yet"))
         snapshot.day?.hosts = nil
-        #expect(Self.text(snapshot).contains("of an earlier version"))
+        #expect(Self.text(snapshot).contains("too old to report host metrics"))
         snapshot.day = nil
         #expect(!Self.text(snapshot).contains("The last day"))
         snapshot.dayIsMissing = true
-        #expect(Self.text(snapshot).contains("No Prometheus answers"))
+        #expect(Self.text(snapshot).contains("Prometheus does not respond"))
     }
 
     @Test func `the day that an agent of an earlier version tells can be read`() throws {

@@ -133,8 +133,8 @@ struct PagesTests {
         var host = HostStatus(name: "kestrel", address: "10.0.0.2", answered: true)
         host.docker = "26.1"
         let watches = [
-            AlertsReport.Watch(name: "front page", isWell: alerts.isEmpty, now: "answers 500"),
-            AlertsReport.Watch(name: "mail", isWell: true, now: "answers"),
+            AlertsReport.Watch(name: "front page", isWell: alerts.isEmpty, now: "responds with 500"),
+            AlertsReport.Watch(name: "mail", isWell: true, now: "responds"),
         ]
         var status = EstateStatus(estate: "weather-watch", at: now, hosts: [host], services: [], routes: routes)
         status.verdict.well = alerts.isEmpty
@@ -161,7 +161,9 @@ struct PagesTests {
 
     @Test func `an estate that has one server is not told that it must not fail`() {
         let text = Self.single().firstPage
-        #expect(!text.contains("must not fail") && !text.contains("can fail"))
+        #expect(!text.contains("may cause an outage"))
+        #expect(!text.contains("fault-tolerant"))
+        #expect(!text.contains("survive the loss"))
         #expect(text.contains("Everything runs on one host.") && text.contains("Nothing runs yet."))
     }
 
@@ -179,7 +181,7 @@ struct PagesTests {
 
     @Test func `a page says how old it is when no host answers`() {
         let text = Frame.render(StatusPage(), Self.snapshot, now: Self.now + 90).text
-        #expect(text.contains("as it was 1 minute ago: no host answers") && text.contains("No host answers."))
+        #expect(text.contains("last updated 1 minute ago: no host responds") && text.contains("No host responds."))
     }
 
     @Test func `services that no majority tells of any more are those of before, and say so`() {
@@ -189,7 +191,7 @@ struct PagesTests {
         lost.at = Self.now + 300
         let whole = lost.completed(by: lost.completed(by: Self.snapshot))
         #expect(whole.status.services == Self.snapshot.status.services)
-        #expect(Frame.render(ServicesPage(), whole, now: lost.at).text.contains("It was this 5 minutes ago"))
+        #expect(Frame.render(ServicesPage(), whole, now: lost.at).text.contains("was their state 5 minutes ago"))
     }
 
     @Test func `of very many services those that lack a task are on the first page`() {

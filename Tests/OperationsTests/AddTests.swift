@@ -51,6 +51,6 @@ struct AddTests {
         let failure = #expect(throws: Failure.self) {
             try AddedStack(addition, from: foreign, into: workspace, secrets: [:])
         }
-        #expect(failure?.what == "the downloaded file wants /etc/passwd from this machine")
+        #expect(failure?.what == "the downloaded file refers to /etc/passwd on this machine")
     }
 }

@@ -65,13 +65,13 @@ import Testing
         let estate = FakeEstate { $0.volumes = ["forum_copy"] }
         let failure = Failure(
             .refused,
-            "there is something called forum_copy already",
+            "forum_copy already exists",
             host: "a",
-            next: "--as NAME gives it another name; `trivet db replace forum forum_copy` puts it into place"
+            next: "choose another name with --as NAME; `trivet db replace forum forum_copy` puts it into place"
         )
         #expect(await Self.restore(estate) == failure)
         #expect(await Self.restore(estate, isAll: true) == nil)
-        #expect(estate.said.last == "db/forum is there: left as it is")
+        #expect(estate.said.last == "db/forum already exists and was skipped")
     }
 
     @Test func `after Ctrl-C a restore goes on, and what was not begun is named`() async {
@@ -83,19 +83,19 @@ import Testing
             failure
                 == Failure(
                     .interrupted,
-                    "you stopped watching a, which is restoring db/forum as forum_copy; it goes on",
-                    next: "`trivet backup` tells how far it is"
+                    "you stopped watching a, which is restoring db/forum as forum_copy; the job continues",
+                    next: "run `trivet backup` to see its progress"
                 )
         )
-        #expect(estate.said == ["not begun: db/blog; the same command restores what is not there yet"])
+        #expect(estate.said == ["not started: db/blog; run the same command to restore the rest"])
     }
 
     @Test func `Ctrl-C while the host is busy begins nothing`() async {
         let estate = FakeEstate { $0.jobs["a"] = .init(job: .tidy, began: 1, looks: 99) }
         let failure = await Self.restore(estate) { !estate.said.isEmpty }
-        #expect(estate.said == ["a: it is tidying the repository"])
+        #expect(estate.said == ["a: it is pruning the repository"])
         #expect(
-            failure == Failure(.interrupted, "stopped as you asked: restoring db/forum as forum_copy was not begun")
+            failure == Failure(.interrupted, "interrupted before restoring db/forum as forum_copy")
         )
     }
 
@@ -106,8 +106,8 @@ import Testing
         )
         let left = Failure(
             .interrupted,
-            "you stopped watching the backup; it goes on",
-            next: "`trivet backup` tells how far it is"
+            "you stopped watching the backup; the job continues",
+            next: "run `trivet backup` to see its progress"
         )
         await #expect(throws: left) { _ = try await Self.follower(FakeEstate()) { true }.follow([wish]) }
     }
@@ -128,8 +128,12 @@ import Testing
         let item = BackupItem(.database, "forum")
         let estate = FakeEstate { $0.offers = [item] }
         let wish = HostBackups.BackupRequest(item: item, since: Date(timeIntervalSince1970: 0))
-        let late = Failure(.timeout, "no host began within three minutes", next: "`trivet status` tells what is wrong")
+        let late = Failure(
+            .timeout,
+            "no host started the backup within three minutes",
+            next: "run `trivet status` to see what is wrong"
+        )
         await #expect(throws: late) { _ = try await Self.follower(estate).follow([wish]) }
-        #expect(Set(estate.said) == ["0 of 1 are saved"])
+        #expect(Set(estate.said) == ["0 of 1 backups finished"])
     }
 }

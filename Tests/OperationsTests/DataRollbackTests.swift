@@ -80,8 +80,8 @@ import Workspace
         expectRolledBack(estate)
         #expect(
             estate.said[1...3] == [
-                "  ~ database forum: as it was then; MariaDB knows of no table that was written since",
-                "  ~ volume site_pages: as it was then; no file was written since",
+                "  ~ database forum: its state before the update; MariaDB reports no table written since then",
+                "  ~ volume site_pages: its state before the update; no file was written since then",
                 "  - stopped meanwhile: site_web, stats_reader",
             ]
         )
@@ -135,7 +135,10 @@ import Workspace
             return true
         })
         let failure = await #expect(throws: Failure.self) { try await rollBack(estate, operator: slow) }
-        #expect(failure?.what == "site_web or its data has changed since you were asked, so nothing was rolled back")
+        #expect(
+            failure?.what
+                == "site_web or its data has changed since the confirmation prompt, so nothing was rolled back"
+        )
         expectUntouched(estate)
     }
 
@@ -144,7 +147,7 @@ import Workspace
     ) async throws {
         let estate = try estate { if hasSnapshot { $0.backups = [] } else { $0.snapshots = [] } }
         let failure = await #expect(throws: Failure.self) { try await rollBack(estate) }
-        #expect(failure?.what.hasPrefix("\(hasSnapshot ? "forum" : "site_pages") cannot be put back") == true)
+        #expect(failure?.what.hasPrefix("\(hasSnapshot ? "forum" : "site_pages") cannot be restored to") == true)
         #expect(estate.now.volumes.union(estate.now.databases) == ["site_pages", "forum"])
         expectUntouched(estate)
     }

@@ -44,8 +44,8 @@ import Testing
         #expect(
             estate.said == [
                 "site_web is stopped; if this is interrupted, `trivet volume replace site_pages copy` finishes it",
-                "copy takes the place of site_pages", "waiting: the volume site_pages is used by a container",
-                "site_web runs again",
+                "replacing site_pages with copy", "waiting: the volume site_pages is used by a container",
+                "site_web is running again",
             ]
         )
         #expect(estate.now.volumes == ["site_pages", "old"])
@@ -71,9 +71,9 @@ import Testing
     @Test func `a name that is taken leaves all as it was, and the services run again`() async {
         let estate = Self.estate { $0.volumes.insert("old") }
         let failures = await Self.failures { try await Self.replace(estate) }
-        #expect(failures == [Failure(.invalid, "a volume old exists already")])
+        #expect(failures == [Failure(.invalid, "the volume old already exists")])
         #expect(estate.now.volumes == ["site_pages", "copy", "old"])
-        #expect(estate.said.last == "site_web runs again")
+        #expect(estate.said.last == "site_web is running again")
     }
 
     @Test func `a service that does not start again is named, and that the volume is replaced`() async {
@@ -87,7 +87,7 @@ import Testing
         #expect(failures.map(\.kind) == [.timeout])
         #expect(
             failures.first?.what
-                == "the change of site_web is not complete: waiting for site_web 0 of 2 (no suitable node)"
+                == "the change to site_web is not complete: waiting for site_web 0 of 2 (no suitable node)"
         )
         #expect(estate.said.last == Self.outcome)
     }
@@ -99,10 +99,10 @@ import Testing
         let failures = await Self.failures {
             try await Self.replace(estate) { estate.now.services["site_web"]?.replicas == 0 }
         }
-        #expect(failures.map(\.what) == ["stopped as you asked: site_pages was not replaced"])
+        #expect(failures.map(\.what) == ["interrupted: site_pages was not replaced"])
         #expect(failures.map(\.kind) == [.interrupted])
         #expect(estate.now.volumes == ["site_pages", "copy"])
-        #expect(estate.said.last == "site_web runs again")
+        #expect(estate.said.last == "site_web is running again")
         #expect(try await Self.replace(estate) == Self.outcome)
     }
 
@@ -126,7 +126,7 @@ import Testing
             state.services["site_web"]?.labels = ["trivet.paused": "2", "trivet.undoing": "replacement"]
         }
         let failures = await Self.failures { try await Self.replace(estate, stopping: { true }) }
-        #expect(failures.last?.what == "site_pages is missing since an interrupted replacement")
+        #expect(failures.last?.what == "site_pages has been missing since an interrupted replacement")
         #expect(estate.now.services["site_web"]?.replicas == 0)
     }
 
@@ -134,7 +134,8 @@ import Testing
         let estate = Self.estate { $0.services["site_web"]?.replicas = 0 }
         #expect(try await Self.replace(estate) == Self.outcome)
         #expect(
-            estate.said.first == "site_web has no tasks: `trivet apply` gives it those of its Compose file"
+            estate.said.first
+                == "site_web has no tasks; run `trivet apply` to restore the replica count from its Compose file"
         )
     }
 }

@@ -8,7 +8,8 @@ import Testing
 
 @Suite struct `Replacing a database` {
     private static let undo = "`trivet db replace forum forum_old` undoes it"
-    private static let again = "run the same command again; if there are no such tables now, it was done, and \(undo)"
+    private static let again =
+        "run the same command again. If it finds no tables, the replacement has already succeeded, and \(undo)"
 
     private static func estate(_ troubles: [(String, FakeEstate.Trouble)] = []) -> FakeEstate {
         FakeEstate { state in
@@ -37,14 +38,14 @@ import Testing
         let estate = Self.estate()
         let (outcome, saved) = await Self.replace(estate)
         #expect(outcome == .success("forum is replaced; \(Self.undo)"))
-        #expect(estate.said == ["exchanging the tables, after the statements that use them now"])
+        #expect(estate.said == ["swapping the tables once the statements that use them have finished"])
         #expect(saved == 1)
     }
 
     @Test func `where the answer is lost a look at the tables takes its place`() async {
         let estate = Self.estate([("RENAME TABLE", .answerIsLost)])
         #expect(await Self.replace(estate).outcome == .success("forum is replaced; \(Self.undo)"))
-        let look = "the connection to the host was lost: looking whether the tables were exchanged"
+        let look = "the connection to the host was lost: checking whether the tables were swapped"
         #expect(estate.said.last == look)
     }
 
@@ -65,7 +66,7 @@ import Testing
         estate.change { $0.databases.insert("forum_old") }
         let failure = Failure(
             .refused,
-            "the tables of forum_copy cannot take the place of those of forum",
+            "the tables of forum_copy cannot replace those of forum",
             host: "a",
             words: "ERROR 1007 (HY000) at line 2: Can't create database 'forum_old'; database exists",
             next: Self.again

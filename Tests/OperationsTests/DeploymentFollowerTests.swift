@@ -48,8 +48,8 @@ import Testing
     @Test func `after Ctrl-C one stack is named, and no other is waited for`() async {
         let left = Failure(
             .interrupted,
-            "you stopped watching the stack blog; Swarm goes on with its roll-out",
-            next: "`trivet ps blog` tells how far it is"
+            "you stopped watching the stack blog; Swarm continues the roll-out",
+            next: "run `trivet ps blog` to see the progress"
         )
         #expect(await Self.follow(stopping: true) == ([left], []))
     }

@@ -202,7 +202,7 @@ struct JoiningStep: ClusterStep {
         let step = JoiningStep(members: ["a", "b"])
         let stages: [Blueprint.Stage] = [.hosts(["b": [Self.file("one")]]), .step(system: Self.system, step)]
         let failures = await Self.run(Self.survey(stages), on: hosts)
-        #expect(failures.map(\.what) == ["no", "the cluster was left as it is, because b failed"])
+        #expect(failures.map(\.what) == ["no", "the cluster was not changed, because b failed"])
         #expect(step.cluster.joined.withLock { $0 } == ["a"])
     }
 
@@ -226,14 +226,16 @@ struct JoiningStep: ClusterStep {
     @Test func `what is undone each time is given up`() async {
         let step = JoiningStep(members: ["a"], forgets: true)
         let failures = await Self.run(Self.survey([.step(system: Self.system, step)]), on: FakeHosts(["a"]))
-        #expect(failures.map(\.what) == ["join: done 3 times, and still to be done"])
+        #expect(failures.map(\.what) == ["join: the change did not take effect after 3 attempts"])
     }
 
     @Test func `a step that does not get on says what it waits for`() async {
         let step = JoiningStep(members: [], waiting: "an election")
         let failures = await Self.run(Self.survey([.step(system: Self.system, step)]), on: FakeHosts(["a"]))
         #expect(
-            failures == [Failure(.timeout, "the cluster is not ready: it waits for an election", next: "look there")]
+            failures == [
+                Failure(.timeout, "the cluster is not ready: timed out waiting for an election", next: "look there")
+            ]
         )
     }
 

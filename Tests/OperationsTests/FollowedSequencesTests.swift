@@ -19,7 +19,7 @@ import Testing
         let failure = try #require(throws: Failure.self) {
             try forum.check(against: members("11.8.9-MariaDB-log", "\(version)-MariaDB-log", "11.8.9-MariaDB-log"))
         }
-        #expect(failure.what == "the estate cannot follow forum, because it has sequences: tickets")
+        #expect(failure.what == "the estate cannot replicate forum, because it has sequences: tickets")
         #expect(failure.description.contains("merlin runs MariaDB \(version)."))
         #expect(!failure.description.contains("osprey"))
         #expect(failure.description.contains("trivet db load forum"))

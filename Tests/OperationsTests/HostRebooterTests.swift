@@ -55,12 +55,12 @@ import Testing
         let estate = Self.estate([("/v1/database/leave", .death("b"))])
         let failure = Failure(
             .timeout,
-            "its reboot is not done: waiting for it to answer",
+            "the reboot timed out waiting for the host to respond",
             host: "b",
-            next: "`trivet status` and `trivet storage` tell more; the same command goes on"
+            next: "check `trivet status` and `trivet storage`, then run the same command again to continue"
         )
         await #expect(throws: failure) { try await Self.reboot(estate) }
-        #expect(estate.said == ["draining it", "rebooting", "waiting for it to answer"])
+        #expect(estate.said == ["draining it", "rebooting", "waiting for the host to respond"])
         estate.change { state in
             state.down = []
             state.boots["b"] = 2
@@ -122,6 +122,6 @@ import Testing
                 look: look
             )
         }
-        #expect(failure?.words?.contains("c does not answer") == true)
+        #expect(failure?.words?.contains("c does not respond") == true)
     }
 }

@@ -35,7 +35,7 @@ import Testing
     {
         estate.change { $0.numberedTroubles = [request: trouble] }
         #expect(try await build(FakePrograms(results: [pushed])).host == "b")
-        #expect(estate.said.first == "a cannot be reached; asking the next host")
+        #expect(estate.said.first == "a cannot be reached; trying the next host")
     }
 
     @Test func `a host that the operator has named is not replaced by another`() async {
@@ -47,7 +47,7 @@ import Testing
     }
 
     @Test(arguments: [
-        (255, "the connection broke"), (ImageScript.Status.cutOff, "the connection broke"),
+        (255, "the connection was lost"), (ImageScript.Status.cutOff, "the connection was lost"),
         (ImageScript.Status.notBuilt, "the image could not be built"),
         (ImageScript.Status.notPushed, "the image could not be pushed"),
     ])

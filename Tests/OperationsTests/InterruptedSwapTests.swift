@@ -58,7 +58,7 @@ import Testing
         try await world.change(.pause, "site_web")
         let failure = await #expect(throws: Failure.self) { try await world.change(.resume, "site_web") }
         #expect(failure?.kind == .declined)
-        #expect(world.estate.said.contains { $0.contains("`trivet update back site_web --with-data` finishes it") })
+        #expect(world.estate.said.contains { $0.contains("`trivet update rollback site_web --with-data` finishes it") })
         try await world.change(.resume, "site_web", agrees: true)
         #expect(world.active == ["site_web"])
     }
@@ -68,7 +68,7 @@ import Testing
             $0.services["trivet-job-report"] = .init(volume: "site_media", labels: [Labels.run: "1"])
         }
         let failure = await #expect(throws: Failure.self) { try await world.rollBack() }
-        #expect(failure?.what.hasSuffix("it has waited for trivet-job-report to end") == true)
+        #expect(failure?.what.hasSuffix("timed out waiting for trivet-job-report to end") == true)
         #expect(replicas["site_web"] == 2)
     }
 

@@ -101,9 +101,9 @@ import Testing
     }
 
     @Test(arguments: [
-        ("guestbook", ["no container of guestbook_web runs: No such image: app:1"]),
+        ("guestbook", ["no container of guestbook_web is running: No such image: app:1"]),
         ("site", ["site_feeder is paused; `trivet service resume site_feeder` starts it"]),
-        ("blog_web", ["the update of blog_web does not get on: No such image: blog:2"]), ("site_web", []),
+        ("blog_web", ["the update of blog_web is not progressing: No such image: blog:2"]), ("site_web", []),
     ])
     func `what does not run as it should has a reason, also while it is updated`(name: String, words: [String]) {
         #expect(Self.inventory.troubles(of: [name]).compactMap(\.trouble) == words)

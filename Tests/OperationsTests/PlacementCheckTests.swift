@@ -12,7 +12,7 @@ struct PlacementCheckTests {
         (["node.labels.disk==SSD"], nil), (["node.labels.hand == yes", "node.role == manager"], nil),
         (["node.labels.none != x"], nil),
         (["node.labels.old == yes"], "`labels: { old: yes }`"), (["node.hostname == c"], "the hosts are a, b"),
-        (["node.labels.disk == ssd", "node.hostname == a"], "one host meets all"),
+        (["node.labels.disk == ssd", "node.hostname == a"], "one host meets them all"),
     ])
     func `a stack is refused unless one host meets all constraints of each service`(
         constraints: [String],

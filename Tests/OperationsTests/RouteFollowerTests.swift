@@ -29,7 +29,7 @@ struct RouteFollowerTests {
     @Test func `a program that needs a moment to listen is waited for`() async {
         let (problems, said) = await Self.problems(refusing: 4)
         #expect(problems.isEmpty)
-        #expect(said == ["waiting for site.example to answer"])
+        #expect(said == ["waiting for site.example to respond"])
     }
 
     @Test func `a program that nobody outside its container reaches is told of`() async {

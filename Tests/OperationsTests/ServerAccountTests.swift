@@ -172,7 +172,7 @@ struct ServerAccountTests {
             "status 503: maintenance"
         ),
         ("write", #"{"retired":{"cx43":{"unavailable_after":"2020-01-01T00:00:00Z"}}}"#, "cx43 is no longer sold"),
-        ("write", #"{"faults":{"POST /servers":["hang"]}}"#, "still runs after"),
+        ("write", #"{"faults":{"POST /servers":["hang"]}}"#, "is still running after"),
     ])
     func `a refusal says what to do next`(token: String, state: String, words: String) async throws {
         let fixture = try await Fixture(token: token)
@@ -192,7 +192,7 @@ struct ServerAccountTests {
 
     @Test func `a location of another network zone is neither advised nor ordered`() async throws {
         let fixture = try await Fixture(hosts: 2, lastServer: "{ hetzner: { location: ash } }")
-        #expect(await fixture.apply().contains("of the same network zone: fsn1, nbg1"))
+        #expect(await fixture.apply().contains("in the same network zone: fsn1, nbg1"))
         #expect(try await fixture.counts() == [0, 0, 0, 0])
         try await fixture.post(#"{"sold_out":["cx43"]}"#)
         #expect(await fixture.apply().hasSuffix("or `location: nbg1`"))
@@ -243,7 +243,7 @@ struct ServerAccountTests {
             hosts: 3,
             ssh: { "\($0)".contains("10.0.0.3") && isLost.load(ordering: .relaxed) ? 255 : 0 }
         )
-        #expect(await fixture.apply().contains("does not let you in by SSH"))
+        #expect(await fixture.apply().contains("cannot log in to h2.tern over SSH"))
         #expect(try await fixture.account.servers().filter { $0.entered == nil }.map(\.host) == ["h2"])
         isLost.store(false, ordering: .relaxed)
         #expect(await fixture.apply() == "")
@@ -268,11 +268,11 @@ struct ServerAccountTests {
             #"{"name":"h1.tern","server_type":"cx23","location":"fsn1","image":"debian-13"}"#,
             to: "/v1/servers"
         )
-        #expect(await fixture.apply().contains("that Trivet did not make"))
+        #expect(await fixture.apply().contains("that Trivet did not create"))
         #expect(try await fixture.post()["writes"].items.count == 1)
     }
 
-    @Test(arguments: [(ServersSystem.noInterface, "gets the address 10.0.0.2"), (255, "does not let you in")])
+    @Test(arguments: [(ServersSystem.noInterface, "gets the address 10.0.0.2"), (255, "cannot log in to")])
     func `a server that cannot be entered stays unfinished`(status: Int32, words: String) async throws {
         let fixture = try await Fixture(status: status)
         #expect(await fixture.apply().contains(words))

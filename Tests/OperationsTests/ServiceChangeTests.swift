@@ -36,13 +36,14 @@ import Testing
         let (failure, said) = try await Self.restart()
         let missing = "waiting for site_web 0 of 1 (no suitable node)"
         #expect(said == [missing])
-        #expect(failure?.kind == .timeout && failure?.what == "the change of site_web is not complete: \(missing)")
+        #expect(failure?.kind == .timeout && failure?.what == "the change to site_web is not complete: \(missing)")
     }
 
     @Test func `a restart that nobody watches any more goes on, and the operator is told`() async throws {
         let (failure, _) = try await Self.restart(stopping: true)
         #expect(
-            failure?.kind == .interrupted && failure?.what == "you stopped watching site_web; Swarm goes on with it"
+            failure?.kind == .interrupted
+                && failure?.what == "you stopped watching site_web; Swarm continues the update"
         )
     }
 
@@ -69,10 +70,10 @@ import Testing
         let failure = await follower.follow(timeout: .seconds(300), stopping: { false }) { line in
             said.withLock { $0.append(line) }
         }
-        #expect(failure?.what == "the service site_web does not come up; its version before serves again")
+        #expect(failure?.what == "the service site_web failed to start; its previous version is running again")
         #expect(
             said.withLock { $0 } == [
-                "web does not come up: Swarm rolls it back", "waiting for the version before: web 0 of 1",
+                "web failed to start: Swarm is rolling it back", "waiting for the previous version: web 0 of 1",
             ]
         )
     }

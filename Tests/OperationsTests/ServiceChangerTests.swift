@@ -28,8 +28,8 @@ import Testing
             failure
                 == Failure(
                     .interrupted,
-                    "you stopped watching site_web; what has not moved yet stays where it can run",
-                    next: "`trivet ps site_web` tells how far it is"
+                    "you stopped watching site_web; tasks that have not moved yet may run on any eligible host",
+                    next: "run `trivet ps site_web` to see the progress"
                 )
         )
         #expect(estate.now.heard.last?.contains("--constraint-rm") == true)

@@ -30,7 +30,7 @@ struct SurveyTests {
             Issue.record("the stacks were read without a manager")
             return
         }
-        #expect(failure.words == "a: Docker answered only the second time")
-        #expect(failure.next?.hasPrefix("every host answers") == true)
+        #expect(failure.words == "a: Docker responded only on the second attempt")
+        #expect(failure.next?.hasPrefix("check the hosts' load") == true)
     }
 }

@@ -136,7 +136,11 @@ private final class ConnectorHosts: HostAccess {
         try await cloudflare.control(#"{"records":[{"type":"A","name":"weather.example","content":"203.0.113.11"}]}"#)
         #expect(await Self.run(Self.goal(), cloudflare.client()).isEmpty)
         let refusals = await Self.refusals(Self.goal(), cloudflare.client())
-        #expect(refusals.map(\.what) == ["weather.example leads to A 203.0.113.11, a record that Trivet did not make"])
+        #expect(
+            refusals.map(\.what) == [
+                "weather.example already has a DNS record that Trivet did not create: A 203.0.113.11"
+            ]
+        )
         #expect(try await cloudflare.control().state.records.contains { $0.content == "203.0.113.11" })
         #expect(await Self.run(Self.goal(takesOver: true), cloudflare.client()).isEmpty)
         #expect(try await !cloudflare.control().state.records.contains { $0.content == "203.0.113.11" })
@@ -166,7 +170,7 @@ private final class ConnectorHosts: HostAccess {
         #expect(await Self.run(Self.goal(), cloudflare.client()).isEmpty)
         try await cloudflare.control(#"{"fail_next":{"how":"429","method":"GET","retry_after":240}}"#)
         let refusals = await Self.refusals(Self.goal(), cloudflare.client(waits: false))
-        #expect(refusals.first?.words == "Cloudflare's rate limit is reached for 240 s more")
+        #expect(refusals.first?.words == "Cloudflare's rate limit is reached, and resets in 240 s")
     }
 
     @Test(arguments: [
@@ -180,7 +184,7 @@ private final class ConnectorHosts: HostAccess {
         defer { cloudflare.stop() }
         try await cloudflare.control(#"{"permissions":\#(all)}"#)
         let failure = await Self.refusals(Self.goal(), cloudflare.client()).first
-        #expect(failure?.next == "give it \(words) at dash.cloudflare.com/profile/api-tokens")
+        #expect(failure?.next == "grant the token \(words) at dash.cloudflare.com/profile/api-tokens")
         #expect(try await cloudflare.control().writes.isEmpty)
     }
 
@@ -198,7 +202,7 @@ private final class ConnectorHosts: HostAccess {
         #expect(try await cloudflare.control().state.records.map(\.name) == ["weather.example"])
         #expect(
             await Self.refusals(goal, cloudflare.client()).map(\.what) == [
-                "new.example still uses its old name servers, so Cloudflare does not answer for it",
+                "new.example still uses its old name servers, so Cloudflare does not serve its DNS records",
                 "their.example is not a zone of this account",
             ]
         )
@@ -210,7 +214,7 @@ private final class ConnectorHosts: HostAccess {
         #expect(await Self.run(Self.goal(secrets: ["theirs"]), cloudflare.client()).isEmpty)
         let writes = try await cloudflare.control().writes.count
         let failures = await Self.run(Self.goal(secrets: ["ours"]), cloudflare.client())
-        #expect(failures.first?.what.contains("that is not of this estate") == true)
+        #expect(failures.first?.what.contains("that does not belong to this estate") == true)
         #expect(try await cloudflare.control().writes.count == writes)
     }
 

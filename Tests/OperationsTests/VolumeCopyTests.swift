@@ -41,12 +41,12 @@ import Testing
         )
         #expect(reserved.withLock { $0 } == [true, true, true])
         #expect(estate.now.reserved.isEmpty)
-        #expect(estate.said.last?.hasSuffix("all contents are compared and equal") == true)
+        #expect(estate.said.last?.hasSuffix("all contents were verified") == true)
     }
 
     @Test func `a source that keeps changing is never reported as copied`() async {
         let failure = await #expect(throws: Failure.self) { try await copy(FakePrograms { _ in changedFile }) }
-        #expect(failure?.what == "files at b:/srv/old change while they are copied")
+        #expect(failure?.what == "files at b:/srv/old keep changing while they are copied")
         #expect(estate.now.reserved.isEmpty)
     }
 

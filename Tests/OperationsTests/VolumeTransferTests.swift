@@ -130,7 +130,7 @@ import Testing
         let command = Command("sh", ["-c", VolumeTransfer.receiver(place.target)], input: words + "\n")
         let result = try await Shell.run(command)
         #expect(result.status == 1)
-        #expect(result.errors.contains("which no copy needs"))
+        #expect(result.errors.contains("which is not allowed"))
     }
 
     @Test(arguments: Way.allCases)

@@ -48,7 +48,7 @@ import Testing
             stacks: "shop: { compose: stacks/shop/compose.yaml }"
         )
         for source in ["../home/wiki.yaml", "wiki.yaml"] {
-            try await machine.trivet("add", source, "--yes").expect(2, saying: "holds files of yours")
+            try await machine.trivet("add", source, "--yes").expect(2, saying: "contains your private files")
         }
     }
 
@@ -123,7 +123,7 @@ import Testing
             machine.files["wiki/compose.yaml"]
         )
         try machine.files.link("wiki/.env", to: "../common.env")
-        try await machine.trivet("check").expect(2, saying: "leads through a link")
+        try await machine.trivet("check").expect(2, saying: "resolves through a symbolic link")
         try machine.setStacks("wiki: { compose: stacks/wiki/compose.yaml, reads: [stacks/wiki, ../common.env] }")
         try await machine.trivet("check").expect(0)
     }

@@ -90,7 +90,7 @@ import Testing
             saying: "`trivet.routes` is reserved",
             "trivet.run",
             "trivet.updates",
-            "4 faults"
+            "4 errors"
         )
     }
 }

@@ -55,7 +55,7 @@ extension FakeEstate.State {
             return VolumeReply(failure: Failure(.invalid, "there is no such volume"))
         }
         guard !volumes.contains(aside) else {
-            return VolumeReply(failure: Failure(.invalid, "a volume \(aside) exists already"))
+            return VolumeReply(failure: Failure(.invalid, "the volume \(aside) already exists"))
         }
         if volumes.remove(order.volume) != nil { volumes.insert(aside) }
         if crashesWhileRenaming == order.volume {
