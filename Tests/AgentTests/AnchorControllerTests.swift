@@ -46,6 +46,7 @@ struct AnchorControllerTests {
             """#
         let tasks = try JSONDecoder().decode([Docker.Task].self, from: Data(text.utf8))
         let reading = SwarmReader.map(nodes: [], services: [], tasks: tasks, settings: WatcherTests.settings)
-        #expect(reading.isSettled && reading.crashes.isEmpty)
+        #expect(reading.isSettled)
+        #expect(reading.crashes.isEmpty)
     }
 }

@@ -76,7 +76,8 @@ struct CaddyTests {
         paused.routes = [paused.routes[0]]
         paused.routes[0].isPaused = true
         let text = try CaddyConfiguration.render(paused, port: 80, resolverPort: 9741)
-        #expect(text.contains("The service web of the stack site is paused.") && !text.contains("try_duration"))
+        #expect(text.contains("The service web of the stack site is paused."))
+        #expect(!text.contains("try_duration"))
     }
 
     @Test func `tasks alone change nothing of what Caddy must be loaded with`() throws {
@@ -122,7 +123,8 @@ struct EdgeResolverTests {
     @Test(arguments: ["nowhere.example.route.trivet", "example.org", "300-0-0-1.host.trivet"])
     func `other names do not exist`(name: String) throws {
         let answer = try #require(EdgeResolver.answer(Self.query(name, Self.address), from: CaddyTests.table))
-        #expect(answer[3] & 15 == 3 && answer[7] == 0)
+        #expect(answer[3] & 15 == 3)
+        #expect(answer[7] == 0)
     }
 
     @Test(arguments: [

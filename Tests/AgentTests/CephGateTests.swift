@@ -113,7 +113,8 @@ struct CephGateTests {
         defer { fixture.end() }
         let gate = fixture.gate()
         try await gate.acquire("v")
-        #expect(fixture.world.read { $0.lock?.host } == "b" && fixture.world.read { $0.lock?.client } == "b1")
+        #expect(fixture.world.read { $0.lock?.host } == "b")
+        #expect(fixture.world.read { $0.lock?.client } == "b1")
         try await gate.acquire("v")
         #expect(fixture.world.read { $0.takings } == 1)
         try await gate.release("v")
@@ -162,7 +163,8 @@ struct CephGateTests {
         )
         #expect(fixture.world.read { $0.lock?.host } == "b")
         let entry = try await fixture.journal.entries().first
-        #expect(entry?.what == JournalEntry.What.volumeTaken && entry?.subject == "v")
+        #expect(entry?.what == JournalEntry.What.volumeTaken)
+        #expect(entry?.subject == "v")
     }
 
     @Test func `a host that may live keeps its volume, and it is tried for half a minute`() async throws {
@@ -180,7 +182,8 @@ struct CephGateTests {
         defer { fixture.end() }
         fixture.world.change { $0.isSilent = true }
         let failure = await #expect(throws: Planning.Failure.self) { try await fixture.gate().acquire("v") }
-        #expect(failure?.kind == .timeout && failure?.words == "no answer")
+        #expect(failure?.kind == .timeout)
+        #expect(failure?.words == "no answer")
         await #expect(throws: World.Silence.self) { try await fixture.gate().release("v") }
     }
 

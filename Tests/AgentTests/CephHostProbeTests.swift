@@ -20,7 +20,8 @@ struct CephHostProbeTests {
             try await CephHostProbe(root: root) { _ in ["ceph-mon@a-1.service": [.active: "active", .file: "enabled"]] }
                 .read(disks: [])
         }
-        #expect(host.hasSeed && host.unfinished == ["/dev/vdc": "u-2"])
+        #expect(host.hasSeed)
+        #expect(host.unfinished == ["/dev/vdc": "u-2"])
         #expect(host.monitors == [.init(name: "a-1", fsid: "f"), .init(name: "old", fsid: nil)])
         #expect(host.osds == [.init(id: 0, uuid: "u-0", fsid: "f", device: nil)])
         #expect(host.services["ceph-mon@a-1"] == HostCeph.Service())

@@ -76,7 +76,8 @@ struct CertificateTests {
             let place = "\(store.root)/weather.example"
             for (path, mode) in [("\(home)/trivet", 0o700), (place, 0o700), ("\(place)/weather.example.key", 0o600)] {
                 let facts = try FileManager.default.attributesOfItem(atPath: path)
-                #expect(facts[.posixPermissions] as? Int == mode && facts[.ownerAccountID] as? Int == owner)
+                #expect(facts[.posixPermissions] as? Int == mode)
+                #expect(facts[.ownerAccountID] as? Int == owner)
             }
         }
     }

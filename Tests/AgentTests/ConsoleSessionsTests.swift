@@ -166,7 +166,9 @@ struct ConsoleSessionsTests {
         one.merge(before.1)
         other.merge(before.0)
         #expect(one == other)
-        #expect(one.devices["a"]?.isRemoved == true && one.devices["b"]?.isRemoved == false && one.rounds == ["ann": 1])
+        #expect(one.devices["a"]?.isRemoved == true)
+        #expect(one.devices["b"]?.isRemoved == false)
+        #expect(one.rounds == ["ann": 1])
     }
 
     @Test(arguments: [

@@ -30,7 +30,8 @@ struct ContainerUsageTests {
             try Data(text.utf8).write(to: place)
         }
         let usage = try #require(ContainerUsage(of: "a1", below: root))
-        #expect(usage.processorTime == 1_500_000_000 && usage.memory == 3000)
+        #expect(usage.processorTime == 1_500_000_000)
+        #expect(usage.memory == 3000)
         #expect(ContainerUsage(of: "b2", below: root) == nil)
     }
 }

@@ -23,11 +23,12 @@ import Testing
             router: RouterClient(http: .shared, socket: own.path),
             peers: PeersTests.peers([peer, lost])
         )
-        #expect(found.sessions.map(\.user) == ["blog", "reader"] && found.sessions.allSatisfy { $0.host == "kestrel" })
-        #expect(found.sessions.first?.holds == ["locked tables"] && found.sessions.first?.milliseconds == 40)
-        #expect(
-            own.requests.map(\.target) == ["/v1/sessions"] && peer.requests.map(\.target) == ["/v1/database/sessions"]
-        )
+        #expect(found.sessions.map(\.user) == ["blog", "reader"])
+        #expect(found.sessions.allSatisfy { $0.host == "kestrel" })
+        #expect(found.sessions.first?.holds == ["locked tables"])
+        #expect(found.sessions.first?.milliseconds == 40)
+        #expect(own.requests.map(\.target) == ["/v1/sessions"])
+        #expect(peer.requests.map(\.target) == ["/v1/database/sessions"])
         #expect(found.missing.keys.sorted() == ["peer1"])
     }
 
@@ -37,6 +38,7 @@ import Testing
             router: RouterClient(http: .shared, socket: "/tmp/nobody-listens-here.sock"),
             peers: Peers(all: [])
         )
-        #expect(found.sessions.isEmpty && found.missing["kestrel"]?.contains("trivet-router") == true)
+        #expect(found.sessions.isEmpty)
+        #expect(found.missing["kestrel"]?.contains("trivet-router") == true)
     }
 }

@@ -46,7 +46,8 @@ struct DockerReaderTests {
 
     @Test func `a Docker that says nothing but its version waits for the Swarm's next leader`() async {
         let status = await Self.read(hanging: ["/info", "/nodes"], patience: 0.1)
-        #expect(status.problem == nil && status.docker == "26")
+        #expect(status.problem == nil)
+        #expect(status.docker == "26")
         #expect(status.swarm?.problem == "it is electing a leader")
     }
 

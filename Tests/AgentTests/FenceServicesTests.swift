@@ -171,7 +171,8 @@ struct FenceServicesTests {
         let known = PeerMountCache()
         known.put(CephMountStatus(.working, client: "10.78.0.3:0/77"), of: "h3", at: "10.78.0.3")
         known.put(CephMountStatus(.missing), of: "h3", at: "10.78.0.3")
-        #expect(known["h3"]?.client == "10.78.0.3:0/77" && known["h3"]?.state == .missing)
+        #expect(known["h3"]?.client == "10.78.0.3:0/77")
+        #expect(known["h3"]?.state == .missing)
     }
 
     @Test func `a lost host's backup client is blocklisted before the next metadata server would wait for it`()

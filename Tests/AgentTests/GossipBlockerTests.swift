@@ -44,7 +44,8 @@ struct GossipBlockerTests {
         await tables.refusal.refuse("10.0.0.2")
         #expect(tables.refused == ["10.0.0.2"])
         await tables.refusal.admit("10.0.0.2")
-        #expect(tables.refused.isEmpty && tables.calls == 3)
+        #expect(tables.refused.isEmpty)
+        #expect(tables.calls == 3)
     }
 
     @Test func `rules that somebody flushed are made again when they are needed`() async {

@@ -35,7 +35,8 @@ struct HeartbeatsTests {
         }
         let told = lines.withLock { $0 }
         #expect(told.map { $0.contains("state") } == [true, false, true, false])
-        #expect(told.allSatisfy { $0.hasSuffix("\n") } && told[1] == "\n")
+        #expect(told.allSatisfy { $0.hasSuffix("\n") })
+        #expect(told[1] == "\n")
     }
 
     @Test func `a sign says what is new of the way to the database, and agents of before understand the rest`() throws {
@@ -80,7 +81,8 @@ struct HeartbeatsTests {
         let listener = HeartbeatListener(peers: peers, patience: .milliseconds(100))
         let start = ContinuousClock.now
         let end = await TimeoutFactor.$override.withValue(20) { await listener.listen(to: peers.all[0]) { _ in } }
-        #expect(end == .silent && .now - start >= .seconds(2))
+        #expect(end == .silent)
+        #expect(.now - start >= .seconds(2))
     }
 
     typealias State = PeerWatch.PeerState
@@ -132,7 +134,8 @@ struct HeartbeatsTests {
         )
         for isGone in [false, true, true, false] {
             _ = await watch.check(peers.all[0], previous: .newSuspect)
-            #expect(suspects.gone.value.isEmpty != isGone && suspects.current == ["10.0.0.0"])
+            #expect(suspects.gone.value.isEmpty != isGone)
+            #expect(suspects.current == ["10.0.0.0"])
         }
     }
 }
@@ -142,7 +145,8 @@ struct BeatTests {
     func `all that looks as often looks at the same instants`(length: Duration, milliseconds: Int) {
         let now = SharedTimer.next(length, after: .now) + .milliseconds(milliseconds)
         let next = SharedTimer.next(length, after: now)
-        #expect(next > now && next - now <= length)
+        #expect(next > now)
+        #expect(next - now <= length)
         #expect(next == SharedTimer.next(length, after: next - .microseconds(1)))
         #expect(SharedTimer.next(.seconds(2), after: now) >= SharedTimer.next(.seconds(1), after: now))
     }
@@ -156,7 +160,8 @@ struct MountMemoTests {
             reads.withLock { $0 += 1 }
             return text.count
         }
-        #expect(memo.value > 0 && memo.value == memo.value)
+        #expect(memo.value > 0)
+        #expect(memo.value == memo.value)
         #expect(reads.withLock { $0 } == 1)
     }
 
@@ -188,6 +193,7 @@ struct MountProbeTests {
     @Test(arguments: [("/", true), ("/no/such/place", false), ("/etc/passwd", false)])
     func `what is no directory on a file system that answers cannot be used`(root: String, works: Bool) async {
         let touch = await HostMountProbe(root: root).touch()
-        #expect((touch == .works) == works && touch != .hangs)
+        #expect((touch == .works) == works)
+        #expect(touch != .hangs)
     }
 }

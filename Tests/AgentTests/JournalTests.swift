@@ -30,7 +30,8 @@ struct JournalTests {
         let entries = try await journal.entries()
         #expect(entries.map(\.who) == ["ann", "agent"])
         #expect(entries.map(\.id) == [2, 1])
-        #expect(entries.first?.time == Self.time && entries.first?.host == "kestrel")
+        #expect(entries.first?.time == Self.time)
+        #expect(entries.first?.host == "kestrel")
     }
 
     @Test func `only the newest are kept, also after opening again`() async throws {

@@ -17,7 +17,8 @@ struct LateHealthTests {
 
     @Test func `a system that does not say in time how it is does not make its host look dead`() async {
         let health = await Part(isBusy: true).health(within: 0.01, of: "merlin")
-        #expect(health?.problems == [] && health?.notes.first?.contains("merlin is busy") == true)
+        #expect(health?.problems == [])
+        #expect(health?.notes.first?.contains("merlin is busy") == true)
         #expect(await Part(isBusy: false).health(within: 3600, of: "merlin") == nil)
     }
 }

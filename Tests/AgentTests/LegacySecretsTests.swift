@@ -84,6 +84,7 @@ struct LegacySecretsTests {
         #expect(peer.origin == "https://10.0.0.2:9740")
         older.hasAgentCertificate(["agent.merlin"])
         #expect(peer.origin == "https://agent.merlin:9740")
-        #expect(older.contains("osprey") && !older.contains("kestrel"))
+        #expect(older.contains("osprey"))
+        #expect(!older.contains("kestrel"))
     }
 }

@@ -45,9 +45,12 @@ import Testing
             "wsrep_replicated_bytes": "20", "version": "11.8.6-MariaDB-0+deb13u1-log", "wsrep_on": "ON",
         ]
         let host = try await Self.read("active", files: [DatabaseNames.startFiles[0]: ""], status: status)
-        #expect(host.isSynced && host.stale == [DatabaseNames.startFiles[0]])
-        #expect(host.live?.position == .init("abc", 88) && host.live?.version == "11.8.6")
-        #expect(host.live?.changedBytes == 30 && host.live?.queue == 2)
+        #expect(host.isSynced)
+        #expect(host.stale == [DatabaseNames.startFiles[0]])
+        #expect(host.live?.position == .init("abc", 88))
+        #expect(host.live?.version == "11.8.6")
+        #expect(host.live?.changedBytes == 30)
+        #expect(host.live?.queue == 2)
     }
 
     @Test func `a single server is as good as synced, and its databases were never in a cluster`() async throws {
@@ -55,7 +58,8 @@ import Testing
             $0["/var/lib/mysql/\($1)"] = ""
         }
         let host = try await Self.read("active", files: files, status: ["wsrep_on": "OFF"])
-        #expect(host.isSynced && host.loose == ["forum"])
+        #expect(host.isSynced)
+        #expect(host.loose == ["forum"])
     }
 
     @Test func `a server that runs and says nothing is not synced`() async throws {
@@ -80,7 +84,9 @@ import Testing
             "my_uuid: u1\n#vwbeg\nview_id: 3 u1 7\nmember: u1 0\nmember: u2 0\n#vwend\n"
         files[DatabaseNames.forks] = #"[{"from":{"change":9,"cluster":"abc"},"without":["c"]}]"# + "\n"
         let host = try await Self.read("failed", files: files, said: CommandResult(status: 0, output: "one\ntwo\n"))
-        #expect(host.position == .init("abc", 41) && host.wasLast && host.words == "one\ntwo")
+        #expect(host.position == .init("abc", 41))
+        #expect(host.wasLast)
+        #expect(host.words == "one\ntwo")
         #expect(host.view == .init(number: 7, members: ["u1", "u2"], own: "u1"))
         #expect(host.forks == [.init(from: .init("abc", 9), without: ["c"])])
     }

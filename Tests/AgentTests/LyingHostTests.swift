@@ -13,7 +13,8 @@ import Testing
         var claimed = CephMountStatus(.working, client: "10.78.0.1:0/5")
         claimed.otherClients = ["10.78.0.30:0/6", "10.78.0.3:0/78"]
         known.put(claimed, of: "h3", at: "10.78.0.3")
-        #expect(known["h3"]?.client == "10.78.0.3:0/77" && known["h3"]?.otherClients == ["10.78.0.3:0/78"])
+        #expect(known["h3"]?.client == "10.78.0.3:0/77")
+        #expect(known["h3"]?.otherClients == ["10.78.0.3:0/78"])
     }
 
     @Test func `does not get the other's OSDs marked as down`() async throws {

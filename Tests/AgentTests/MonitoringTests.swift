@@ -57,7 +57,8 @@ struct MonitoringTests {
         #expect(AlertController.news(before: nil, now: ["a": "down"]).isEmpty)
         #expect(AlertController.news(before: ["a": "down"], now: ["a": "down"]).isEmpty)
         let news = AlertController.news(before: ["a": "down"], now: ["b": "full"])
-        #expect(news.map(\.what) == ["alert", "alert over"] && news.map(\.subject) == ["full", "down"])
+        #expect(news.map(\.what) == ["alert", "alert over"])
+        #expect(news.map(\.subject) == ["full", "down"])
     }
 
     @Test func `a drained host is silenced, for as long as it is drained`() throws {

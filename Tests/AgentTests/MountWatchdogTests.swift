@@ -163,7 +163,8 @@ struct MountCareTests {
         try await fixture.gate.acquire("v")
         #expect(await fixture.watch.status == CephMountStatus(.working, client: "10.0.0.1:0/2", osds: [2]))
         let entry = try await fixture.journal.entries().last
-        #expect(entry?.what == JournalEntry.What.mountRepaired && entry?.detail.contains("site_web.1") == true)
+        #expect(entry?.what == JournalEntry.What.mountRepaired)
+        #expect(entry?.detail.contains("site_web.1") == true)
     }
 
     @Test func `an agent that starts ends only what has an older mount`() async throws {
@@ -207,7 +208,8 @@ struct MountCareTests {
         defer { fixture.end() }
         fixture.mount.change { $0.kernelClients = ["10.0.0.1:0/1", "10.0.0.1:0/9", "10.0.0.11:0/5"] }
         let status = await fixture.watch.look()
-        #expect(status.client == "10.0.0.1:0/1" && status.otherClients == ["10.0.0.1:0/9"])
+        #expect(status.client == "10.0.0.1:0/1")
+        #expect(status.otherClients == ["10.0.0.1:0/9"])
     }
 
     @Test func `a backup that reads a snapshot is not a user of the volume`() {

@@ -56,7 +56,8 @@ import Testing
         #expect(begun?.note == HostReboot.Note(boot: "boot", upgrades: true, isAgentDriven: true))
         #expect(begun?.drain.isDrained == true)
         let ended = await swarm.keeper.perform(.init(node: "b", .finish(resuming: true)))
-        #expect(ended?.note == nil && ended?.drain.isDrained == false)
+        #expect(ended?.note == nil)
+        #expect(ended?.drain.isDrained == false)
     }
 
     @Test func `two hosts never go at once`() async {
@@ -75,7 +76,8 @@ import Testing
         for step in [SelfUpgrade.NodeRequest.Step.begin("boot+own"), .begin("boot"), .finish(resuming: true)] {
             #expect(await rebooting.keeper.perform(.init(node: "b", step)) == nil)
         }
-        #expect(drained.drained.withLock { $0 } == ["b"] && rebooting.labels.withLock { $0 } == ["b": "boot"])
+        #expect(drained.drained.withLock { $0 } == ["b"])
+        #expect(rebooting.labels.withLock { $0 } == ["b": "boot"])
     }
 
     @Test func `only the leader's host answers`() async {

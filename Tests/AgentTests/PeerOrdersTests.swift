@@ -83,7 +83,8 @@ struct PeerOrdersTests {
     ])
     func `a job whose names lead out of their place is refused on each host`(job: BackupJob) throws {
         let failure = #expect(throws: Planning.Failure.self) { try Self.command(job) }
-        #expect(failure?.kind == .invalid && failure?.host == "kestrel")
+        #expect(failure?.kind == .invalid)
+        #expect(failure?.host == "kestrel")
     }
 
     @Test(arguments: [
@@ -117,6 +118,7 @@ struct PeerOrdersTests {
         )
         await keeper.wish([HostBackups.BackupRequest(item: BackupItem(.users), since: .distantFuture)])
         let wishes = await keeper.own().wishes
-        #expect(wishes.count == 1 && wishes.allSatisfy { $0.since <= Date() })
+        #expect(wishes.count == 1)
+        #expect(wishes.allSatisfy { $0.since <= Date() })
     }
 }

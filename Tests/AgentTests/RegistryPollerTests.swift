@@ -81,7 +81,8 @@ struct RegistryPollerTests {
         let fixture = try await Fixture(images: 60)
         #expect(try await fixture.look(times: 2).problem == "")
         let counts = try await fixture.control()
-        #expect(counts["heads"] == 120 && counts["pulls"] == 0)
+        #expect(counts["heads"] == 120)
+        #expect(counts["pulls"] == 0)
         #expect(fixture.swarm.requests.allSatisfy { $0.method == "GET" })
     }
 
@@ -89,7 +90,8 @@ struct RegistryPollerTests {
         let fixture = try await Fixture()
         try await fixture.control(["tags": ["1.2": "17"]])
         let offer = try await fixture.look().memory.offers["site_s0"]
-        #expect(offer?.change == "16 → 17" && offer?.link == "https://code.example/a/b/releases")
+        #expect(offer?.change == "16 → 17")
+        #expect(offer?.link == "https://code.example/a/b/releases")
         try await fixture.control(["pulls": 0])
         #expect(try await fixture.look().memory.offers["site_s0"] == offer)
         #expect(try await fixture.control(["tags": ["1.2": "16"]])["pulls"] == 0)
@@ -108,7 +110,8 @@ struct RegistryPollerTests {
         let fixture = try await Fixture(images: 3, password: "wrong")
         try await fixture.look(times: 2)
         let (memory, problem) = try await fixture.look()
-        #expect(problem.contains("rejected the login") && memory.notices.count == 1)
+        #expect(problem.contains("rejected the login"))
+        #expect(memory.notices.count == 1)
         #expect(try await fixture.control()["logins"] == 1)
         try fixture.logIn("right")
         #expect(try await fixture.look().problem == "")
@@ -121,7 +124,8 @@ struct RegistryPollerTests {
         let fixture = try await Fixture(images: 2)
         try await fixture.control(["mood": .string(mood)])
         let (memory, problem) = try await fixture.look(times: 3)
-        #expect(problem.hasSuffix("checks are paused for \(Age.text(seconds))") && memory.notices.isEmpty)
+        #expect(problem.hasSuffix("checks are paused for \(Age.text(seconds))"))
+        #expect(memory.notices.isEmpty)
         #expect(try await fixture.control()["heads"] == 1)
     }
 
@@ -131,7 +135,8 @@ struct RegistryPollerTests {
         try await fixture.control(["mood": .string(mood == "away" ? "slow" : mood), "tags": ["1.3": "17"]])
         if mood == "away" { fixture.registry.stop() }
         let (memory, problem) = try await fixture.look(deadline: .seconds(1))
-        #expect(problem.contains("does not respond") && memory == ImageUpdateState())
+        #expect(problem.contains("does not respond"))
+        #expect(memory == ImageUpdateState())
     }
 
     @Test func `a registry whose many pages each come just in time does not hold up the round`() async throws {
@@ -139,7 +144,8 @@ struct RegistryPollerTests {
         let tags = Dictionary(uniqueKeysWithValues: (2..<200).map { ("1.\($0)", JSONValue.string("17")) })
         try await fixture.control(["mood": "crawl", "tags": .object(tags)])
         let (memory, problem) = try await fixture.look(deadline: .seconds(2))
-        #expect(problem.contains("does not respond") && memory == ImageUpdateState())
+        #expect(problem.contains("does not respond"))
+        #expect(memory == ImageUpdateState())
     }
 
     @Test func `server errors are counted by route and time, in the log before too`() async throws {

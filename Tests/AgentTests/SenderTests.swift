@@ -22,10 +22,12 @@ struct SenderTests {
     @Test(arguments: [["agent.merlin"], ["merlin"]])
     func `an agent speaks for the host of its certificate, which older ones call by its name`(names: [String]) {
         Sender.$names.withValue(names) {
-            #expect(Sender.isHost("merlin") && !Sender.isHost("osprey"))
+            #expect(Sender.isHost("merlin"))
+            #expect(!Sender.isHost("osprey"))
             #expect(Sender.address(in: Self.settings) == "10.0.0.2")
         }
-        #expect(Sender.isHost("osprey") && Sender.address(in: Self.settings) == "10.0.0.1")
+        #expect(Sender.isHost("osprey"))
+        #expect(Sender.address(in: Self.settings) == "10.0.0.1")
     }
 
     @Test func `a certificate of no host of the estate speaks for none`() {

@@ -39,7 +39,9 @@ struct SmallPartsTests {
 
     @Test func `this machine tells something of itself`() {
         let facts = HostFacts.read()
-        #expect(facts.kernel?.isEmpty == false && facts.load.count == 3 && (facts.disk?.total ?? 0) > 0)
+        #expect(facts.kernel?.isEmpty == false)
+        #expect(facts.load.count == 3)
+        #expect((facts.disk?.total ?? 0) > 0)
     }
 
     @Test(arguments: [("/usr/sbin/chronyd\0-x\0-F\01\0", true), ("/usr/sbin/chronyd\0-F\01\0", false), ("", false)])

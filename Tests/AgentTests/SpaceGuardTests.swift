@@ -262,7 +262,8 @@ struct SpaceGuardTests {
             let all = try await journal.fills()
             #expect(all["/var/lib/docker"]?.count == 30)
             let disks = await keeper.status().disks
-            #expect(disks.last?.fullAt != nil && disks.first?.fullAt == nil)
+            #expect(disks.last?.fullAt != nil)
+            #expect(disks.first?.fullAt == nil)
         }
     }
 
@@ -278,7 +279,8 @@ struct SpaceGuardTests {
             try await journal.note(fills: ["/": next])
         }
         let samples = try await journal.fills()["/"] ?? []
-        #expect(samples.count == 720 && samples.last?.used == 800)
+        #expect(samples.count == 720)
+        #expect(samples.last?.used == 800)
     }
 
     @Test(arguments: [
@@ -297,10 +299,14 @@ struct SpaceGuardTests {
     @Test func `the host's own disks are told apart by what lies on them, none twice`() async throws {
         let disks = await HostDiskProbe(images: { "/" }).disks()
         let root = try #require(disks.first)
-        #expect(root.path == "/" && root.hasImages && root.space.total > 0)
-        #expect(disks.filter(\.hasLogs).count == 1 && disks.filter(\.hasImages).count == 1)
+        #expect(root.path == "/")
+        #expect(root.hasImages)
+        #expect(root.space.total > 0)
+        #expect(disks.filter(\.hasLogs).count == 1)
+        #expect(disks.filter(\.hasImages).count == 1)
         // /proc is another file system than the root on every host.
         let apart = await HostDiskProbe(images: { "/proc" }).disks()
-        #expect(apart.first?.hasImages == false && apart.contains { $0.path == "/proc" && $0.hasImages })
+        #expect(apart.first?.hasImages == false)
+        #expect(apart.contains { $0.path == "/proc" && $0.hasImages })
     }
 }

@@ -49,11 +49,18 @@ struct StorageReaderTests {
 
     @Test func `a status is what Ceph says, in Trivet's values`() async throws {
         let status = try #require(await Self.reader(Self.ceph(["status": CephSamples.hostAway])).status())
-        #expect(status.monitors == .init(all: 3, working: 2) && status.quorum == ["h1", "h2"])
-        #expect(status.disks == .init(all: 3, working: 2) && status.usedDisks == 3)
-        #expect(status.server == "h3" && status.serverIsReady && status.standbys == 2)
-        #expect(status.copies.missing == 61 && status.copies.parts == 32)
-        #expect(status.copies.blocked == 11 && status.copies.thin == 15 && status.copies.recovering == 1)
+        #expect(status.monitors == .init(all: 3, working: 2))
+        #expect(status.quorum == ["h1", "h2"])
+        #expect(status.disks == .init(all: 3, working: 2))
+        #expect(status.usedDisks == 3)
+        #expect(status.server == "h3")
+        #expect(status.serverIsReady)
+        #expect(status.standbys == 2)
+        #expect(status.copies.missing == 61)
+        #expect(status.copies.parts == 32)
+        #expect(status.copies.blocked == 11)
+        #expect(status.copies.thin == 15)
+        #expect(status.copies.recovering == 1)
         #expect(status.warnings == ["Ceph warns: mons h1,h2 are low on available space"])
         #expect(status.space == .init(used: 1_916_846_080, total: 25_769_803_776))
     }
@@ -61,7 +68,8 @@ struct StorageReaderTests {
     @Test func `the pace of recovering is read while there is one`() async throws {
         let status = try #require(await Self.reader(Self.ceph(["status": CephSamples.well])).status())
         #expect(status.pace == .init(objects: 2, bytes: 247))
-        #expect(status.refusal == nil && status.doing.isEmpty)
+        #expect(status.refusal == nil)
+        #expect(status.doing.isEmpty)
     }
 
     @Test func `slow answers of a time that is over are a note, not a fault`() async throws {
@@ -111,7 +119,8 @@ struct StorageReaderTests {
         #expect(report.disks.map(\.parts) == [32, 32, 32])
         #expect(report.left == nil)
         #expect(report.details.contains("  osd.2 (root=default,host=h3) is down"))
-        #expect(!report.mayLoseAHost && report.refusal == "some data in Ceph is unavailable")
+        #expect(!report.mayLoseAHost)
+        #expect(report.refusal == "some data in Ceph is unavailable")
     }
 
     @Test func `a report is there before those who ask for it give up`() async throws {
@@ -124,7 +133,8 @@ struct StorageReaderTests {
         _ = await Self.reader(ceph).report()
         // The status first, then all else side by side.
         let all = spans.withLock { $0 }
-        #expect(all.count > 5 && (all.first ?? .zero) + (all.dropFirst().max() ?? .zero) < .seconds(9))
+        #expect(all.count > 5)
+        #expect((all.first ?? .zero) + (all.dropFirst().max() ?? .zero) < .seconds(9))
     }
 
     @Test func `how much can still be written is told while all disks are there`() async throws {
@@ -138,8 +148,10 @@ struct StorageReaderTests {
     {
         let report = try #require(await Self.reader(Self.ceph([:])).report())
         #expect(report.problems == ["Ceph responds slowly: no response within 3 s"])
-        #expect(report.status.severity == 1 && !report.mayLoseAHost)
-        #expect(report.places.map(\.host) == ["h1", "h2", "h3"] && report.disks.isEmpty)
+        #expect(report.status.severity == 1)
+        #expect(!report.mayLoseAHost)
+        #expect(report.places.map(\.host) == ["h1", "h2", "h3"])
+        #expect(report.disks.isEmpty)
     }
 
     @Test func `a question to Ceph that expires is an outage when the mount hangs too and no other host is there`()

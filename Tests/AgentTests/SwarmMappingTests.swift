@@ -19,7 +19,8 @@ struct SwarmMappingTests {
             tasks: try JSONDecoder().decode([Docker.Task].self, from: Data(text.utf8)),
             settings: WatcherTests.settings
         )
-        #expect(reading.failures == ["site_web": ["a", "b"]] && reading.crashes == ["b"])
+        #expect(reading.failures == ["site_web": ["a", "b"]])
+        #expect(reading.crashes == ["b"])
     }
 
     @Test func `a task that is to run and has no host waits, with the scheduler's words`() throws {

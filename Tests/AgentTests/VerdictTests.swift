@@ -28,7 +28,8 @@ struct VerdictTests {
         }
         let cutOff = view(Self.estate(3, silent: ["h2", "h3"]))
         let others = view(Self.estate(3, silent: ["h1"]))
-        #expect(cutOff.isPartial && !others.isPartial)
+        #expect(cutOff.isPartial)
+        #expect(!others.isPartial)
         #expect(EstateStatus.best(of: [cutOff, others]) == others)
     }
 

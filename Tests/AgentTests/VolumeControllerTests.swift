@@ -132,7 +132,8 @@ struct VolumeControllerTests {
             #expect(await fixture.keeper.holds().isSure == false)
             try await fixture.keeper.reconcile(with: Self.used)
             let holds = await fixture.keeper.holds()
-            #expect(holds.held == ["site_pages"] && holds.isSure)
+            #expect(holds.held == ["site_pages"])
+            #expect(holds.isSure)
             #expect(fixture.gate.owned == ["site_pages"])
         }
     }

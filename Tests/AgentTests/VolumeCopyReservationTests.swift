@@ -24,7 +24,8 @@ struct VolumeCopyReservationTests {
         let fixture = try Self.fixture(docker)
         try await fixture.run { () async throws in
             let path = try await Self.filling(fixture).begin("site_pages")
-            #expect(path == "\(fixture.root)/srv/volumes/site_pages" && fixture.has("volumes/site_pages"))
+            #expect(path == "\(fixture.root)/srv/volumes/site_pages")
+            #expect(fixture.has("volumes/site_pages"))
             #expect(fixture.gate.owned == ["site_pages"])
             await #expect(throws: Failure.self) { try await fixture.keeper.mount("site_pages", id: "a") }
             // Before each pass it is asked again.
@@ -56,7 +57,8 @@ struct VolumeCopyReservationTests {
             let failure = await #expect(throws: Failure.self) {
                 _ = try await Self.filling(fixture).begin("site_pages")
             }
-            #expect(failure?.kind == .refused && failure?.what.contains("container c1 on kestrel") == true)
+            #expect(failure?.kind == .refused)
+            #expect(failure?.what.contains("container c1 on kestrel") == true)
             #expect(fixture.gate.owned.isEmpty)
         }
     }

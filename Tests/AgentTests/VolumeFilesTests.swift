@@ -29,7 +29,8 @@ struct VolumeFilesTests {
     @Test func `this machine's mounts can be read`() {
         #expect(MountTable.own().type(at: "/proc") == "proc")
         #expect(!MountTable.mountedVolumes().contains("site_pages_that_nobody_has"))
-        #expect(BootID.read() == BootID.read() && BootID.read().count > 30)
+        #expect(BootID.read() == BootID.read())
+        #expect(BootID.read().count > 30)
     }
 
     @Test func `CephFS where the estate wants a directory is refused`() async throws {
@@ -48,7 +49,8 @@ struct VolumeFilesTests {
                 try await fixture.files.make("a", quota: 1, within: 10)
             }
             #expect(failure?.what.contains("not on the configured file system") == true)
-            #expect(!fixture.has("volumes/a") && !fixture.has(".making"))
+            #expect(!fixture.has("volumes/a"))
+            #expect(!fixture.has(".making"))
         }
     }
 
@@ -77,7 +79,8 @@ struct VolumeFilesTests {
             #expect(fixture.has("volumes/a/file"))
             await #expect(throws: Failure.self) { try await fixture.files.restore(TrashName(name: "a", seconds: 6)) }
             try await fixture.files.purge(TrashName(name: "a", seconds: 6))
-            #expect(!fixture.has(".trash/a@6") && fixture.has("volumes/a/file"))
+            #expect(!fixture.has(".trash/a@6"))
+            #expect(fixture.has("volumes/a/file"))
         }
     }
 
@@ -90,7 +93,8 @@ struct VolumeFilesTests {
             try fixture.makeVolume("b c")
             let sizes = try await fixture.files.measure(within: 10)
             #expect(sizes.keys.sorted() == ["a"])
-            #expect((sizes["a"]?.size ?? 0) >= 300_000 && sizes["a"]?.quota == nil)
+            #expect((sizes["a"]?.size ?? 0) >= 300_000)
+            #expect(sizes["a"]?.quota == nil)
             #expect(try await fixture.files.list(within: 10) == ["a"])
         }
     }
@@ -127,7 +131,8 @@ struct VolumeFilesTests {
     @Test func `whoever asks a file system that hangs is told in time, and others are not held up`() async throws {
         try await Self.hanging(VolumeFixture()) { files async throws in
             let failure = await #expect(throws: Failure.self) { try await files.runner.run(Self.stuck) }
-            #expect(failure?.kind == .timeout && failure?.words == nil)
+            #expect(failure?.kind == .timeout)
+            #expect(failure?.words == nil)
             #expect(files.runner.isHung)
             #expect(try await files.exists("a", within: 60) == false)
         }

@@ -72,7 +72,8 @@ struct VolumePluginTests {
             #expect(try await Self.ask(wire, "VolumeDriver.List").Volumes == [volume])
             #expect(try await Self.ask(wire, "VolumeDriver.Path", #"{"Name":"site_pages"}"#).Mountpoint == path)
             let mounted = try await Self.ask(wire, "VolumeDriver.Mount", #"{"Name":"site_pages","ID":"1"}"#)
-            #expect(mounted.Mountpoint == path && mounted.Err == "")
+            #expect(mounted.Mountpoint == path)
+            #expect(mounted.Err == "")
             #expect(try await Self.ask(wire, "VolumeDriver.Remove", #"{"Name":"site_pages"}"#).Err.contains("in use"))
             #expect(try await Self.ask(wire, "VolumeDriver.Unmount", #"{"Name":"site_pages","ID":"1"}"#).Err == "")
             #expect(try await Self.ask(wire, "VolumeDriver.Remove", #"{"Name":"site_pages"}"#).Err == "")
@@ -118,7 +119,8 @@ struct VolumePluginTests {
                     + "Accept: application/vnd.docker.plugins.v1.2+json\r\nConnection: close\r\n\r\n",
                 to: "\(fixture.root)/plugin.sock"
             )
-            #expect(answer.hasPrefix("HTTP/1.1 200 OK") && answer.contains(#""Implements":["VolumeDriver"]"#))
+            #expect(answer.hasPrefix("HTTP/1.1 200 OK"))
+            #expect(answer.contains(#""Implements":["VolumeDriver"]"#))
         }
     }
 
@@ -132,7 +134,9 @@ struct VolumePluginTests {
                 let reply = try await Self.ask(wire, "VolumeDriver.\(verb)", #"{"Name":"site_pages","ID":"1"}"#)
                 #expect(reply.Err.contains("is not CephFS: nothing is mounted there"))
             }
-            #expect(!fixture.has("volumes/site_pages") && !fixture.has(".making") && !fixture.has(".trash"))
+            #expect(!fixture.has("volumes/site_pages"))
+            #expect(!fixture.has(".making"))
+            #expect(!fixture.has(".trash"))
         }
     }
 

@@ -135,10 +135,15 @@ struct VolumeServicesTests {
             _ = try await fixture.keeper.mount("a", id: "1")
             await fixture.meter.measure()
             let told = await fixture.reader.own()
-            #expect(told.volumes.map(\.name) == ["a"] && told.problem == nil)
+            #expect(told.volumes.map(\.name) == ["a"])
+            #expect(told.problem == nil)
             let a = try #require(told.volumes.first)
-            #expect(a.holders == ["kestrel"] && a.users.map(\.isRunning) == [true, false])
-            #expect(a.quota == 9 && !a.enforced && !a.exclusive && a.size != nil)
+            #expect(a.holders == ["kestrel"])
+            #expect(a.users.map(\.isRunning) == [true, false])
+            #expect(a.quota == 9)
+            #expect(!a.enforced)
+            #expect(!a.exclusive)
+            #expect(a.size != nil)
             #expect(told.removed.map(\.name) == ["b"])
         }
     }
@@ -172,7 +177,8 @@ struct VolumeServicesTests {
                 let failure = await #expect(throws: Failure.self) {
                     _ = what == "quotas" ? try await api.setQuota(order) : try await api.snapshot(order)
                 }
-                #expect(failure?.kind == .invalid && failure?.what.contains("\(what) require CephFS") == true)
+                #expect(failure?.kind == .invalid)
+                #expect(failure?.what.contains("\(what) require CephFS") == true)
                 #expect(failure?.next?.contains("engine: ceph") == true)
             }
         }

@@ -136,7 +136,8 @@ struct VolumeTrashTests {
         try FileManager.default.createDirectory(atPath: old, withIntermediateDirectories: true)
         try await fixture.run { () async throws in
             try await fixture.trash.restore("a", removal: 5, who: "ann")
-            #expect(fixture.has("volumes/a") && !fixture.has(".bin"))
+            #expect(fixture.has("volumes/a"))
+            #expect(!fixture.has(".bin"))
         }
     }
 

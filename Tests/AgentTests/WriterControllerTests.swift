@@ -149,8 +149,11 @@ import Testing
         let heard = Mutex<[RouterReport]>([])
         try await client.follow { report in heard.withLock { $0.append(report) } }
         let report = try #require(heard.withLock { $0 }.first)
-        #expect(report.writer == "b" && report.assignment == .init(writer: "b", epoch: 7))
-        #expect(report.canUse("b") && !report.canUse("c") && !report.isInformed)
+        #expect(report.writer == "b")
+        #expect(report.assignment == .init(writer: "b", epoch: 7))
+        #expect(report.canUse("b"))
+        #expect(!report.canUse("c"))
+        #expect(!report.isInformed)
         await client.tell(.init(writer: "c", epoch: 8))
         await client.probeMembers()
         #expect(

@@ -13,7 +13,8 @@ struct AlertsTextTests {
             AlertsReport.Alert(name: "WatchFailed", severity: "critical", summary: "it fails", next: next, since: now)
         }
         let text = AlertsText.render(AlertsReport(alerts: alerts, silences: []), now: now)
-        #expect(text.contains("→ trivet routes a.example") && !text.contains("→ trivet alerts"))
+        #expect(text.contains("→ trivet routes a.example"))
+        #expect(!text.contains("→ trivet alerts"))
     }
 
     @Test func `a test message without anybody to tell is a fault of the estate file`() async throws {
@@ -24,7 +25,8 @@ struct AlertsTextTests {
         try Data("estate: x\nhosts: { box: local }\n".utf8).write(to: file)
         let command = try AlertsTestCommand.parse(["--estate", file.path])
         let failure = await #expect(throws: Failure.self) { try await command.run() }
-        #expect(failure?.kind == .invalid && failure?.next?.contains("`notify:`") == true)
+        #expect(failure?.kind == .invalid)
+        #expect(failure?.next?.contains("`notify:`") == true)
     }
 
     @Test func `before the repository is made the backups name the one command that is missing`() {

@@ -29,6 +29,7 @@ struct ApplyRunTests {
         let failure = #expect(throws: Failure.self) {
             try ApplyRun.compare(Self.plan(["/etc/b"]), with: agreed, asShownBy: TerminalDialogue())
         }
-        #expect(failure?.kind == .refused && failure?.next?.contains("run the same command again") == true)
+        #expect(failure?.kind == .refused)
+        #expect(failure?.next?.contains("run the same command again") == true)
     }
 }

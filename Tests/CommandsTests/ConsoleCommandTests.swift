@@ -49,6 +49,7 @@ import Testing
         let help = try JSONDecoder().decode(Help.self, from: Data(TrivetCommand._dumpHelp().utf8))
         let ports = help.command.all.filter { $0.names?.contains { $0.name.hasSuffix("port") } == true }
             .compactMap { $0.defaultValue.flatMap { Int($0) } }
-        #expect(!ports.isEmpty && ports.allSatisfy { estate.engine(on: $0) == nil }, "\(ports)")
+        #expect(!ports.isEmpty, "\(ports)")
+        #expect(ports.allSatisfy { estate.engine(on: $0) == nil }, "\(ports)")
     }
 }

@@ -27,7 +27,8 @@ struct RoutesTests {
             look: look
         )
         let lines = RoutesCommand.text([report]).split(separator: "\n")
-        #expect(lines.count == 2 && lines.allSatisfy { $0.count <= 80 }, "\(lines.map(\.count))")
+        #expect(lines.count == 2, "\(lines.map(\.count))")
+        #expect(lines.allSatisfy { $0.count <= 80 }, "\(lines.map(\.count))")
         #expect(lines[1].contains("203.0.113.110 +2"))
     }
 
@@ -41,6 +42,7 @@ struct RoutesTests {
         let failure = await #expect(throws: Failure.self) {
             try await RouteProber.make(for: Self.estate, in: workspace, root: file)
         }
-        #expect(failure?.kind == .invalid && failure?.what.hasPrefix(file) == true)
+        #expect(failure?.kind == .invalid)
+        #expect(failure?.what.hasPrefix(file) == true)
     }
 }

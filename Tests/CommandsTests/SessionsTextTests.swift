@@ -35,7 +35,8 @@ import Testing
         #expect(lines[0] == "weather-watch: 3 sessions, 1 running a statement, 1 in a transaction")
         #expect(lines[1].contains("osprey: the database router does not respond"))
         #expect(lines.count == 6)
-        #expect(lines[4].hasPrefix("12.34 s  blog") && lines[4].hasSuffix("merlin   SELECT * FROM posts WHERE id = ?"))
+        #expect(lines[4].hasPrefix("12.34 s  blog"))
+        #expect(lines[4].hasSuffix("merlin   SELECT * FROM posts WHERE id = ?"))
         #expect(lines[5].hasSuffix("(holds an open transaction, locked tables)"))
     }
 

@@ -43,6 +43,7 @@ import Testing
         #expect(try TimeArgument.range(tail: nil, since: "1h", until: nil).tail == nil)
         #expect(try TimeArgument.range(tail: .last(5), since: "1h", until: nil).tail == 5)
         #expect(try TimeArgument.range(tail: LineCount(argument: "all"), since: nil, until: nil).tail == nil)
-        #expect(LineCount(argument: "-1") == nil && LineCount(argument: "many") == nil)
+        #expect(LineCount(argument: "-1") == nil)
+        #expect(LineCount(argument: "many") == nil)
     }
 }

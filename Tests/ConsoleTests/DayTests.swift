@@ -19,9 +19,10 @@ struct DayTests {
         ]
         day.add([Prometheus.Series(labels: ["service": "site_web"], values: values)], at: \.ran)
         let ran = day.services["site_web"]?.ran
-        #expect(
-            ran?.first == 1 && ran?.last == 0 && ran?.compactMap(\.self).count == 2 && ran?.count == DailyMetrics.steps
-        )
+        #expect(ran?.first == 1)
+        #expect(ran?.last == 0)
+        #expect(ran?.compactMap(\.self).count == 2)
+        #expect(ran?.count == DailyMetrics.steps)
         #expect(Plot.bars(ran ?? []).text.contains("a task was missing in 1 half hour"))
     }
 
@@ -77,7 +78,8 @@ struct DayTests {
 
     @Test func `an hour of numbers fills the picture of a day`() {
         let text = Self.text(Self.snapshot(measured: 7))
-        #expect(text.contains("<h2>The last hour</h2>") && text.contains("viewBox=\"0 0 60 64\""))
+        #expect(text.contains("<h2>The last hour</h2>"))
+        #expect(text.contains("viewBox=\"0 0 60 64\""))
     }
 
     @Test func `the page of a host says why it has no numbers`() {
@@ -93,7 +95,8 @@ struct DayTests {
 
     @Test func `the day that an agent of an earlier version tells can be read`() throws {
         let day = try JSONDecoder().decode(DailyMetrics.self, from: Data(#"{"end":1800000000,"services":{}}"#.utf8))
-        #expect(day.hosts == nil && day.end == 1_800_000_000)
+        #expect(day.hosts == nil)
+        #expect(day.end == 1_800_000_000)
     }
 
     @Test func `a container's share of a core is told from two looks`() {

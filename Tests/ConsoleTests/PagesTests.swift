@@ -124,7 +124,8 @@ struct PagesTests {
     ) {
         func render(_ page: some Page) -> String { Frame.render(page, Self.snapshot, now: Self.now).text }
         let text = render(Self.pages[index])
-        #expect(!text.contains("<script>") && text.contains("weather-watch"))
+        #expect(!text.contains("<script>"))
+        #expect(text.contains("weather-watch"))
         #expect(Self.unclosed(text) == [], "\(text)")
     }
 
@@ -156,7 +157,8 @@ struct PagesTests {
         let main = text.split(separator: "<main>").last ?? ""
         #expect(main.components(separatedBy: "front page").count == 2)
         #expect(main.contains("<div class=\"plate ill long\">"))
-        #expect(main.contains("<a href=\"/alerts\"><code>trivet alerts</code></a>") && main.contains(">mail<"))
+        #expect(main.contains("<a href=\"/alerts\"><code>trivet alerts</code></a>"))
+        #expect(main.contains(">mail<"))
     }
 
     @Test func `an estate that has one server is not told that it must not fail`() {
@@ -164,7 +166,8 @@ struct PagesTests {
         #expect(!text.contains("may cause an outage"))
         #expect(!text.contains("fault-tolerant"))
         #expect(!text.contains("survive the loss"))
-        #expect(text.contains("Everything runs on one host.") && text.contains("Nothing runs yet."))
+        #expect(text.contains("Everything runs on one host."))
+        #expect(text.contains("Nothing runs yet."))
     }
 
     @Test func `a route opens its site in a tab of its own, which cannot reach the console`() {
@@ -181,7 +184,8 @@ struct PagesTests {
 
     @Test func `a page says how old it is when no host answers`() {
         let text = Frame.render(StatusPage(), Self.snapshot, now: Self.now + 90).text
-        #expect(text.contains("last updated 1 minute ago: no host responds") && text.contains("No host responds."))
+        #expect(text.contains("last updated 1 minute ago: no host responds"))
+        #expect(text.contains("No host responds."))
     }
 
     @Test func `services that no majority tells of any more are those of before, and say so`() {
@@ -208,7 +212,9 @@ struct PagesTests {
         snapshot.day = day
         let text = snapshot.firstPage
         #expect(text.utf8.count < 100_000)
-        #expect(text.contains(">n250<") && text.contains(">n99<") && !text.contains(">n100<"))
+        #expect(text.contains(">n250<"))
+        #expect(text.contains(">n99<"))
+        #expect(!text.contains(">n100<"))
     }
 
     @Test func `of a program that says more than anybody reads, the newest lines are kept`() {
@@ -220,7 +226,8 @@ struct PagesTests {
         #expect(lines.take().count == 3000)
         add(1...50_000)
         let taken = lines.take().map(\.text)
-        #expect(taken.count <= 501 && taken.last == "50000")
+        #expect(taken.count <= 501)
+        #expect(taken.last == "50000")
         #expect(taken.first == "… \(50_000 - taken.count + 1) lines left out")
         add(50_001...50_002)
         #expect(lines.take().map(\.text) == ["50001", "50002"])
@@ -288,7 +295,10 @@ struct LocalVisitorsTests {
         let words = [("guess", "a", 110.0), ("secret", "b", 110), ("secret", "c", 111)]
         let entries = words.map { login.enter($0, as: $1, now: $2) }
         #expect(entries == [false, true, false])
-        #expect(!login.knows("a") && login.knows("b") && !login.knows("c") && !login.knows(nil))
+        #expect(!login.knows("a"))
+        #expect(login.knows("b"))
+        #expect(!login.knows("c"))
+        #expect(!login.knows(nil))
         let late = (login.open("late", now: 200), login.enter("late", as: "d", now: 320))
         #expect(late == ("late", false))
     }
@@ -316,8 +326,7 @@ struct LocalVisitorsTests {
 
     @Test func `a visitor's cookie is found among others`() {
         #expect(LocalSessions.cookie("trivet", in: "a=1; trivet=xyz; nottrivet=2") == "xyz")
-        #expect(
-            LocalSessions.cookie("trivet", in: "nottrivet=2") == nil && LocalSessions.cookie("trivet", in: nil) == nil
-        )
+        #expect(LocalSessions.cookie("trivet", in: "nottrivet=2") == nil)
+        #expect(LocalSessions.cookie("trivet", in: nil) == nil)
     }
 }

@@ -18,7 +18,8 @@ struct AddTests {
         ("https://git.example/ann/apps/-/blob/main/Wiki.yml", "https://git.example/ann/apps/-/raw/main/Wiki.yml"),
     ])
     func `the address of a page leads to its file, which names the stack`(page: String, file: String) {
-        #expect(AddSource.raw(page) == file && StackAdder.name(of: file) == "wiki")
+        #expect(AddSource.raw(page) == file)
+        #expect(StackAdder.name(of: file) == "wiki")
     }
 
     @Test func `what the Compose file needs is copied with it, and nothing else`() async throws {

@@ -7,7 +7,8 @@ import Testing
 struct AlertsTestTests {
     @Test func `a Telegram group with another number is a fault of the estate file, with the line to write`() {
         let failure = AlertsClient.failure(.moved(to: -1007, "upgraded"), chat: -7)
-        #expect(failure?.kind == .invalid && failure?.next?.contains("`chat: -1007`") == true)
+        #expect(failure?.kind == .invalid)
+        #expect(failure?.next?.contains("`chat: -1007`") == true)
         #expect(AlertsClient.failure(.refused("bot was kicked"), chat: -7)?.kind == .refused)
         #expect(AlertsClient.failure(.unreachable("no route"), chat: -7) == nil)
     }

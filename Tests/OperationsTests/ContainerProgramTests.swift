@@ -28,7 +28,9 @@ import Testing
             #"OCI runtime exec failed: exec failed: exec: "nosuch": executable file not found in $PATH: unknown"#
         let docker = "printf '%s\\r\\n' '\(words)'; exit 126"
         let result = try await Shell.run(ContainerProgram.sorting("sh", ["-c", docker]))
-        #expect(result.status == 127 && result.output.isEmpty && result.errors.contains("nosuch"))
+        #expect(result.status == 127)
+        #expect(result.output.isEmpty)
+        #expect(result.errors.contains("nosuch"))
     }
 
     @Test func `what a program says and how it ends is passed on as it is`() async throws {

@@ -26,16 +26,20 @@ import Testing
 
     @Test func `what comes whole reaches the client`() async throws {
         let plain = try await Self.run(.plain, Self.print(Self.dump + DatabaseLoad.mark))
-        #expect(plain.status == 0 && plain.given == Self.dump + DatabaseLoad.mark)
+        #expect(plain.status == 0)
+        #expect(plain.given == Self.dump + DatabaseLoad.mark)
         let packed = try await Self.run(.gzip, "\(Self.print(Self.dump)) | gzip")
-        #expect(packed.status == 0 && packed.given == Self.dump)
+        #expect(packed.status == 0)
+        #expect(packed.given == Self.dump)
     }
 
     @Test func `a client whose input breaks off is ended before it can run half a statement`() async throws {
         let plain = try await Self.run(.plain, Self.print("DELETE FROM t WHERE id = 1"))
-        #expect(plain.status == DatabaseLoad.Status.cutOff && plain.given == nil)
+        #expect(plain.status == DatabaseLoad.Status.cutOff)
+        #expect(plain.given == nil)
         let packed = try await Self.run(.gzip, "\(Self.print(Self.dump)) | gzip | head -c 30")
-        #expect(packed.status == DatabaseLoad.Status.damaged && packed.given == nil)
+        #expect(packed.status == DatabaseLoad.Status.damaged)
+        #expect(packed.given == nil)
     }
 
     @Test func `a client that gives up says why by its own status`() async throws {

@@ -194,7 +194,8 @@ struct JoiningStep: ClusterStep {
         ])
         let failures = await Self.run(survey, on: hosts, stopping: { !hosts.applied.isEmpty })
         #expect(hosts.applied == ["a one"])
-        #expect(failures.allSatisfy { $0.kind == .interrupted } && !failures.isEmpty)
+        #expect(failures.allSatisfy { $0.kind == .interrupted })
+        #expect(!failures.isEmpty)
     }
 
     @Test func `a cluster step that misses a host which has just failed names that host`() async {
@@ -243,6 +244,7 @@ struct JoiningStep: ClusterStep {
         var step = JoiningStep(members: [])
         step.refusal = Failure(.refused, "a disk is not empty")
         let outlook = await step.outlook(FakeHosts(["a"]), system: Self.system, stage: 0)([])
-        #expect(outlook.failures == [step.refusal] && outlook.isBlocked)
+        #expect(outlook.failures == [step.refusal])
+        #expect(outlook.isBlocked)
     }
 }

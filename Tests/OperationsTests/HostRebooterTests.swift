@@ -89,7 +89,8 @@ import Testing
         #expect(estate.said == ["downloading its packages", "draining it", "upgrading runc"])
         #expect(estate.now.drained == ["b"])
         try await Self.reboot(estate, upgrades: true)
-        #expect(Self.isDone(estate) && estate.now.behind.isEmpty)
+        #expect(Self.isDone(estate))
+        #expect(estate.now.behind.isEmpty)
     }
 
     @Test func `a single server is drained only for the reboot that an upgrade asks for`() async throws {

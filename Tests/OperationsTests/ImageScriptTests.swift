@@ -78,7 +78,8 @@ import Testing
         let all = try await run("echo \"${DOCKER_CONFIG%/docker}\" >&2; echo begun >&2; exec sleep 600", upTo: "begun")
         #expect(all.status == ImageScript.Status.cutOff)
         let place = try #require(all.lines.dropFirst().first)
-        #expect(place.hasPrefix("/var/tmp/trivet-image.") && !HostFile.exists(place))
+        #expect(place.hasPrefix("/var/tmp/trivet-image."))
+        #expect(!HostFile.exists(place))
         #expect(!all.lines.contains(ImageScript.pushing))
     }
 }

@@ -22,18 +22,20 @@ struct InstallimageTests {
 
     @Test func `it gets the login's keys, so that no password lets root in`() async throws {
         let result = try await install(with: #"echo "$*"; echo 'The new system is set up.'"#)
-        #expect(
-            result.succeeded && result.output.contains(" -K /") && result.output.contains("/.ssh/authorized_keys\n")
-        )
+        #expect(result.succeeded)
+        #expect(result.output.contains(" -K /"))
+        #expect(result.output.contains("/.ssh/authorized_keys\n"))
     }
 
     @Test func `a post-install script that failed is noticed, though installimage reports success`() async throws {
         let result = try await install(with: "echo INSTALLATION COMPLETE")
-        #expect(!result.succeeded && result.errors.contains("setting up its SSH keys and network failed"))
+        #expect(!result.succeeded)
+        #expect(result.errors.contains("setting up its SSH keys and network failed"))
     }
 
     @Test func `an error that only its log has is shown`() async throws {
         let result = try await install(with: "echo 'ERROR: partition too large' > debug.txt; exit 1")
-        #expect(!result.succeeded && result.errors.contains("ERROR: partition too large"))
+        #expect(!result.succeeded)
+        #expect(result.errors.contains("ERROR: partition too large"))
     }
 }

@@ -112,7 +112,8 @@ import Testing
     @Test func `where a task that never started leaves nothing to show, that is a failure`() throws {
         let never = Self.inventory.troubles(of: ["guestbook"])
         let failure = try #require(throws: Failure.self) { try never.explain(isEmpty: true, to: FakeOperator()) }
-        #expect(failure.kind == .failed && failure.words == "No such image: app:1")
+        #expect(failure.kind == .failed)
+        #expect(failure.words == "No such image: app:1")
         try never.explain(isEmpty: false, to: FakeOperator())
         try Self.inventory.troubles(of: ["site_feeder"]).explain(isEmpty: true, to: FakeOperator())
     }
@@ -120,7 +121,8 @@ import Testing
     @Test func `a container's row fits a terminal of 80 columns`() {
         let table = Listing.table([ContainerStatus.columns] + Self.inventory.containers.map(\.cells))
         #expect(table.split(separator: "\n").allSatisfy { $0.count <= 80 })
-        #expect(table.contains("  weather/site:1  ") && !table.contains("tcp"))
+        #expect(table.contains("  weather/site:1  "))
+        #expect(!table.contains("tcp"))
     }
 
     @Test func `a program runs in a container, not on a host, and a paused service says that it is`() throws {

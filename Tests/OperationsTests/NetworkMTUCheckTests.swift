@@ -14,10 +14,8 @@ struct NetworkMTUCheckTests {
             mtu: 1450
         )
         #expect(warnings.count == 2)
-        #expect(
-            warnings.first?.contains("site_default") == true
-                && warnings.first?.contains("without the stack site") == true
-        )
+        #expect(warnings.first?.contains("site_default") == true)
+        #expect(warnings.first?.contains("without the stack site") == true)
         #expect(warnings.last?.hasSuffix("`--opt com.docker.network.driver.mtu=1450`.") == true)
     }
 }

@@ -20,6 +20,7 @@ struct OwnDiskTests {
         try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: "\(place)/chown")
         let path = ["PATH": "\(place):/usr/bin:/bin"]
         let result = try await Shell.run(Command("sh", ["-c", String(script)], environment: path))
-        #expect(result.succeeded && result.output.isEmpty, "\(result.output) \(result.errors)")
+        #expect(result.succeeded, "\(result.output) \(result.errors)")
+        #expect(result.output.isEmpty, "\(result.output) \(result.errors)")
     }
 }

@@ -39,6 +39,7 @@ struct RouteFollowerTests {
 
     @Test func `nothing is waited for when all names answer`() async {
         let (problems, said) = await Self.problems(refusing: 0)
-        #expect(problems.isEmpty && said.isEmpty)
+        #expect(problems.isEmpty)
+        #expect(said.isEmpty)
     }
 }

@@ -158,7 +158,8 @@ struct ServerAccountTests {
         try await fixture.post(#"{"until":null}"#)
         #expect(await fixture.apply() == "")
         let writes = try await fixture.post()["writes"].items.compactMap(\.text)
-        #expect(writes.count == 10 && Set(writes).count == 10)
+        #expect(writes.count == 10)
+        #expect(Set(writes).count == 10)
     }
 
     @Test(arguments: [
@@ -202,7 +203,8 @@ struct ServerAccountTests {
         let fixture = try await Fixture()
         try await fixture.post(#"{"retired":{"cx43":{"unavailable_after":"2999-03-01T00:00:00Z"}}}"#)
         let plan = try await fixture.account.plan(for: fixture.account.estate.hosts)
-        #expect(plan.orders.count == 1 && plan.notes.first?.contains("only until 2999-03-01") == true)
+        #expect(plan.orders.count == 1)
+        #expect(plan.notes.first?.contains("only until 2999-03-01") == true)
     }
 
     @Test func `an address that stayed behind in another location is noted and can be deleted`() async throws {
@@ -291,7 +293,8 @@ struct ServerAccountTests {
         try await fixture.post(#"{"until":null}"#)
         try await account.replace(account.estate.hosts[0])
         let all = try await account.servers()
-        #expect(all.map(\.address) == [nil, dead.address] && all.map(\.privateAddress) == [nil, "10.0.0.2"])
+        #expect(all.map(\.address) == [nil, dead.address])
+        #expect(all.map(\.privateAddress) == [nil, "10.0.0.2"])
         #expect(HostFile.text(account.known.path) != pinned)
         try await account.delete(all[0])
         #expect(try await fixture.counts() == [1, 1, 1, 1])

@@ -36,15 +36,14 @@ import Testing
         let (failure, said) = try await Self.restart()
         let missing = "waiting for site_web 0 of 1 (no suitable node)"
         #expect(said == [missing])
-        #expect(failure?.kind == .timeout && failure?.what == "the change to site_web is not complete: \(missing)")
+        #expect(failure?.kind == .timeout)
+        #expect(failure?.what == "the change to site_web is not complete: \(missing)")
     }
 
     @Test func `a restart that nobody watches any more goes on, and the operator is told`() async throws {
         let (failure, _) = try await Self.restart(stopping: true)
-        #expect(
-            failure?.kind == .interrupted
-                && failure?.what == "you stopped watching site_web; Swarm continues the update"
-        )
+        #expect(failure?.kind == .interrupted)
+        #expect(failure?.what == "you stopped watching site_web; Swarm continues the update")
     }
 
     @Test func `a failed version is reported when the one before serves again`() async throws {

@@ -49,7 +49,8 @@ import Testing
             estate.change { if $0.services["site_web"]?.replicas == 3 { $0.down = ["a"] } }
             return false
         }
-        #expect(failure == nil && estate.now.down == ["a"])
+        #expect(failure == nil)
+        #expect(estate.now.down == ["a"])
         #expect(estate.now.services["site_web"]?.replicas == 3)
     }
 }

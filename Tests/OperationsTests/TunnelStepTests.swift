@@ -159,7 +159,8 @@ private final class ConnectorHosts: HostAccess {
         )
         #expect(await Self.run(Self.goal(), cloudflare.client()).isEmpty)
         let state = try await cloudflare.control().state
-        #expect(state.tunnels.count == 1 && state.records.count == 2)
+        #expect(state.tunnels.count == 1)
+        #expect(state.records.count == 2)
     }
 
     @Test func `a rate limit is waited out`() async throws {
@@ -225,7 +226,8 @@ private final class ConnectorHosts: HostAccess {
         #expect(await Self.run(Self.goal(secrets: ["first"]), cloudflare.client(), on: hosts).isEmpty)
         let old = hosts.tokens
         #expect(await Self.run(Self.goal(secrets: ["second", "first"]), cloudflare.client(), on: hosts).isEmpty)
-        #expect(hosts.tokens.count == 1 && hosts.tokens.isDisjoint(with: old))
+        #expect(hosts.tokens.count == 1)
+        #expect(hosts.tokens.isDisjoint(with: old))
     }
 
     @Test func `a name with a login has it before it leads here, and loses it with its key`() async throws {
@@ -258,7 +260,9 @@ private final class ConnectorHosts: HostAccess {
             if failures.isEmpty { break }
         }
         let state = try await cloudflare.control().state
-        #expect(state.tunnels.count == 1 && state.records.count == 2 && hosts.tokens.count == 1)
+        #expect(state.tunnels.count == 1)
+        #expect(state.records.count == 2)
+        #expect(hosts.tokens.count == 1)
     }
 
     @Test func `an estate without zones takes away all that it had there`() async throws {
@@ -268,6 +272,7 @@ private final class ConnectorHosts: HostAccess {
         #expect(await Self.run(Self.goal(), cloudflare.client(), on: hosts).isEmpty)
         #expect(await Self.run(Self.goal([], zones: []), cloudflare.client(), on: hosts).isEmpty)
         let state = try await cloudflare.control().state
-        #expect(state.records.isEmpty && state.tunnels.allSatisfy { $0.deleted_at != nil })
+        #expect(state.records.isEmpty)
+        #expect(state.tunnels.allSatisfy { $0.deleted_at != nil })
     }
 }

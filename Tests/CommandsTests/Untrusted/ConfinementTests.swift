@@ -84,7 +84,8 @@ import Testing
         ])
         try machine.files.link("files/link", to: machine.files["outside"])
         let result = try await machine.trivet("add", "../files", "--yes")
-        #expect(!machine.files.has("outside/marker") && !machine.files.has("estate/stacks/files/.git"))
+        #expect(!machine.files.has("outside/marker"))
+        #expect(!machine.files.has("estate/stacks/files/.git"))
         #expect(result.succeeded || result.status == 2 && machine.isUnchanged, "\(result.errors)")
     }
 
@@ -137,6 +138,7 @@ import Testing
         let note = try await machine.trivet("check").expect(0).errors
         let word = try #require(note.bytes(after: "--from ")?.bytes(before: "`"))
         let echoed = try await Shell.run(Command("sh", ["-c", "cd \(machine.files.path); printf %s \(word)"]))
-        #expect(echoed.output == name && !machine.files.has("marker"))
+        #expect(echoed.output == name)
+        #expect(!machine.files.has("marker"))
     }
 }

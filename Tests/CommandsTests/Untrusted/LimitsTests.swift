@@ -121,7 +121,8 @@ import Testing
     @Test func `of a pattern in dockerignore do not multiply`() {
         let rules = IgnoreRules(Self.times(30) { _ in "**/**/a/" } + "b")
         let deep = Array(repeating: "a", count: 60)
-        #expect(!rules.excludesPath(deep) && rules.excludesPath(deep + ["b"]))
+        #expect(!rules.excludesPath(deep))
+        #expect(rules.excludesPath(deep + ["b"]))
     }
 
     @Test func `have their limits in the manual`() throws {

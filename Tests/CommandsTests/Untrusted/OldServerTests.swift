@@ -85,7 +85,8 @@ extension OperatorMachine {
             "host\ttimers": "\u{1b}[2J <img src=a> ![a](b)", "cron\t/etc/crontab": "@daily root a`<b>",
         ]).expect(0)
         let report = try #require(machine.files.text("estate/MOVING.md"))
-        #expect(report.contains(#"^\[\[2J &lt;img src=a> !\[a\](b)"#) && !report.containsByte(of: "\u{1b}<"))
+        #expect(report.contains(#"^\[\[2J &lt;img src=a> !\[a\](b)"#))
+        #expect(!report.containsByte(of: "\u{1b}<"))
     }
 
     @Test func `do not get the operator's SSH agent`() async throws {

@@ -60,7 +60,12 @@ extension CommandResult {
         let said = output + errors
         let missing = words.filter { !said.contains($0) }
         #expect(
-            status == wanted && missing.isEmpty,
+            status == wanted,
+            "\(status), without \(missing): \(said.suffix(1000))",
+            sourceLocation: place
+        )
+        #expect(
+            missing.isEmpty,
             "\(status), without \(missing): \(said.suffix(1000))",
             sourceLocation: place
         )

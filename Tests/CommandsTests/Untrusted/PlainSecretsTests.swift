@@ -53,7 +53,8 @@ import Workspace
         let url = "mysql://wiki:tern%24word-1@db"
         let said = try await machine.trivet("add", "../wiki", "--set", "PASSWORD=tern$word-1", "--set", "URL=\(url)")
             .expect(0)
-        #expect(try await machine.plainFiles(with: "word-1") == [] && !(said.output + said.errors).contains("word-1"))
+        #expect(try await machine.plainFiles(with: "word-1") == [])
+        #expect(!(said.output + said.errors).contains("word-1"))
         let deployment = try await Deployment(machine)
         #expect(deployment.environment == ["A": "tern$word-1", "URL": url])
         #expect(deployment.stack.attachments.map { $0.content.reveal() } == ["login = tern$word-1 ${other}"])
@@ -116,7 +117,8 @@ import Workspace
         )
         #expect(plan.faults.count == 2)
         plan.revealCron(of: deployment.estate.stacks[0], secrets: deployment.secrets)
-        #expect(plan.cron.sorted() == lines && plan.faults.isEmpty)
+        #expect(plan.cron.sorted() == lines)
+        #expect(plan.faults.isEmpty)
     }
 
     @Test func `when a line of cron has one escaped, or in a URL`() async throws {
