@@ -11,8 +11,11 @@ struct RecoverCommand: AsyncParsableCommand {
         commandName: "recover",
         abstract: "Recover a lost estate from its backups and the recovery sheet.",
         discussion: """
-            The command restores the estate's directory and your key, and explains how to continue with new servers. If
-            an abandoned server comes back, it receives no visitors and makes no more backups.
+            The command restores the estate's directory and your key, and explains how to continue with new servers.
+
+            It asks whether to retire the old hosts. A retired host loses its access to the backups at once, even if it
+            is still running, and receives none of the recovered estate's visitors. --yes retires the old hosts without
+            asking, so leave it out if you are only testing the recovery sheet.
 
             restic must be installed on this machine. The recovery line can also come from standard input.
 
@@ -29,7 +32,10 @@ struct RecoverCommand: AsyncParsableCommand {
     @Option(
         help: ArgumentHelp("Log in to a REST or S3 server as this user, who is named on the sheet.", valueName: "name")
     ) var user: String?
-    @Flag(name: [.customShort("y"), .long], help: "Skip the confirmation prompt.") var yes = false
+    @Flag(
+        name: [.customShort("y"), .long],
+        help: "Skip the confirmation prompts, and revoke the old hosts' access to the backups, even if they still run."
+    ) var yes = false
 
     func run() async throws {
         guard let target = BackupTarget(place) else {

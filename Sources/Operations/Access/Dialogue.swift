@@ -50,6 +50,8 @@ extension Dialogue {
         guard confirm(question) else { throw Failure(.declined, outcome) }
     }
 
+    /// Prints one line for each host that does not respond.
+    ///
     /// - Parameter hosts: the error of each unresponsive host, by host name.
     package func reportUnresponsive(_ hosts: [String: String]) {
         for (host, reason) in hosts.sorted(by: { $0.key < $1.key }) { say("\(host) does not respond: \(reason)") }

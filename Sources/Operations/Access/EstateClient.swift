@@ -13,6 +13,8 @@ package struct EstateClient: Workflow {
 
     package init(_ context: OperationContext) { self.context = context }
 
+    /// Fetches and decodes an API response from whichever agent responds first.
+    ///
     /// - Parameter seconds: the total timeout, regardless of how many hosts are tried.
     package func get<Value: Decodable & Sendable>(
         _ route: AgentRoute<NoContent, Value>,
@@ -72,7 +74,7 @@ package struct EstateClient: Workflow {
         }
     }
 
-    /// Polls a route over one SSH session, until its host fails or the task is cancelled.
+    /// Polls an agent API endpoint over one SSH session, until the connected host fails or the task is cancelled.
     package func watch<Value: Decodable & Sendable>(
         _ route: AgentRoute<NoContent, Value>,
         every pause: Duration,

@@ -42,6 +42,8 @@ extension Workflow {
 
     func say(_ text: String) { dialogue.say(text) }
 
+    /// Locks the reachable hosts, so that no other command changes the estate at the same time.
+    ///
     /// - Parameter command: the command name that other operators see while the lock is held.
     func lock(_ hosts: any OpenHosts, for command: String) async throws {
         try await hosts.lock(for: LockHolder(who: dialogue.operatorName, what: command))

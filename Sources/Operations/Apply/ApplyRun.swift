@@ -9,7 +9,8 @@ import Workspace
 struct ApplyRun: Workflow {
     enum Confirmation: Sendable {
         case yes
-        /// The operator must type this host name, because the plan permanently removes something of that host.
+        /// The operator must confirm by typing this host name, because the plan makes a permanent removal that affects
+        /// the host.
         case name(String)
     }
 
@@ -18,7 +19,7 @@ struct ApplyRun: Workflow {
     var sessions: any OpenHosts
     /// The time that each stack gets to become healthy, in seconds.
     var timeout: Int
-    /// Whether the plan is complete without the hosts that cannot be reached.
+    /// Whether one reachable host is enough for this run, so that unreachable hosts do not count as failures.
     var needsOnlyOneHost = false
     var confirmation = Confirmation.yes
     /// Inspects the plan before it is shown, and throws to reject it.

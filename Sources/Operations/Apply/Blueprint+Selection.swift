@@ -2,8 +2,8 @@ package import Planning
 import Systems
 
 extension Blueprint {
-    /// Returns the blueprint with only the selected hosts and systems. Stages keep their indices, even if they become
-    /// empty.
+    /// Returns the desired state with only the selected hosts and subsystems. Stages that become empty are kept, so
+    /// that stage indices do not change.
     func selecting(_ selection: Selection) -> Blueprint {
         Blueprint(
             stages: stages.map { stage in
@@ -51,7 +51,7 @@ extension Blueprint {
 }
 
 extension Selection {
-    /// Creates the selection for `trivet deploy`: one stack, with volumes and the tunnel.
+    /// Selects what `trivet deploy` applies: one stack, the volume settings and the Cloudflare Tunnel.
     package init(stack: String) {
         self.init(only: [StacksSystem.name, TunnelSystem.name, VolumesSystem.name])
         self.stack = stack

@@ -26,7 +26,7 @@ package struct Execution: Sendable {
         self.isStopping = isStopping
     }
 
-    /// - Returns: all failures, or an empty array on success.
+    /// Executes the plan and returns all failures, or an empty array on success.
     package func run() async -> [Failure] {
         var failures: [Failure] = []
         var lost: Set<String> = []
@@ -124,7 +124,8 @@ package struct Execution: Sendable {
         )
         let failures = await runner.run(step)
         guard !lost.isEmpty, failures.contains(where: { $0.kind == .unreachable }) else { return failures }
-        // The unreachable hosts are those that failed earlier, and their errors have already been reported.
+        // Only name the unreachable hosts here, because their errors were reported when they failed earlier in this
+        // run.
         let what = "\(step.subject) was not changed, because \(lost.sorted().joined(separator: ", ")) failed"
         return [Failure(.failed, what, next: "fix the errors above, then run `trivet apply` again")]
     }

@@ -34,6 +34,8 @@ enum ExternalCheck {
         return refusals(stacks, there: there, manager: manager ?? first)
     }
 
+    /// Returns an error for each stack that needs a missing external resource, by stack name.
+    ///
     /// - Parameter there: the existing resources, as lines such as `network proxy`.
     static func refusals(_ stacks: [Stack], there: [String], manager: String) -> [String: Failure] {
         let made =

@@ -16,7 +16,8 @@ enum PreflightCheck {
                 let preflight = Preflight(host, plan: plan, items: items, design: design), preflight.isNeeded
             else { return [] }
             let packages = preflight.packages
-            // The simulation fails on a system without APT. The inventory reports that case.
+            // Ignore a failed APT dry run: it fails on a host without APT, which the server inventory check reports
+            // anyway.
             async let simulation = packages.isEmpty ? nil : try? hosts.run(Apt.simulate(packages), on: name)
             let listing = try await hosts.run(ServerInventory.command, on: name)
             return preflight.obstacles(ServerInventory(listing, simulation: await simulation))

@@ -4,12 +4,15 @@ import Estate
 import Planning
 import Systems
 
-/// Checks that no unfinished data swap, renamed volume or host change separates a plan's stacks from their data.
+/// Checks that deployed stacks will still find their data. A half-finished data replacement, a renamed volume or a move
+/// to another host could make a service start without it.
 struct StackDataCheck {
     /// The stacks that cannot be deployed or removed, by name.
     var refusals: [String: Failure] = [:]
     var warnings: [String] = []
 
+    /// Checks whether the changed stacks will still find their data.
+    ///
     /// - Parameter changed: the names of the stacks that the plan deploys or removes.
     static func run(on changed: Set<String>, in design: Design, _ hosts: any HostAccess) async -> StackDataCheck {
         let stacks = design.stacks.filter { changed.contains($0.name) }

@@ -13,6 +13,8 @@ struct StepRunner: Sendable {
     /// The maximum number of attempts per action. Beyond it, something must be reverting the change.
     private static let maxAttempts = 3
 
+    /// Observes the cluster and runs the step's pending actions, until none is left.
+    ///
     /// - Returns: the failures. A failure on one host does not interrupt the actions running on others.
     func run<Step: ClusterStep>(_ step: Step) async -> [Failure] {
         var attempts: [String: Int] = [:]

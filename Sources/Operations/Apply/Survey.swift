@@ -25,7 +25,7 @@ package struct Survey: Sendable {
         seen.facts = Dictionary(uniqueKeysWithValues: known)
         let renames = HostRenames(seen).obstacles
         guard renames.isEmpty else {
-            // Every step and all advice would be based on the wrong names.
+            // Return only the errors about renaming, because any planned step or advice would use the wrong names.
             let plan = Plan(estate: intent.estate.name, steps: [], unseen: hosts.failures, obstacles: renames)
             return Survey(blueprint: Blueprint(stages: []), plan: plan)
         }
@@ -151,7 +151,7 @@ enum DeployedStacks: Sendable {
         async let listed = isWhole ? hosts.run(StacksSystem.deployed(estate: design.estate.name), on: manager) : nil
         let observed = try await hosts.observe(items.map(\.resource), on: manager)
         let departed = try await listed.map { StacksSystem.departed($0, from: design) } ?? []
-        // Stacks that will be removed need no observation.
+        // Give the stacks that will be removed an empty observation, because their current state does not matter.
         return .known(items + departed, observed + departed.map { _ in Observation(json: "{}") })
     }
 

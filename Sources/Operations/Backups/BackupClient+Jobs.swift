@@ -46,7 +46,8 @@ extension BackupClient {
 
     private static func failure(of record: BackupRecord, before known: EstateBackups) -> Failure? {
         guard let problem = record.problem, let item = record.job.item else { return nil }
-        // Until the repository has been read, a missing backup means nothing.
+        // Mention the last good backup only if it is known. Before the repository has been read, a backup may exist
+        // without being listed.
         let isKnown = known.shelf != nil || known.saved(item) != nil
         let lastGood = isKnown ? "; \(known.lastGoodBackup(of: item, now: Date()))" : ""
         return Failure(

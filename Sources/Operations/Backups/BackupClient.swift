@@ -95,7 +95,7 @@ package struct BackupClient: Workflow {
         do {
             return try Restic.Snapshot.list(try await run(BackupCommands.listSnapshots()).output)
         } catch let failure as Failure where failure.kind == .failed {
-            // The restic wrapper is not installed on the hosts.
+            // The hosts lack Trivet's restic wrapper script, so report that backups are not set up.
             throw try missing()
         }
     }

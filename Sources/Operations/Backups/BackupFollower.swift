@@ -41,6 +41,8 @@ package struct BackupFollower: Sendable {
         }
     }
 
+    /// Requests the job from the host repeatedly, until the host has started it.
+    ///
     /// - Parameter before: the start time of the previous run of the same job.
     private func start(_ job: BackupJob, on host: String, after before: Date?) async throws {
         var isAsked = false
@@ -123,7 +125,7 @@ extension BackupFollower {
             guard ended.count + gone.count < wishes.count else { return .done(Saved(records: ended, gone: gone)) }
             let running = now.records.filter(\.isRunning).map { "\($0.job) \($0.state)" }
             progress((["\(ended.count) of \(wishes.count) backups finished"] + running).joined(separator: ", "))
-            // An earlier job may keep the hosts busy for hours.
+            // Count any running job as progress, because an earlier job may delay the requested backups for hours.
             return .waiting(nil, isMoving: now.records.contains { $0.isRunning || $0.began >= first.since })
         } late: { _ in
             throw Failure(
@@ -138,7 +140,8 @@ extension BackupFollower {
 extension EstateBackups {
     package static let awaitsSetupFailure = Failure(.invalid, "backups are not set up yet", next: setup)
 
-    /// The error if the repository cannot be read. Waiting for a backup would then never end.
+    /// The error to report if the backup repository cannot be read, instead of waiting for a backup that can never
+    /// finish.
     package var refusal: Failure? {
         guard let problem = shelf?.problem else { return nil }
         guard !awaitsSetup else { return Self.awaitsSetupFailure }
@@ -158,7 +161,7 @@ extension BackupRecord {
     /// A description of the lock that the job is waiting for, or otherwise its progress.
     fileprivate var state: String { lockWait?.visible ?? percent }
 
-    /// - Throws: ``Failure`` if the job failed.
+    /// Throws a ``Failure`` if this backup or restore job failed.
     package func check(next: String? = nil) throws {
         guard let problem else { return }
         throw Failure(

@@ -12,6 +12,8 @@ package struct Restorer: Sendable {
     private let isAll: Bool
     private let report: Reporter
 
+    /// Creates a restorer that runs its jobs through `follower`.
+    ///
     /// - Parameter isAll: whether to skip items that already exist instead of failing.
     package init(_ follower: BackupFollower, isAll: Bool, report: @escaping Reporter) {
         self.follower = follower
@@ -19,6 +21,8 @@ package struct Restorer: Sendable {
         self.report = report
     }
 
+    /// Distributes the restores over the hosts and waits until they have finished.
+    ///
     /// - Parameters:
     ///   - hosts: the hosts that are available for restores.
     ///   - first: the estate's first host, which restores the registry and the certificates.
@@ -58,7 +62,8 @@ package struct Restorer: Sendable {
             return await report("\(restore.item) already exists and was skipped")
         }
         if record.status == BackupCommands.Status.present { throw Self.taken(restore, on: record.host) }
-        // A point-in-time restore may have failed on a replayed transaction rather than on the backup.
+        // If a point-in-time restore fails, suggest restoring the backup alone, because a replayed transaction may be
+        // the cause.
         let plain = "pass --at the backup's exact time from `trivet backup list` to skip replaying the binary log"
         try record.check(next: restore.until == nil ? nil : plain)
         let time = record.ended.map { " in \(Age.text(Int($0.timeIntervalSince(record.began))))" } ?? ""

@@ -15,15 +15,16 @@ package struct Rebalancer: Workflow {
     }
 
     package func perform(_ plan: Balance.Plan) async throws {
-        try dialogue.agree("Move them?", otherwise: "nothing was moved")
+        try dialogue.agree("Move these tasks?", otherwise: "nothing was moved")
         try await change(workspace.estate().name, by: "trivet rebalance") {
             sessions in
             let client = UpdateClient(context: context, hosts: sessions)
             for move in plan.moves {
                 let now: Balance.Plan = try await client.ask(BalanceAPI.plan)
-                // Recheck only a service's first move, because a task that has just moved may still be stopping.
+                // Check that the service may still move, but only before its first move. Later, a task that has just
+                // moved may still be stopping and distort the check.
                 if let why = now.stays[move.service], plan.moves.first(where: { $0.service == move.service }) == move {
-                    say("\(move.service) stays: \(why)")
+                    say("\(move.service) is not moved: \(why)")
                     continue
                 }
                 say("moving \(move.title) from \(move.from)")

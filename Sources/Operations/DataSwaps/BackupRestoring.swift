@@ -87,7 +87,8 @@ package struct BackupRestoring: Workflow {
         return [pointInTimeRestore(restore, to: min(moment.time, Date()), by: try await backups.report().hosts)]
     }
 
-    /// Returns the workflow that swaps in the restored data, or nil for a single path, which the host swaps itself.
+    /// Returns the workflow that replaces the current data with the restored data. Returns nil for a single path within
+    /// a volume, because the restore job replaces that itself.
     private func replacer(for restore: BackupRestore) throws -> DataReplacer? {
         guard restore.path == nil, let store = restore.item.store else { return nil }
         return try DataReplacer(context, store: store, name: restore.item.volume, other: restore.into, table: table)
@@ -170,7 +171,8 @@ package struct BackupRestoring: Workflow {
         among all: [Restic.Snapshot],
         every: Int
     ) -> [BackupRestore] {
-        // Days without any backup do not count, because the hosts may have been down for a long time.
+        // Measure age in days on which some backup was made, so that a long outage does not make items look long
+        // removed.
         func nights(since time: Date) -> Int {
             Set(all.filter { $0.time > time }.map { Int($0.time.timeIntervalSince1970 / 86_400) }).count
         }

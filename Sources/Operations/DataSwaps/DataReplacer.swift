@@ -46,7 +46,7 @@ package struct DataReplacer: Workflow {
     }
 
     func run(timeout: Duration = .seconds(300)) async throws {
-        // Ctrl-C must not leave services stopped.
+        // Catch Ctrl-C if the replacement has to stop services, so that an interruption does not leave them stopped.
         let interrupts = store.exchangesAtomically ? nil : dialogue.catchInterrupts()
         try await change(replacement.name, by: "trivet \(store.command) replace") { hosts in
             let access = try storeAccess(through: hosts.reconnecting) { interrupts?.stopping ?? false }

@@ -3,7 +3,7 @@ import Estate
 import Planning
 import Workspace
 
-/// Swaps one volume or database, and stops the services that must not run during the swap.
+/// Replaces the contents of one volume or database with other data, and stops the services that must not run meanwhile.
 struct DataSwap: Sendable {
     let store: any DataStore
     let replacement: Replacement
@@ -11,7 +11,7 @@ struct DataSwap: Sendable {
     /// The timeout for each service to stop, and again to start.
     let timeout: Duration
 
-    /// - Returns: a message for the operator that describes the result.
+    /// Replaces the data, and returns a message for the operator that describes the result.
     func run() async throws -> String {
         let exchange = try await store.prepare(replacement, via: access)
         guard let pending = exchange.pending else { return try await exchange.run() }

@@ -13,6 +13,8 @@ struct ServiceHold: Sendable {
     /// The timeout for each service to stop, and again to start.
     var timeout = Duration.seconds(300)
 
+    /// Stops the services that use the data being replaced, and waits until their tasks have ended.
+    ///
     /// - Parameter willStop: runs before each service stops, and may throw.
     func stop(willStop: (String) throws -> Void = { _ in }) async throws {
         guard !names.isEmpty else { return }
@@ -21,7 +23,8 @@ struct ServiceHold: Sendable {
         // Validate all services first, so that a global service is refused before any other has stopped.
         for service in services { _ = try ServiceChange.hold(swap).command(for: service) }
         try await awaitEndOfTasks(where: isJobOnData)
-        // Services without tasks are held too, because `resume`, `scale` or a scheduled job could start them.
+        // Label services without tasks as stopped too, because `resume`, `scale` or a scheduled job could otherwise
+        // start them while their data is replaced.
         for service in services {
             if service.replicas == 0, service.paused == nil, swap.kind == .replacement {
                 access.say(
@@ -31,11 +34,13 @@ struct ServiceHold: Sendable {
             try willStop(service.name)
             try await changer.perform(.hold(swap), on: service.name, within: timeout)
         }
-        // A job may have begun meanwhile, and the tasks that an interrupted run has stopped may still be ending.
+        // Wait for tasks to end once more: a job may have started meanwhile, and tasks that an interrupted command
+        // stopped may still be shutting down.
         try await awaitEndOfTasks { names.contains($0.spec.name) || isJobOnData($0) }
     }
 
-    /// Starts all held services at once, because one may need another to become healthy.
+    /// Starts the services that were stopped for the data replacement. They start together, because one may need
+    /// another to become healthy.
     ///
     /// - Returns: a failure for each service that does not run again.
     func release() async -> [Failure] {

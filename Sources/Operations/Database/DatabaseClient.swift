@@ -11,6 +11,8 @@ package struct DatabaseClient: Workflow {
     package let estate: Estate
     package let spec: DatabaseSpec
 
+    /// Creates a client for the databases that the estate file defines.
+    ///
     /// - Parameter looks: whether the caller only reads. If so, errors elsewhere in the estate file are tolerated.
     package init(_ context: OperationContext, looks: Bool = false) throws {
         self.context = context
@@ -68,7 +70,8 @@ package struct DatabaseClient: Workflow {
             onExpiry: late
         )
         report.alone = alone.lines
-        // The search opens every table, which is slow. Cut it short if there are more urgent problems to show.
+        // Searching for tables without a primary key opens every table, which is slow. Allow it only 5 s if there are
+        // more urgent problems to show.
         let patience: Double = report.problems.isEmpty ? KeylessTable.list.timeout : 5
         let keyless = try await withDeadline(
             seconds: patience,

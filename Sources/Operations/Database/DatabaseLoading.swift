@@ -86,7 +86,7 @@ package struct DatabaseLoading: Workflow {
         case DatabaseLoad.Status.noProgram:
             return Failure(
                 .refused,
-                "zstd is missing",
+                "zstd is missing on the host, so the dump cannot be decompressed",
                 host: host.name,
                 next:
                     "run `trivet apply` to install it, or decompress the file locally: zstd -dc FILE | trivet db load \(database)"

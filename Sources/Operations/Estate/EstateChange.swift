@@ -35,6 +35,8 @@ package struct EstateChange: Workflow {
         }
     }
 
+    /// Provisions any missing cloud servers, then applies the estate file to the hosts.
+    ///
     /// - Parameter timeout: the seconds that a stack gets to become healthy.
     package func apply(timeout: Int) async throws {
         let first = try await workspace.intent(selection)
@@ -60,7 +62,8 @@ package struct EstateChange: Workflow {
         let plan = missing.servers.plan
         guard plan.obstacles.isEmpty else { throw Failures(all: plan.obstacles) }
         say(dialogue.text(ofOrder: missing.servers))
-        // If every host is new, a second plan cannot put anything at risk.
+        // If every host is new, no data is at risk, so one confirmation covers both provisioning the servers and
+        // setting them up.
         let isAllNew = !takesOver && plan.steps.count { $0.change.action == .create } == estate.hosts.count
         try dialogue.agree(
             isAllNew ? "Provision these servers and apply the estate to them?" : "Provision these resources?",
@@ -74,8 +77,8 @@ package struct EstateChange: Workflow {
         try await ServerAccount.missing(in: context, estate.chosen(hostNames), selection)
     }
 
-    /// Returns the final design. A cloud estate is read again, because querying the provider may have revealed server
-    /// addresses.
+    /// Returns the desired state to plan with. For an estate with cloud servers it is loaded again, because querying
+    /// the provider may have revealed server addresses.
     private func completed(_ first: Design) async throws -> Design {
         var intent = first.estate.cloud == nil ? first : try await workspace.intent(selection)
         intent.takesOver = takesOver

@@ -10,7 +10,7 @@ import Workspace
 package struct EstateSetup {
     /// The estate file that the operator has named.
     let namedFile: String?
-    /// The name of an estate that has no file yet.
+    /// The estate name to use if a new estate file must be created.
     let name: String?
     let dialogue: any Dialogue
 

@@ -13,6 +13,8 @@ package struct HostDrainer: Sendable {
     private let manager: SwarmManager
     private let time: Stopwatch
 
+    /// Looks up the host's Swarm node and returns a drainer for it.
+    ///
     /// - Throws: ``Failure`` if the host is not in the Swarm, or no manager with a quorum is reachable.
     package static func find(
         _ host: String,
@@ -77,8 +79,8 @@ package struct HostDrainer: Sendable {
         }
     }
 
-    /// Makes the host active again, without moving tasks back. It also cancels an unfinished reboot and clears its Ceph
-    /// flag.
+    /// Makes the host active again, without moving tasks back. It also cancels an unfinished reboot, and clears the
+    /// flag that kept Ceph from rebalancing during that reboot.
     ///
     /// - Parameter hasCeph: whether the estate stores its volumes on Ceph.
     package func resume(hasCeph: Bool) async throws {

@@ -25,7 +25,8 @@ package struct HostRebooter: Sendable {
         @Sendable (@Sendable (any HostAccess) async throws -> Iteration) async throws -> Iteration
 
     private static let noManager = "a Swarm manager with a quorum"
-    /// How long the database must stay busy to extend the timeout. A server in a crash loop is busy only briefly.
+    /// How long MariaDB must work continuously before that counts as progress and extends the reboot's timeout. This
+    /// excludes a crash loop, in which it works only briefly.
     private static let steadyWork = Duration.seconds(30)
 
     private let host: String
@@ -34,6 +35,8 @@ package struct HostRebooter: Sendable {
     private let time: Stopwatch
     private let connect: Connect
 
+    /// Prepares the reboot or upgrade of one host.
+    ///
     /// - Parameter upgrades: whether to upgrade the host's packages, and reboot only if they require it.
     package init(
         _ host: String,
@@ -180,7 +183,7 @@ package struct HostRebooter: Sendable {
         try await change(command, on: observed.manager, of: hosts, "Swarm refused to drain the host")
     }
 
-    /// Removes the reboot label from the node. Returns false if this must be retried.
+    /// Removes the Swarm node label that marks a reboot as in progress. Returns false if this must be retried.
     private func finish(_ hosts: any HostAccess, _ observed: Observed, resuming: Bool) async throws -> Bool {
         // If the node has no reboot label, the reboot has already finished.
         guard let note = observed.seen.note else { return true }
@@ -189,8 +192,8 @@ package struct HostRebooter: Sendable {
         return try await change(command, on: observed.manager, of: hosts, "Swarm refused to reactivate the host")
     }
 
-    /// Moves the database writer away from the host. If its agent is down or too old, the routers fail over as usual
-    /// when MariaDB stops.
+    /// Redirects database writes to another host before the reboot. If this host's agent is down or too old for that,
+    /// the database routers fail over when MariaDB stops.
     private func leaveDatabase(_ hosts: any HostAccess) async {
         _ = try? await hosts.ask(DatabaseAPI.leave, of: [host], within: 20)
     }
@@ -198,7 +201,7 @@ package struct HostRebooter: Sendable {
     private func reboot(_ hosts: any HostAccess, report: Reporter) async throws {
         await leaveDatabase(hosts)
         await report("rebooting")
-        // The host may shut down before it responds.
+        // Ignore errors from the reboot command, because the host may shut down before it responds.
         _ = try? await hosts.run(HostReboot.reboot, on: host)
         try await time.sleep(.seconds(1))
     }
@@ -273,6 +276,8 @@ package struct HostRebooter: Sendable {
             + (own.database?.isSynced ?? true ? [] : ["its MariaDB"])
     }
 
+    /// Runs a command that changes the Swarm on the given manager.
+    ///
     /// - Returns: false if the response was lost. The next iteration then shows whether the change took effect.
     @discardableResult
     private func change(_ command: Command, on manager: String, of hosts: any HostAccess, _ what: String) async throws

@@ -10,6 +10,8 @@ package enum HostReplacementProbe {
         intent.estate.storage.engine == .ceph ? StorageSystem.ceph(of: intent) : nil
     }
 
+    /// Reads the Swarm and Ceph state of the host that is being replaced.
+    ///
     /// - Parameters:
     ///   - goal: the desired Ceph state, or nil without Ceph.
     ///   - hosts: the surviving hosts, plus the new machine once its SSH key is trusted.

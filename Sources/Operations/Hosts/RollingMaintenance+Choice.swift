@@ -5,6 +5,8 @@ import Workspace
 
 /// Selects the hosts to reboot or upgrade, and asks for confirmation.
 extension RollingMaintenance {
+    /// Reboots the hosts one at a time.
+    ///
     /// - Parameter names: the hosts to reboot. An empty list means all hosts.
     package func reboot(_ names: [String]) async throws {
         let estate = try workspace.estate()
@@ -22,6 +24,8 @@ extension RollingMaintenance {
         try await run(status.map { HostReboot.order(chosen, in: $0) } ?? chosen, status: status)
     }
 
+    /// Shows the pending package updates, and upgrades the hosts one at a time after a confirmation.
+    ///
     /// - Parameters:
     ///   - names: the hosts to upgrade. An empty list means all hosts.
     ///   - describe: formats the hosts' pending updates.

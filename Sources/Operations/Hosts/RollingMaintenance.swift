@@ -20,6 +20,8 @@ package struct RollingMaintenance: Workflow {
         self.timeout = timeout
     }
 
+    /// Reboots or upgrades the named hosts one at a time.
+    ///
     /// - Parameter status: the estate's status before the first host is drained.
     func run(_ names: [String], status: EstateStatus?) async throws {
         let estate = try workspace.estate()

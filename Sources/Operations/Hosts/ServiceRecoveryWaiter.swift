@@ -10,8 +10,10 @@ package struct ServiceRecoveryWaiter: Sendable {
     private let excused: Set<String>
     private let before: EstateStatus?
 
-    /// - Parameter before: the status before the host was drained. Its problems are not waited for, unless it was taken
-    ///   during an interrupted reboot.
+    /// Creates a waiter that ignores services and routes which were already broken before the reboot.
+    ///
+    /// - Parameter before: the status before the host was drained. If it dates from an interrupted reboot, nothing is
+    ///   ignored.
     package init(to host: String, before: EstateStatus?) {
         self.host = host
         self.before = before
@@ -22,6 +24,8 @@ package struct ServiceRecoveryWaiter: Sendable {
         excused = Set(Self.missing(in: before, routes: before.routes))
     }
 
+    /// Polls until the services run and their routes respond.
+    ///
     /// - Parameter hosts: must include a reachable host.
     /// - Throws: ``Failure`` that names what is still missing after the timeout.
     package func wait(
@@ -48,9 +52,9 @@ package struct ServiceRecoveryWaiter: Sendable {
 
     func missing(in status: EstateStatus, routes: [RouteStatus]) -> [String] {
         let quorum = Quorum(hosts: status.hosts)
-        // The agents read the Swarm with some delay.
+        // Keep waiting while the agents still list the host as rebooting, because their view of the Swarm lags behind.
         if quorum.rebooting.contains(host) { return ["the agents to see the end of the reboot"] }
-        // An agent returns empty lists while its Docker is not responding yet.
+        // Treat lists that have become empty as not ready, because an agent returns empty lists until Docker responds.
         let lacksServices = status.services.isEmpty && before?.services.isEmpty == false
         let lacksRoutes = routes.isEmpty && before?.routes.isEmpty == false
         if quorum.isLost || lacksServices || lacksRoutes { return ["the Swarm to list its services"] }

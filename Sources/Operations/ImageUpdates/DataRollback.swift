@@ -5,8 +5,8 @@ import Planning
 import Systems
 import Workspace
 
-/// Rolls back an image update together with the stack's data. All names derive from the restore point, so an
-/// interrupted run can be resumed.
+/// Rolls back an image update together with the stack's data. Copies of the data are named after the restore point, so
+/// a rerun finds them and resumes an interrupted rollback.
 struct DataRollback: Workflow {
     private struct Step: Sendable {
         var store: any DataStore
@@ -52,7 +52,8 @@ struct DataRollback: Workflow {
         return .rollback(of: unit.name, volumes: point.volumes, databases: point.databases, stacks: stacks)
     }
 
-    /// Throws if another unfinished swap affects the same data. It may have renamed a volume and its snapshots.
+    /// Throws if another replacement or rollback of the same data is unfinished, because it may have renamed a volume
+    /// and its snapshots.
     private func refuseOtherSwaps(_ design: Design, _ access: StoreAccess) async throws {
         let own = pending(design)
         let swaps = PendingSwap.all(among: try await access.services())
@@ -186,8 +187,8 @@ struct DataRollback: Workflow {
         guard failures.isEmpty else { throw Failures(all: failures) }
     }
 
-    /// Whether a failed step has left all data unchanged. It queries the store, because an engine can report an error
-    /// for a swap that succeeded.
+    /// Whether a failed step has left all data unchanged. It checks the actual volumes or databases, because a
+    /// replacement can report an error although it succeeded.
     private func isAllUntouched(before step: Step, _ access: StoreAccess) async -> Bool {
         guard step.store.exchangesAtomically, step.name == allNames.first else { return false }
         return (try? await step.store.remainingRollback(step.work.replacement, to: point, via: access)) != nil

@@ -2,7 +2,7 @@ import Planning
 package import Systems
 
 extension UpdateClient {
-    /// Updates the unit's services to the new image now, and waits for the result.
+    /// Updates the services that `unit` describes to their new image now, and waits for the result.
     package func take(_ unit: UpdateStatus) async throws -> UpdateStatus {
         if unit.state == .unknown {
             throw Failure(

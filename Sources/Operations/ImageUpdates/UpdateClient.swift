@@ -42,6 +42,8 @@ package struct UpdateClient: Workflow {
         return try await hosts.ask(route, body, of: [leader], within: seconds)
     }
 
+    /// Returns the image update status of the matching stacks or services.
+    ///
     /// - Parameters:
     ///   - name: a stack or service name, or nil for all.
     ///   - checks: whether to check the registries for new images first.

@@ -3,11 +3,11 @@ import Estate
 import Planning
 import Systems
 
-/// The values of `--build-arg`. A value from the environment may be a secret, so it is sent in the archive and never on
-/// a command line.
+/// The values of `--build-arg`. A value from the environment may be a secret, so it is uploaded with the build context
+/// instead of appearing on a command line.
 struct BuildArguments {
-    /// The variables that are passed on the command line anyway. They hold no secrets, and exporting them would change
-    /// which builder runs.
+    /// The build arguments that are always passed on the command line. They hold no secrets, and as environment
+    /// variables on the host they would change which builder runs.
     private static let builderVariables: Set = [
         "PATH", "DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CONFIG", "DOCKER_BUILDKIT",
     ]

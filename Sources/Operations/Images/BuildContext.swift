@@ -17,6 +17,8 @@ struct BuildContext: Sendable {
     private let rules: IgnoreRules
     private let kept: Set<String>
 
+    /// Lists the files of the directory that belong in the build context.
+    ///
     /// - Parameters:
     ///   - directory: an absolute path with symlinks resolved.
     ///   - kept: the resolved absolute paths of files that must never be sent.

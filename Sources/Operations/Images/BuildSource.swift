@@ -14,6 +14,8 @@ struct BuildSource: Sendable {
     private let recipe: [UInt8]
     private let ignored: String
 
+    /// Locates the build directory and reads its Dockerfile.
+    ///
     /// - Parameter file: the Dockerfile's path, relative to the working directory or the build directory. It defaults
     ///   to `Dockerfile` or `Containerfile`.
     init(_ given: String, file: String?, files: GuardedFiles = GuardedFiles()) throws {
@@ -27,7 +29,8 @@ struct BuildSource: Sendable {
         }
         directory = root
         let places = file.map { [$0, "\(root)/\($0)"] } ?? Self.usual.map { "\(root)/\($0)" }
-        // A path that the operator has typed may be a pipe, such as /dev/stdin.
+        // Read a path that the operator typed without the usual file checks, because it may be a pipe such as
+        // /dev/stdin.
         guard let place = places.first(where: HostFile.exists),
             let recipe = try place == file ? HostFile.read(place) : files.read(place)
         else {

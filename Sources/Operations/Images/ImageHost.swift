@@ -9,6 +9,8 @@ struct ImageHost: Sendable {
     /// The CPU architecture as Debian and Docker name it, such as `amd64`.
     let architecture: String
 
+    /// Chooses a reachable host on which to build or load the image.
+    ///
     /// - Parameters:
     ///   - name: the host to use. It defaults to the first reachable registry host, which has the build cache.
     ///   - isBuilder: whether the host must be able to build images.
@@ -71,7 +73,7 @@ extension Failure {
 }
 
 extension OwnImage {
-    /// - Throws: ``Failure`` if the image name is not valid.
+    /// Resolves an image name in the estate's registry, and throws a ``Failure`` if the name is not valid.
     init(named name: String, in estate: Estate) throws {
         do {
             try self.init(name, in: estate)

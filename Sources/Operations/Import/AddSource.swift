@@ -26,6 +26,8 @@ final class AddSource: Sendable {
     private let path: String
     private let state = Mutex(State())
 
+    /// Creates a source from a URL or a local path.
+    ///
     /// - Parameter allowed: additional paths outside the source directory that may be read.
     init(_ given: String, allowing allowed: [String] = [], for workspace: Workspace) throws {
         let parts = Self.raw(given).splitBytes(at: "/", keepingEmpty: true)

@@ -7,7 +7,7 @@ import Systems
 import Trust
 import Workspace
 
-/// Migrates an adopted application from its old server into the estate, or back.
+/// Migrates an application that `trivet adopt` has imported from its old server into the estate, or back.
 package struct ApplicationMove: Workflow {
     package let context: OperationContext
     /// The old server's SSH login. It defaults to the stack's `from`.
@@ -69,14 +69,15 @@ package struct ApplicationMove: Workflow {
 
     package func endLink() async throws {
         try dialogue.agree(
-            "Visitors who still reach the old server will get errors. Remove the link?",
+            "Visitors who still reach the old server will get errors. Remove the link that forwards them to the estate?",
             otherwise: "the link was not removed"
         )
         let link = try await OldLink(from ?? "", context)
-        // The link stays while a database replicates, so restrict it first. If that fails, still try to remove it.
+        // Restrict the SSH tunnel to the old server first, because it cannot be removed while a database replicates. If
+        // restricting fails, still try to remove it.
         try? await link.restrictEarlierLinks()
         try await link.perform("unlink")
-        say("The link is gone. Remove `from:` from the stacks that have moved.")
+        say("The old server's link is gone. Remove `from:` from the stacks that have moved.")
     }
 
     private func link(_ app: String) async throws -> OldLink {

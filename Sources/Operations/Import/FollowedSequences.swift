@@ -12,7 +12,8 @@ struct FollowedSequences {
     let sequences: [String]
 
     func check(against members: [DatabaseStatus.Member]) throws {
-        // The bug only affects the other Galera members, which get the changes from the replicating member.
+        // A single database member is safe, because MariaDB's sequence bug only affects members that receive the
+        // replicated changes through Galera.
         guard !sequences.isEmpty, members.count > 1 else { return }
         let unsafe = members.compactMap(Self.describeIfUnsafe)
         guard !unsafe.isEmpty else { return }

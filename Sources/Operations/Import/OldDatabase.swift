@@ -8,6 +8,8 @@ package struct OldDatabase: Workflow {
     private let login: String
     private let name: String?
 
+    /// Creates the workflow for one old server, or for one of its databases.
+    ///
     /// - Parameter source: `USER@OLD[:PORT][:DATABASE]`.
     package init(_ context: OperationContext, source: String) {
         self.context = context

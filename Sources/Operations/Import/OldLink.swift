@@ -128,8 +128,8 @@ package struct OldLink: Workflow {
             + "If that server may be compromised, use `trivet db load \(database)` instead."
     }
 
-    /// Restricts existing unsafe links to old servers. It runs before any contact with the old server, which could
-    /// otherwise keep its access by making the command fail.
+    /// Restricts the overly permissive SSH tunnels that earlier Trivet versions opened to old servers. It runs before
+    /// any contact with the old server, which could otherwise keep its access by making the command fail.
     func restrictEarlierLinks() async throws {
         let restriction = OldServerLinks.restriction(in: estate)
         var command = workspace.connector.command(for: estate.hosts[0], script: "exec \(restriction)")

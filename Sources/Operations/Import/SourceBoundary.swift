@@ -14,6 +14,8 @@ struct SourceBoundary: Sendable {
     /// directory.
     private let closed: [String]
 
+    /// Creates a boundary that permits reading under `root` and the allowed paths.
+    ///
     /// - Parameter allowed: further paths that the operator has named.
     init(root: String, allowed: [String], in workspace: Workspace) throws {
         self.root = root

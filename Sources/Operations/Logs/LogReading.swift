@@ -43,6 +43,8 @@ package struct LogReading: Workflow {
         }
     }
 
+    /// Calls `read` repeatedly, so that a log stream resumes after a lost connection.
+    ///
     /// - Parameter read: reads until the stream ends, and returns true if no more lines can follow.
     static func follow(
         time: Stopwatch = Stopwatch(),

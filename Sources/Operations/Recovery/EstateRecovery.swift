@@ -63,7 +63,8 @@ package struct EstateRecovery {
             try await Authority.replaceHosts(store, by: 1)
             try await source.admit(try Authority(directory: into, secrets: try await store.load()).backupPassword, line)
         } catch {
-            // The old password still opens the repository, so the recovery can continue.
+            // Go back to the old hosts' credentials and continue the recovery, because their password still opens the
+            // repository.
             try? await Authority.replaceHosts(store, by: -1)
             dialogue.say(
                 "\(error)\nThe old hosts can still write to the repository. Do not run them alongside the new hosts."

@@ -124,7 +124,7 @@ package struct RecoverySource: Sendable {
             command.environment = restic([]).environment
             return try await Shell.follow(command) { dialogue.say($0) }
         }
-        // A backup dated in the future is not an error here, because the hosts report it afterwards.
+        // Accept the exit code for a backup dated in the future too, because the hosts report that problem themselves.
         guard ![0, BackupCommands.Status.ahead].contains(Int(status)) else { return }
         throw Failure(.refused, "the backups at \(target) could not be pruned", next: "see restic's output above")
     }

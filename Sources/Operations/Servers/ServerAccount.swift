@@ -28,6 +28,8 @@ package struct ServerAccount: Workflow {
         try self.init(context, secrets: await context.workspace.store.load())
     }
 
+    /// Creates a client for the estate's cloud account, with the API token from the estate's secrets.
+    ///
     /// - Parameter endpoint: overrides the API URL, as `HCLOUD_ENDPOINT` does for Hetzner's own tools.
     init(
         _ context: OperationContext,

@@ -25,6 +25,8 @@ package struct DeploymentFollower: Sendable {
         return DeploymentFollower(hosts: hosts, time: time, rollOuts: all)
     }
 
+    /// Waits for the rollout of each changed stack, and then for its routes to respond.
+    ///
     /// - Parameters:
     ///   - stacks: the stacks that the estate defines.
     ///   - timeout: the timeout for each stack.

@@ -35,12 +35,14 @@ package struct Inventory: Sendable {
     /// Whether the reporting host cannot reach a majority of the hosts, so that another host may know more.
     var isCutOff: Bool { hosts.count { missing[$0] != nil } * 2 > hosts.count }
 
-    /// - Throws: one ``Failure`` that lists all unknown names.
+    /// Checks that each name is a stack, service, host or container, and throws one ``Failure`` that lists all unknown
+    /// names.
     package func check(_ names: [String]) throws {
         let unknown = names.filter { name in
             !hosts.contains(name) && services(named: name).isEmpty && !containers.contains { $0.matches(name) }
         }
-        // An unknown name may belong to a container on an unresponsive host.
+        // Reject unknown names only if every host responded, because a name may belong to a container on an
+        // unresponsive host.
         guard !unknown.isEmpty, missing.isEmpty else { return }
         let all = Set(services.flatMap { [$0.stack, $0.name] } + hosts + containers.map(\.shortName)).filter {
             !$0.isEmpty

@@ -12,7 +12,7 @@ package struct RouteFollower: Sendable {
     private let hosts: any HostAccess
     private let time: Stopwatch
 
-    /// - Parameter host: the host whose agent checks the routes.
+    /// Creates a follower that checks the routes through the agent on `host`.
     package init(asking host: String, of hosts: any HostAccess, time: Stopwatch = Stopwatch()) {
         self.host = host
         self.hosts = hosts

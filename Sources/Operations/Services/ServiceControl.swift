@@ -31,8 +31,8 @@ package struct ServiceControl: Workflow {
         }
     }
 
-    /// Asks for confirmation to resume a service that an unfinished data swap has paused. It runs before the lock is
-    /// taken, so that an open prompt blocks no other command.
+    /// Asks for confirmation to resume a service that an unfinished data replacement or rollback has stopped. It runs
+    /// before the estate is locked, so that an open prompt blocks no other command.
     private func confirmEndOfHold(on name: String) async throws -> DataHold? {
         let hold = try await connections.withAll(workspace.estate().hosts) { hosts in
             let changer = try await ServiceChanger.find(among: hosts, time: time) { say($0) }
@@ -46,8 +46,8 @@ package struct ServiceControl: Workflow {
         return hold
     }
 
-    /// Returns the unfinished data swaps that keep the service paused. Throws if it would start without one of its
-    /// volumes.
+    /// Returns the unfinished data replacements and rollbacks that keep the service stopped. Throws if the service
+    /// would start without one of its volumes.
     private func endableHold(on name: String, _ changer: ServiceChanger, _ hosts: any HostAccess) async throws
         -> DataHold?
     {

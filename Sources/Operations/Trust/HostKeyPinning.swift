@@ -43,7 +43,7 @@ extension KnownHosts {
     /// Shows the fingerprints of new host keys, and pins them after a confirmation.
     func pin(_ offer: Offer, replace: Bool = false, asking dialogue: any Dialogue) throws {
         guard !offer.lines.isEmpty else { return }
-        if has(offer) { return dialogue.say("\(offer.host): pinned already") }
+        if has(offer) { return dialogue.say("\(offer.host): the SSH host key is pinned already") }
         if contradicts(offer), !replace {
             throw Failure(
                 .refused,
@@ -54,7 +54,7 @@ extension KnownHosts {
             )
         }
         dialogue.say("\(offer.host) offers\n" + offer.fingerprints.map { "    \($0)" }.joined(separator: "\n"))
-        try dialogue.agree("Is that \(offer.host)?", otherwise: "nothing was pinned")
+        try dialogue.agree("Do these SSH host keys belong to \(offer.host)?", otherwise: "nothing was pinned")
         try pin(offer)
         dialogue.say("\(offer.host): pinned")
     }

@@ -26,7 +26,7 @@ extension VolumeClient {
             VolumeRequest(volume: name, who: dialogue.operatorName),
             on: volume.host
         )
-        guard let removed = reply.removed else { return say("\(name) was already removed") }
+        guard let removed = reply.removed else { return say("the volume \(name) was already removed") }
         say("\(name) is removed; it can be restored until \(removed.purged.ISO8601Format())")
     }
 

@@ -19,6 +19,8 @@ package struct VolumeClient: Workflow {
         try await all().find(name, host: host, report: say)
     }
 
+    /// Sends a volume request to an agent and returns its response.
+    ///
     /// - Parameter host: the host that stores the volume, or nil to use any host for a volume on shared storage.
     @discardableResult
     package func order(_ route: AgentRoute<VolumeRequest, VolumeReply>, _ order: VolumeRequest, on host: String?)

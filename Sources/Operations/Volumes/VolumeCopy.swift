@@ -13,7 +13,7 @@ package struct VolumeCopy: Workflow {
     /// The source as a plain Docker volume, written `HOST:NAME`.
     let fromVolume: String?
     let host: String?
-    /// Whether files that only the volume has are deleted.
+    /// Whether to delete files in the volume that do not exist in the source.
     let isExact: Bool
 
     package init(
@@ -119,7 +119,8 @@ private enum DockerVolume {
         }
     }
 
-    /// Returns the error for a volume whose directory is empty or missing unless a container has it mounted.
+    /// Returns the error for a volume that cannot be copied, because its driver mounts it only while a container uses
+    /// it.
     private static func onDemand(_ name: String, _ driver: String, _ host: Host, at path: String) -> Failure {
         Failure(
             .refused,

@@ -51,7 +51,7 @@ struct VolumeCopying: Workflow {
         VolumeRequest(volume: volume, who: dialogue.operatorName, detail: detail)
     }
 
-    /// - Returns: the volume's path on the receiving host.
+    /// Reserves the volume for this copy, and returns its path on the receiving host.
     private func reserve() async throws -> String {
         guard let path = try await client.order(VolumesAPI.beginFilling, order(nil), on: target.name).path else {
             throw Failure(.failed, "the agent runs a different version of Trivet", next: "trivet apply")
@@ -80,7 +80,8 @@ struct VolumeCopying: Workflow {
     /// Runs rsync once. Returns false if source files vanished during the run.
     @discardableResult
     private func pass(to place: CopyTarget, isCheck: Bool, _ report: CopyReport) async throws -> Bool {
-        // Use a new token for each pass, because the previous pass's watchdog may still be about to clean up.
+        // Give each rsync pass its own random token, so that a late cleanup of the previous pass does not affect this
+        // one.
         var place = place
         place.token = String(UInt64.random(in: 0 ... .max), radix: 36)
         let status = try await perform(command(to: place, isCheck: isCheck), to: place, report)
@@ -114,7 +115,8 @@ struct VolumeCopying: Workflow {
         }
     }
 
-    /// Runs the copy command, and keeps renewing the copy's lease on the receiving host meanwhile.
+    /// Runs the copy command, and meanwhile keeps renewing the lease that tells the receiving host that the copy is
+    /// still alive.
     private func perform(_ command: Command, to place: CopyTarget, _ report: CopyReport) async throws -> Int32 {
         try await withThrowingTaskGroup(of: Int32?.self) { group in
             group.addTask { try await programs.follow(command) { report.read($0) } }
@@ -172,7 +174,7 @@ struct VolumeCopying: Workflow {
         return VolumeTransfer.between(sender, receiver)
     }
 
-    /// - Returns: the command's standard output.
+    /// Runs a command for the copy, and returns its standard output.
     @discardableResult
     private func perform(_ command: Command, what: String) async throws -> String {
         let result = try await connections.withAny([target], fallback: false) { session in

@@ -1,6 +1,7 @@
 import Escaping
 
-/// Chooses the host that obtains ACME certificates: the first by name that has not been unreachable for long.
+/// Chooses the host that obtains ACME certificates: the first in name order, skipping hosts that have been unreachable
+/// for ten minutes.
 ///
 /// Every host has all certificates, so a newly chosen host does not request those that are still valid.
 /// See docs/internals/edge.md, "Certificates".
@@ -33,6 +34,8 @@ package struct HTTPSRedirectNames: Sendable, Equatable {
 
     package init() {}
 
+    /// Returns the host names that should redirect to HTTPS now.
+    ///
     /// - Parameters:
     ///   - have: names with a certificate.
     ///   - want: names that need a certificate.

@@ -39,12 +39,12 @@ extension CaddyConfiguration {
         let changes: JSONValue = [
             // The placeholder joins multiple X-Forwarded-For lines into one value.
             "set": ["X-Forwarded-For": ["{http.request.header.X-Forwarded-For}"]],
-            // CGI, PHP and WSGI read an underscore as a dash.
+            // Delete the spellings with underscores too, because CGI, PHP and WSGI treat them as the same header.
             "delete": ["X-Forwarded-Host", "X_Forwarded_For", "X-Forwarded_For", "X_Forwarded-For"],
             "replace": [
                 "X-Forwarded-For": [["search_regexp": #"^.*,\s*"#, "replace": ""]],
-                // Caddy drops any header named in `Connection`, so the client would appear to come from the loopback
-                // address.
+                // Rename X-Forwarded-* entries in `Connection`. Caddy drops any header listed there, which would let a
+                // client appear to come from the loopback address.
                 "Connection": [["search_regexp": "(?i)x-forwarded-", "replace": "x-ignored-"]],
             ],
         ]

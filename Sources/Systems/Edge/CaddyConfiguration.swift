@@ -76,8 +76,8 @@ package enum CaddyConfiguration {
         return secure
     }
 
-    /// The log of failed requests that image updates are verified against, since Caddy's metrics do not distinguish
-    /// routes. It is kept in memory and contains no client data.
+    /// Caddy's log of failed requests, which shows whether an image update has broken a route. Caddy's metrics cannot
+    /// show that, because they do not distinguish routes. The log is kept in memory and contains no client data.
     private static var errorLog: Logging.Log {
         let dropped =
             ["headers", "remote_ip", "client_ip", "remote_port", "uri", "tls", "proto"].map { "request>\($0)" } + [
@@ -217,8 +217,8 @@ package enum CaddyConfiguration {
         return [Route(handle: [handler], match: [.init(path: ["/.well-known/acme-challenge/*"])], terminal: true)]
     }
 
-    /// The route for heartbeats and Prometheus queries that containers send to the service address, which every host
-    /// has.
+    /// The route for job heartbeats and Prometheus queries from containers. They are sent to the service address, an
+    /// internal IP address that is the same on every host.
     private static func internalAPIRoutes(_ address: String?) -> [Route] {
         guard let address else { return [] }
         let match = Route.Match(host: [address], path: relayed, remote: .init(ranges: privateRanges))

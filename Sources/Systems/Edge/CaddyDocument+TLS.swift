@@ -52,7 +52,8 @@ extension CaddyConfiguration {
                     ]
                 )
             }
-            // The Caddy that obtains the ACME certificates loads them from its own storage.
+            // On the host that obtains ACME certificates, list only the certificates of internal names, because Caddy
+            // loads the others from its own storage.
             let names = Set(wayIn.internalNames)
             let pairs = loaded.pairs.filter { loaded.source != .here || !names.isDisjoint(with: $0.names) }
             if !pairs.isEmpty {

@@ -50,7 +50,7 @@ package struct IngressSettings: Sendable, Equatable, Codable {
     init(_ estate: Estate) {
         let edge = estate.edge
         self.init(
-            // A tunnel without zones is being removed, so agents must not restart its connector.
+            // Treat a tunnel without DNS zones as absent: it is being removed, so agents must not restart cloudflared.
             hasTunnel: edge.cloudflare?.zones.isEmpty == false,
             protectedNames: edge.cloudflare?.protected.map(\.hostName) ?? [],
             acme: edge.acme.map {

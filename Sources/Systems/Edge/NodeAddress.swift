@@ -1,5 +1,7 @@
 /// Determines a Swarm node's IP address, which Docker reports inconsistently.
 package enum NodeAddress {
+    /// Returns a usable IP address for a Swarm node from these candidates, or nil if there is none.
+    ///
     /// - Parameters:
     ///   - status: `Status.Addr`, which may be `0.0.0.0` or a loopback address on the manager that created the Swarm.
     ///   - manager: `ManagerStatus.Addr`, with its port.

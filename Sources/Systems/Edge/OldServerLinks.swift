@@ -21,8 +21,8 @@ package struct OldServerLinks: ClusterStep {
 
     /// The directory with one subdirectory for each server being migrated.
     package static let directory = "/var/lib/trivet/moving"
-    /// The address at which Caddy accepts traffic forwarded by a server being migrated. The port is reserved for the
-    /// agent, which uses it only for UDP.
+    /// The address at which Caddy accepts traffic forwarded by a server being migrated. The agent uses the same port
+    /// number, but only for UDP, so the two do not conflict.
     package static let listener = "127.0.0.1:9741"
 
     package static let consequences =
@@ -35,7 +35,7 @@ package struct OldServerLinks: ClusterStep {
     package var subject: String { "the links to old servers" }
     package var hint: String { "see `journalctl -u trivet-agent -u 'trivet-moving-*'` on the first host" }
 
-    /// Returns nil if no host has an SSH tunnel to a server being migrated.
+    /// Creates the step, or returns nil if no host has an SSH tunnel to a server being migrated.
     init?(_ design: Design) {
         estate = design.estate
         linkedHosts = design.facts.filter(\.value.hasOldServerLink).keys.sorted()

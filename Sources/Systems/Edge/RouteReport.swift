@@ -40,6 +40,8 @@ package struct RouteReport: Sendable, Equatable, Codable {
     package var tasks: Int
     package var problems: [String]
 
+    /// Diagnoses a route from the status that the hosts report and from an external probe.
+    ///
     /// - Parameter look: the result of the external probe, or nil for a route that is not public.
     package init(
         _ route: RouteStatus,

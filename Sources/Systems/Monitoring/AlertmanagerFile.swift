@@ -112,7 +112,8 @@ enum AlertmanagerFile {
         return parts
     }
 
-    /// Alertmanager reaches ntfy through a webhook, so ntfy and the operator's own webhook share one list.
+    /// Renders the `webhook_configs` list. It covers both the operator's own webhook and ntfy, which is also reached
+    /// through a webhook.
     private static func webhookConfigs(
         _ notify: NotifySpec,
         _ secrets: [String: Secret],

@@ -67,7 +67,7 @@ package struct AlertsReport: Sendable, Equatable, Codable {
     /// The alerts, sorted with critical ones first and then by start time.
     package var alerts: [Alert]
     package var silences: [Silence]
-    /// The watches, sorted by name.
+    /// The results of the checks that the estate file defines, sorted by name.
     package var watches: [Watch]
 
     package init(alerts: [Alert], silences: [Silence], watches: [Watch] = []) {
@@ -83,7 +83,8 @@ package struct SilenceRequest: Sendable, Equatable, Codable {
     package enum Label: String, Sendable, Codable {
         case alert = "alertname"
         case host = "instance"
-        /// Identifies freshness and heartbeat watches. Page and port watches use the `instance` label, like hosts.
+        /// The label that names a data freshness or job heartbeat check. HTTP and port checks use the `instance` label,
+        /// like hosts.
         case watch
     }
 

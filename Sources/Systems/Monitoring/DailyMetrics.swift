@@ -21,7 +21,7 @@ package struct DailyMetrics: Sendable, Equatable, Codable {
     package static let hostSteps = 144
     package static let hostStep = 600
 
-    /// The newest step's end, in seconds since 1970.
+    /// The end of the newest sampling interval, in seconds since 1970.
     package var end: Int
     /// The time series, keyed by Swarm service name.
     package var services: [String: Service] = [:]
@@ -29,6 +29,8 @@ package struct DailyMetrics: Sendable, Equatable, Codable {
     /// paths (used space). Older agents omit this field.
     package var hosts: [String: [String: [Double?]]]?
 
+    /// Creates empty time series for the 24 hours up to `now`.
+    ///
     /// - Parameter now: the current time. It is rounded down to five minutes, so that all callers get the same steps.
     package init(now: Date) {
         end = Int(now.timeIntervalSince1970) / 300 * 300

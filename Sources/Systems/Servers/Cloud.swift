@@ -9,7 +9,8 @@ package protocol Cloud: Sendable {
     /// Creates a server, its network and its volumes if they are missing. Starts the server unless Trivet has already
     /// set it up.
     func provide(_ order: ProvisioningRequest) async throws -> CloudServer
-    /// Records that the server has its permanent SSH host key, and how many of its volumes are linked.
+    /// Records at the provider that the server is set up: it has its permanent SSH host key, and symlinks for its
+    /// current number of volumes.
     func note(entered server: CloudServer) async throws
     /// Powers a server off and frees its name and addresses for a replacement.
     func retire(_ server: CloudServer) async throws
@@ -183,7 +184,7 @@ package struct CloudCatalogue: Sendable {
     /// The network zone of each location. A private network reaches only the locations of one zone.
     var zones: [String: String] = [:]
     var addressPrices: [String: Double] = [:]
-    /// The estate's newest prepared image, and the disk that it needs.
+    /// The newest snapshot from which the estate's servers can be created, and the disk size that it needs.
     var image: PreparedImage?
 
     package init(

@@ -14,7 +14,7 @@ extension ServerPlan {
             guard let there = server.privateAddress, there != order.network?.address else { return nil }
             return Failure(
                 .refused,
-                "its server has the private address \(there)",
+                "the host's cloud server has the private address \(there), which differs from the estate file",
                 next: "set the host's `address` to that address"
             )
         }
@@ -42,12 +42,14 @@ extension ServerPlan {
         let own = servers.filter { $0.isOwn && $0.host != nil }
         guard !own.contains(where: { $0.host == host.name }) else { return nil }
         return own.first { server in
-            // A single server has no private address to be recognised by.
+            // Match by private address. A server without one matches only in a single-host estate, which has no private
+            // network.
             server.privateAddress.map { $0 == host.address } ?? (estate.hosts.count == 1 && host.server != nil)
         }
     }
 
-    /// Checks the memory in advance. Otherwise, the host would be refused only after it has been paid for.
+    /// Returns an error if the server type has too little memory for the host, so that this is noticed before the
+    /// server is paid for.
     static func lowMemory(of offer: CloudCatalogue.Offer?, for host: Host, of estate: Estate) -> Failure? {
         let needed = StorageSystem.memoryNeeded(by: host, of: estate)
         guard let offer, offer.memory < needed else { return nil }

@@ -8,13 +8,15 @@ package struct ServerPlan: Sendable {
 
     package private(set) var plan: Plan
     package private(set) var orders: [ProvisioningRequest] = []
-    /// The differences from the estate file that the plan does not remove.
+    /// Messages about differences between the servers and the estate file that this plan leaves as they are.
     package private(set) var notes: [String] = []
     /// The monthly price of everything that the plan provisions.
     package private(set) var price = ""
 
     package static func name(of host: String, in estate: Estate) -> String { "\(host).\(estate.name)" }
 
+    /// Compares the estate's hosts with the existing cloud servers, and plans the missing servers and volumes.
+    ///
     /// - Parameter known: the hosts that had a server before.
     package init(
         _ estate: Estate,
@@ -131,7 +133,7 @@ package struct ServerPlan: Sendable {
                 details.append("\(network.address) in the private network \(network.range)")
             }
         }
-        let summary = server == nil ? "provision a \(order.type) in \(order.location)" : "finish setting it up"
+        let summary = server == nil ? "provision a \(order.type) in \(order.location)" : "finish setting up the server"
         let price = cost > 0 ? ", \(catalogue.text(cost)) a month" : ""
         let change = Change(server == nil ? .create : .change, summary + price, details: details)
         let resource = ResourceID(kind: "server", name: order.name)

@@ -124,7 +124,7 @@ by_debootstrap() {
     # Without this link, GRUB would use the rescue system's device name instead of the UUID.
     mkdir -p /dev/disk/by-uuid
     ln -sf "$system" "/dev/disk/by-uuid/$identity"
-    # A mirror may lack the security updates.
+    # If the update fails, warn and drop the security source, because a mirror may not carry it.
     chroot $root apt-get -q update || { echo 'add a source of security updates to /etc/apt/sources.list' >&2; sed -i /-security/d $root/etc/apt/sources.list; }
     chroot $root apt-get -qy install --no-install-recommends systemd-sysv dbus udev openssh-server iproute2 e2fsprogs zstd "linux-image-$architecture" "$grub"
     install_grub $root "$grub" "$1"
@@ -142,7 +142,7 @@ by_debootstrap() {
 # stays bootable.
 install_grub() {
     grub_answers "$2" "$3" /dev/disk/by-id | chroot "$1" debconf-set-selections
-    # Without udev GRUB does not see that there are partitions.
+    # Add the GPT module explicitly, because without udev GRUB does not detect the partitions.
     if [ "$2" = grub-pc ]; then
         chroot "$1" grub-install --modules=part_gpt "$3"
     else
@@ -165,7 +165,7 @@ grub_answers() {
 # Prints the post-install script for the new system. It keeps the rescue system's SSH host keys, so that the operator
 # verifies the fingerprint only once.
 finishing() {
-    # installimage leaves a copy of the script, with the private host keys, in the new system.
+    # Make the script delete /post-install: installimage leaves a copy there, which contains the private host keys.
     printf '#!/bin/sh\nset -e\nrm -f /post-install\nmkdir -p -m 700 /root/.ssh\n'
     echo "echo $(base64 -w0 "$(login_keys)") | base64 -d > /root/.ssh/authorized_keys"
     echo "rm -f /etc/ssh/ssh_host_*; echo $(cd / && tar ch etc/ssh/ssh_host_* | base64 -w0) | base64 -d | tar x -C /"

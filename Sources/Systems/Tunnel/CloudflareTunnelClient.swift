@@ -34,8 +34,8 @@ package struct CloudflareTunnelClient: Sendable {
             state.zones = Dictionary(try await zones.map { ($0.name, $0) }) { first, _ in first }
             if let tunnel = state.tunnel { try await read(tunnel, goal, &state) }
             try await readRecords(goal, &state)
-            // Read the Access settings only if the estate has or had protected names, so that other tokens need no such
-            // permission.
+            // Read the Cloudflare Access settings only if some host name requires or required a login. Other estates
+            // then need no Access permission on their API token.
             if !goal.protected.isEmpty || state.ingress.contains(where: { $0.hostname != nil }) {
                 try await readLogins(&state)
             }
@@ -101,8 +101,8 @@ package struct CloudflareTunnelClient: Sendable {
         return hosts.reachable.filter { areRight[$0] != true }
     }
 
-    /// Returns the connectors that belong to no host of the estate. The list is empty unless every host reports its
-    /// connector.
+    /// Returns the cloudflared connectors that belong to no host of the estate. If any host fails to report its
+    /// connector ID, they cannot be identified, and the list is empty.
     private func strangers(_ state: TunnelState, _ goal: TunnelGoal, _ hosts: any HostAccess) async -> [String] {
         guard state.unconnected.isEmpty, !state.connectors.isEmpty, !goal.isLeaving, goal.only == nil else { return [] }
         let own = await hosts.each { host in try await status(of: host, hosts)?.connector }.byHost
@@ -155,7 +155,8 @@ extension CloudflareTunnelClient {
         do {
             try await order(action, goal, state, work)
         } catch let failure as Cloudflare.Failure where failure.isAmbiguous {
-            // The request may have succeeded anyway. The step reads the state again before it retries.
+            // Only report the error, because the request may have succeeded anyway. Cloudflare's state is read again
+            // before a retry.
             await work.report("\(failure); checking whether the request succeeded")
         }
     }

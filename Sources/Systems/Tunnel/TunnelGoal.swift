@@ -54,8 +54,8 @@ package struct TunnelGoal: Sendable, Equatable {
     /// Whether the estate's Cloudflare resources should be removed, because it lists no zones.
     var isLeaving: Bool { zones.isEmpty }
 
-    /// Returns the tunnel's ingress rules: one per protected name, which makes the connector verify the login too, and
-    /// a catch-all.
+    /// Returns the tunnel's ingress rules: a catch-all, preceded by one rule for each host name behind Cloudflare
+    /// Access, which makes cloudflared verify the login too.
     func ingress(_ state: TunnelState) -> [Cloudflare.Ingress] {
         let service = "http://127.0.0.1:\(port)"
         let checked = protected.map { name in
