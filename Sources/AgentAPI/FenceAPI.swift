@@ -11,7 +11,7 @@ package enum FenceAPI {
     package static let yield = AgentRoute<YieldRequest, YieldResponse>(.post, "/v1/volumes/yield")
 }
 
-/// A host sends this before it leaves the private network, because it cannot reach `unseen`.
+/// A host's announcement that it is disconnecting from the private network, because it cannot reach the host `unseen`.
 package struct IsolationNotice: Codable, Sendable {
     package var host: String
     package var unseen: String

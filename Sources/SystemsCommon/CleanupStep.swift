@@ -1,5 +1,5 @@
 package import Planning
 
-/// A cluster step that removes something which the old tasks still need. It runs last, and only if the rest of the plan
-/// has succeeded and the stacks have finished their roll-outs.
+/// A step of an apply that removes something which tasks use until their update has replaced them. It therefore runs
+/// last, and only if the rest of the plan has succeeded and the stacks have finished their roll-outs.
 package protocol CleanupStep: ClusterStep {}

@@ -21,7 +21,7 @@ package struct ServiceStatus: Sendable, Equatable, Codable {
     package struct Hold: Sendable, Equatable, Codable {
         /// The unfinished operation, such as `the replacement of site_pages`.
         package var reason: String
-        /// The command that finishes the swap if it was interrupted.
+        /// The command that finishes the volume replacement or data rollback if it was interrupted.
         package var command: String
 
         package init(reason: String, command: String) {

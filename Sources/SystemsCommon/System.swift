@@ -7,13 +7,13 @@ package import Planning
 package protocol System: Sendable {
     /// The name by which `--only` and `--skip` select the system.
     static var name: SystemName { get }
-    /// The system's packages on APT's hold, which only `trivet host upgrade` upgrades.
+    /// The system's packages that are pinned with `apt-mark hold`. Only `trivet host upgrade` upgrades them.
     static var held: [String] { get }
     /// Returns the system's resources for a host, in the order in which they are applied. It must be a pure function.
     static func resources(for host: Host, in design: Design) -> [Resource]
     /// Returns the system's work that spans several hosts. It runs after the resources of the system's stage.
     static func clusterStep(in design: Design) -> (any ClusterStep)?
-    /// Returns the system whose cluster step must succeed before `resource` can be applied.
+    /// Returns the system whose cluster-wide setup must succeed before `resource` can be applied, if any.
     static func need(of resource: Resource) -> SystemName?
     /// Returns an error if the step would harm the host. No part of the plan is applied then.
     static func obstacle(to step: Plan.Step, on host: Host, in design: Design) -> Failure?
@@ -82,7 +82,7 @@ package struct Design: Sendable {
     package var send: (@Sendable (_ directory: String, _ script: String, Host) async throws -> CommandResult)?
     /// The passwords that the database routers accept now, by host and then by user. A host without a router is absent.
     package var routerPasswords: [String: [String: [Secret]]] = [:]
-    /// The Prometheus targets of all systems, collected while the blueprint is built.
+    /// The Prometheus targets of all systems, collected while the hosts' desired state is computed.
     package var scrapeTargets: [ScrapeTarget] = []
 
     package init(

@@ -146,8 +146,8 @@ actor BackupController: Service {
         shelf.map { Date().timeIntervalSince($0.at) > ($0.problem == nil ? 3600 : 120) } ?? true
     }
 
-    /// Adds the backups that hosts have reported to the cached repository listing. A report that is not based on this
-    /// listing is ignored, because it could count backups in a previous repository.
+    /// Adds the backups that hosts have reported to the cached listing of the backup repository. Only reports based on
+    /// that same listing count, because others could describe backups in a repository that has since been replaced.
     private func remember(_ estate: EstateBackups) {
         guard estate.shelf == shelf else { return }
         shelf?.savedSince = estate.reportedBackups
@@ -172,7 +172,7 @@ actor BackupController: Service {
         guard let settings = runner.settings() else { return [] }
         if let offers, offers.age < .seconds(300) { return offers.value }
         for store in dependencies.stores {
-            // Data that cannot be listed right now still exists, so the last inventory stays.
+            // If listing fails, keep the previous inventory, because the data still exists and needs backups.
             if let inventory = await store.inventory(on: runner.storeHost, settings: settings) {
                 inventories[store.kind] = inventory
             }

@@ -111,7 +111,7 @@ struct BackupRunner: Sendable {
             let isAlive = await unit.isAlive()
             let unfinished = known.filter(\.isRunning).map(\.began)
             known = read()
-            // One job may have ended and another started since the logs were read.
+            // Read the logs again if the set of running jobs has changed, because another job may have just started.
             guard known.filter(\.isRunning).map(\.began) == unfinished else { continue }
             // Of the unfinished jobs, only the latest can still be running.
             let youngest = known.filter(\.isRunning).max { $0.began < $1.began }

@@ -8,12 +8,14 @@ import Systems
 struct RepositoryReader: Sendable {
     var run: @Sendable (Command) async throws -> CommandResult = { try await Shell.check($0) }
 
+    /// Lists the newest backups in the backup repository.
+    ///
     /// - Parameter previous: the last listing. It is kept if the repository cannot be read, so that the last good
     ///   backups are still known.
     func read(_ settings: BackupSettings, records: [BackupRecord], previous: HostBackups.RepositoryListing?) async
         -> HostBackups.RepositoryListing
     {
-        // Backups that end after this moment may be missing from the list.
+        // Date the listing from its start, because backups that end later may be missing from it.
         let begin = Date()
         do {
             var shelf = HostBackups.RepositoryListing(at: begin, snapshots: try await newestSnapshots(records))

@@ -15,8 +15,8 @@ struct StaleLockRemover: Service {
             while true {
                 await requests.raised()
                 guard !Task.isCancelled else { return }
-                // A running job removes stale locks itself. Its own lock may have a PID from another namespace, and
-                // would look stale from here.
+                // Skip the cleanup while a backup job runs here, because the job removes stale locks itself. Its own
+                // lock may have a PID from another namespace, and would wrongly look stale to the agent.
                 guard runner.settings() != nil, await !runner.unit.isAlive() else { continue }
                 await Logger.agent.run(BackupCommands.removeStaleLocks)
             }

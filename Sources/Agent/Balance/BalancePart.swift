@@ -15,7 +15,7 @@ import Systems
 /// Only the Swarm's leader does this.
 struct BalancePart: AgentPart, Service {
     private static let checkInterval = Duration.seconds(5)
-    /// The pause while the estate is unsettled or an apply is running.
+    /// How long rebalancing waits before it checks again, while the estate is changing or `trivet apply` is running.
     private static let busyPause = Duration.seconds(20)
     private static let moveTimeoutMinutes = 5
     private static let secondsPerDay = 86_400.0
@@ -67,11 +67,11 @@ struct BalancePart: AgentPart, Service {
         return Set(nodes.filter { $0.state != .down && $0.availability == .active }.map(\.name))
     }
 
-    /// Cleans up unfinished moves. The previous leader may have failed in the middle of one.
+    /// Cleans up task moves that rebalancing left unfinished, for example because the previous Swarm leader failed.
     private func endAbandonedMoves() async {
         guard await !store.isMoving, let reading = await context.table.lastReading() else { return }
         for service in reading.balancing {
-            await context.logger.attempt("ending the move of \(service)") { try await end(service) }
+            await context.logger.attempt("cleaning up after rebalancing \(service)") { try await end(service) }
         }
     }
 
@@ -165,7 +165,7 @@ struct BalancePart: AgentPart, Service {
             try await context.docker.change(service: move.service) { move.begin(&$0, nodes: nodes) }
             try await follow(move, from: nodes.filter { $0.name == move.from }.map(\.id), known: known)
         }
-        await context.logger.attempt("ending the move of \(move.service)") { try await end(move.service) }
+        await context.logger.attempt("cleaning up after rebalancing \(move.service)") { try await end(move.service) }
         await store.endMove()
         try result.get()
         await context.journal.note(
@@ -217,7 +217,7 @@ struct BalancePart: AgentPart, Service {
         }
     }
 
-    /// Removes a move's temporary changes from a service, unless a rollback or a deployment has done so already.
+    /// Removes the temporary settings with which rebalancing moved a service's task, if the service still has them.
     private func end(_ service: String) async throws {
         guard try await context.docker.service(service).spec.labels?[Labels.balancing] != nil else { return }
         try await context.docker.change(service: service, Balance.Move.end)

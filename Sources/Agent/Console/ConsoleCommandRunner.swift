@@ -15,11 +15,13 @@ struct ConsoleCommandRunner: Sendable {
     let peers: Peers
     let table: RoutingTableController
 
+    /// Runs the `trivet` command that a console user requested, and returns its exit status and output.
+    ///
     /// - Parameter person: the user name to record in the journal.
     func perform(_ order: ConsoleCommandRequest, as person: String) async throws -> ConsoleOutcome {
         guard await table.isLeader(settings.address) else { return try await forwardToLeader(order) }
-        // The command gets an estate file with only this host. It needs just one manager, and cannot log in to the
-        // others.
+        // Give the command an estate file that lists only this host, because it needs just one Swarm manager and cannot
+        // log in to the other hosts.
         let text =
             "estate: \(settings.estate)\nhosts: { \(settings.host): { ssh: local, address: \(settings.address) } }\n"
         try HostFile.write(Self.estate, Array(text.utf8))
@@ -53,7 +55,8 @@ struct ConsoleCommandRunner: Sendable {
             guard answer.status == 200 else { return ConsoleOutcome(status: 1, lines: [answer.text]) }
             return try JSONDecoder().decode(ConsoleOutcome.self, from: Data(answer.body))
         } catch {
-            let words = "\(leader.peer.name) did not report the result; check the events"
+            let words =
+                "\(leader.peer.name) did not report the command's result; check the events to see whether it ran"
             return ConsoleOutcome(status: 1, lines: [words])
         }
     }

@@ -6,7 +6,7 @@ import FoundationEssentials
 import Planning
 
 extension PasskeyResponse {
-    /// The key under which the device is stored. It is a hash, because the credential ID can contain anything.
+    /// The ID under which this passkey's device is stored. It is a hash of the credential ID, which is untrusted input.
     var device: String { String(Digest.sha256(id).prefix(32)) }
 
     private struct Client: Decodable {
@@ -65,6 +65,8 @@ extension PasskeyResponse {
     /// Whether `proof` holds a supported public key.
     var isKey: Bool { Key(proof) != nil }
 
+    /// Whether this WebAuthn response has a valid signature from the given passkey.
+    ///
     /// - Parameter key: the public key, as base64-encoded DER.
     func isSigned(by key: String) -> Bool {
         guard let key = Key(key), let signature = Data(base64Encoded: proof), let client = Data(base64Encoded: client),

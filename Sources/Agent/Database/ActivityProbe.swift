@@ -14,10 +14,10 @@ struct ActivityProbe {
     /// Measures the server and its child processes, in which state transfers and crash recovery run.
     func wholeServer() -> MemberActivity { total(.server, of: tree(of: server).map { "\(root)/proc/\($0)" }) }
 
-    /// Measures the threads that apply changes. Client reads are excluded, because a frozen member may still serve
-    /// them.
+    /// Measures the MariaDB threads that apply replicated changes. Threads that serve reads are excluded, because a
+    /// member whose replication is frozen may still serve reads and would look active.
     func appliers(_ threads: ServerThreads) -> MemberActivity {
-        // A schema change hands some of its work to InnoDB's own threads.
+        // Measure the whole server during a schema change, because InnoDB's own threads do some of that work.
         if let statement = threads.statement, statement.isSchemaChange, !statement.isWaiting { return wholeServer() }
         var activity = total(.appliers, of: threads.ids.map { "\(root)/proc/\(server)/task/\($0)" })
         activity.rowsToUndo = threads.rowsToUndo

@@ -12,7 +12,8 @@ extension DatabaseController {
         var pulse: @Sendable () -> Int? = { ServerProcessID.read() }
         /// The state that each other member reports. Members that do not respond are left out.
         var others: @Sendable () async -> [String: HostDatabase]
-        /// Requests a member's vote. Returns nil if the member does not respond.
+        /// Requests another member's consent to recover the cluster from this host's data. Returns nil without a
+        /// response.
         var ask: @Sendable (String, DatabaseVoteRequest) async -> DatabaseVote?
         /// Returns the member that the routers write to, if it is known.
         var writer: @Sendable () async -> String? = { nil }
@@ -20,7 +21,8 @@ extension DatabaseController {
         var moveWriterAway: @Sendable () async -> Void = {}
         /// Returns the free bytes on the file system of the data directory. It is called every second.
         var room: @Sendable () -> Int? = { nil }
-        /// Whether the local router reports that this host's member blocks the other members.
+        /// Whether the local database router reports that this host's MariaDB is stalling the rest of the Galera
+        /// cluster.
         var holdsUp: @Sendable () -> Bool = { false }
         /// Returns the slow statement that is running now. It times out quickly, because status requests wait for it.
         var statement: @Sendable () async -> SlowStatement? = { nil }

@@ -31,7 +31,7 @@ actor DatabaseController: Service {
     private var isActing = false
     private var backoff = Backoff(first: .seconds(2), longest: .seconds(60))
     private var notBefore = 0
-    /// The time since which an action has been delayed because it may turn out to be unnecessary.
+    /// When the controller began to delay a repair of the local MariaDB, to see whether the problem clears by itself.
     private var delayedSince: Int?
     /// The time at which the member was last removed from the cluster because it was frozen.
     private var leftAt: Int?
@@ -108,7 +108,7 @@ actor DatabaseController: Service {
         }
     }
 
-    /// Holds back actions that may turn out to be unnecessary, until they have been due for long enough.
+    /// Returns the actions that may run now. Disruptive ones are delayed first, in case the problem clears by itself.
     private func confirmedActions(_ actions: [GaleraFormation.Action]) -> [GaleraFormation.Action] {
         guard let confirmationDelay = actions.compactMap(confirmationDelay).max() else {
             delayedSince = nil
@@ -124,10 +124,10 @@ actor DatabaseController: Service {
     /// Returns the seconds for which an action must stay due before it runs, or nil if it can run at once.
     private func confirmationDelay(_ action: GaleraFormation.Action) -> Int? {
         switch action {
-        // Peer reports may be a minute old, so just after a full outage this member can wrongly seem to be ahead. A
-        // queried peer probes again if its last probe is more than three seconds old.
+        // Wait for fresh peer reports before moving the data aside. Reports may be a minute old, so just after a full
+        // outage this member can wrongly seem to have newer data. A queried peer refreshes a report older than 3 s.
         case .setAside: 15
-        // After a network partition, members usually reconnect by themselves within seconds.
+        // Wait a minute before stopping MariaDB, because members usually reconnect soon after a network partition.
         case .stop where leaderlessSince == nil: 60
         default: nil
         }
@@ -149,7 +149,7 @@ actor DatabaseController: Service {
         hosts[host] = own
         if hosts.values.contains(where: \.isPrimary) {
             leaderlessSince = nil
-            // The cluster is running again, so the vote is no longer binding.
+            // Forget which member this host agreed to recover the cluster from, because the cluster is running again.
             votes = VoteTracker()
         } else {
             leaderlessSince = leaderlessSince ?? now()
@@ -158,7 +158,8 @@ actor DatabaseController: Service {
         seen.writer = await dependencies.writer()
     }
 
-    /// Stores the fork records of all members on this host, so that they outlive the member that wrote them first.
+    /// Copies all members' fork records (the points at which a recovery split the cluster's history) to this host, so
+    /// that the records survive the loss of the member that wrote them.
     private func note(_ formation: GaleraFormation, _ own: HostDatabase) async {
         guard own.isSynced else { return }
         let all = Set(seen.hosts.values.flatMap(\.forks))
@@ -327,7 +328,7 @@ extension DatabaseController {
     }
 }
 
-/// Responses to status and vote requests.
+/// Responds to other agents' requests for the database status and for consent to a cluster recovery.
 extension DatabaseController {
     /// Returns the cached state of this host's member, or nil if there is no member or it has not been probed yet. The
     /// state of an idle member is at most a minute old.
@@ -342,7 +343,7 @@ extension DatabaseController {
         state.statement = state.statement ?? statement
         let isOther = dependencies.pulse() != pulse
         if !isProbing, !isActing, isOther || now() - probedAt > 3 { requestPass() }
-        // The cached state describes a process that has exited. Other members must not try to join it.
+        // Stop reporting MariaDB as running once that process has exited, so that other members do not try to join it.
         if isOther, state.unit == .running {
             state.unit = .stopping
             state.live = nil

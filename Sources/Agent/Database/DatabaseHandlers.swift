@@ -26,9 +26,9 @@ struct DatabaseHandlers: Sendable {
         }
         router.serve(DatabaseAPI.claim) { call in
             guard let claim = try? await call.body() else {
-                throw AgentResponses.Refusal(.badRequest, "a vote request needs a host and a position")
+                throw AgentResponses.Refusal(.badRequest, "a recovery vote request needs a host and a Galera position")
             }
-            // A vote is binding for a minute, so a peer may request one only for itself.
+            // Let a peer request a recovery vote only for itself, because the vote commits this host for a minute.
             guard Sender.isHost(claim.host) else { throw PeerAllowlist.refusal }
             return await keeper.answer(claim)
         }

@@ -45,7 +45,11 @@ struct DatabasePart: AgentPart {
                 others: { await Self.others(peers) },
                 ask: { host, claim in await Self.ask(host, claim, peers) },
                 writer: { await writer.writer },
-                moveWriterAway: { await Logger.agent.attempt("moving the writer away") { try await writer.leave() } },
+                moveWriterAway: {
+                    await Logger.agent.attempt("moving the database writer to another host") {
+                        try await writer.leave()
+                    }
+                },
                 room: { HostFacts.disk(DatabaseNames.data).map { $0.total - $0.used } },
                 holdsUp: {
                     writer.news.value.router?.members.first { $0.name == settings.host }?.holdsUp ?? false

@@ -10,7 +10,8 @@ struct KeylessTableMonitor: Service {
     /// The pause after a search, as a multiple of its duration. Searching thousands of tables takes seconds.
     private static let pauseFactor = 200
 
-    /// Only the writer of a Galera cluster searches, so that the estate has one warning.
+    /// Whether this host is the Galera member that receives writes. Only that host searches, to avoid duplicate
+    /// warnings.
     let isWriter: @Sendable () -> Bool
     private let found = ObservableValue<String?>(nil)
 

@@ -33,7 +33,7 @@ struct LocalMemberProbe: Sendable {
         }
         guard unit[.load] == "loaded" else { return HostDatabase(unit: .absent) }
         var host = HostDatabase(unit: Self.states[UnitState(name: unit[.active] ?? "")] ?? .stopped)
-        // Marker files reveal a manual stop, because systemd forgets a unit that is neither enabled nor active.
+        // Detect a manual stop of MariaDB from marker files, because systemd forgets a disabled, inactive unit.
         host.isHeld = host.unit == .stopped && has(DatabaseNames.ran) && !has(DatabaseNames.wanted)
         let arguments = HostFile.text("/proc/\(unit[.process] ?? "0")/cmdline")?.split(separator: "\0") ?? []
         host.isBootstrapping = has(DatabaseNames.newCluster) || arguments.contains("--wsrep-new-cluster")
@@ -138,14 +138,16 @@ struct LocalMemberProbe: Sendable {
     private func findPosition(of host: inout HostDatabase, cluster: String?, change: String?) async throws {
         guard let cluster, cluster != "00000000-0000-0000-0000-000000000000" else { return }
         if let change = change.flatMap({ Int($0) }), change >= 0 { return host.position = .init(cluster, change) }
-        // After an unclean shutdown, only crash recovery can find the position, and that needs free disk space.
+        // Skip crash recovery if the disk is too full for it. After an unclean shutdown, the Galera position (the last
+        // committed transaction) then stays unknown.
         guard host.room ?? 0 >= HostDatabase.rejoinFreeBytes else { return }
         let result = try await run(DatabaseCommands.findPosition)
         if result.status == DatabaseCommands.recoveryInProgress { return host = .recovering(forks: host.forks) }
         guard result.succeeded else { return host.unreadable = Failure.tail(result.errors, lines: 6) }
         guard let line = result.lines.first else { return }
         let words = line.split(separator: ":").map(String.init)
-        // Report an unparsable position, so that the data is not mistaken for data that was never in a cluster.
+        // Report an unparsable Galera position as an error. Otherwise the data would seem never to have been in a
+        // cluster.
         guard words.count == 2, let found = Int(words[1]) else { return host.unreadable = "position \(line)" }
         if found >= 0 { host.position = .init(words[0], found) }
     }

@@ -44,7 +44,8 @@ struct RouterClient: Sendable {
         return answer.text
     }
 
-    /// Streams the router's writer reports, starting with the current one. Returns when the router exits.
+    /// Streams the database router's reports of which member it writes to, starting with the current one. Returns when
+    /// the router exits.
     func follow(heard: (RouterReport) async -> Void) async throws {
         let response = try await wire.open("/v1/writer?follow")
         guard response.status == 200 else { return }
@@ -53,8 +54,8 @@ struct RouterClient: Sendable {
         }
     }
 
-    /// Sends a writer assignment to the router. Errors are only logged, because the router's next report shows whether
-    /// the assignment arrived.
+    /// Notifies the database router of the member that should receive writes. Errors are only logged, because the
+    /// router's next report shows whether the assignment arrived.
     func tell(_ assignment: WriterAssignment) async {
         guard let body = try? JSONEncoder().encode(assignment) else { return }
         await Logger.agent.attempt("sending the writer assignment to the router") {

@@ -20,9 +20,11 @@ struct ServerThreads: Sendable {
         ORDER BY is_applier DESC, TIME DESC LIMIT 200
         """
 
+    /// Queries the local MariaDB for its replication and schema change threads.
+    ///
     /// - Parameter deadline: the timeout, which applies separately to the login and to the query.
     static func read(within deadline: Duration, socket: String = DatabaseNames.socket) async throws -> ServerThreads {
-        // InnoDB gives the start of a transaction in the system's time zone.
+        // Run the query in the system's time zone, because InnoDB reports transaction start times in that zone.
         let statement = "SET STATEMENT time_zone = SYSTEM FOR \(threadQuery)"
         return ServerThreads(rows: try await LocalServer.rows(of: statement, socket: socket, within: deadline))
     }

@@ -69,7 +69,7 @@ actor WriterController: Service {
         publish()
     }
 
-    /// Adopts the latest writer assignment that any agent or router has received.
+    /// Adopts the newest choice of writer (the database member that receives writes) known to any agent or router.
     private func adoptLatestAssignment() {
         let heard = others.values.flatMap { [$0.assignment, $0.router?.assignment] } + [standing, router?.assignment]
         standing = heard.compactMap(\.self).max { $0.epoch < $1.epoch }
@@ -108,7 +108,7 @@ extension WriterController {
         others[peer] = news
         wake.raise()
         guard let before, let after = news?.router, let router, after.isWorse(than: before) else { return }
-        // Another router has lost a member, and the local router may not have noticed the failure yet.
+        // Recheck the members now if a peer's router cannot use one that the local router still considers writable.
         if router.members.contains(where: { $0.takesWrites == true && !after.canUse($0.name) }) {
             await dependencies.probeMembers()
         }

@@ -57,8 +57,8 @@ struct CaddyController: Service {
         var forwardedStacks: Set<String> = []
     }
 
-    /// Lists the stacks whose traffic a server being migrated may forward. `trivet move` creates an empty file for
-    /// each.
+    /// Lists the stacks for which an old server may forward traffic to this estate during a migration. `trivet move`
+    /// marks each such stack with an empty file.
     private static func forwardedStacks() -> Set<String> {
         let servers = (try? FileSystem.names(in: OldServerLinks.directory)) ?? []
         return Set(servers.flatMap { (try? FileSystem.names(in: "\(OldServerLinks.directory)/\($0)/stacks")) ?? [] })

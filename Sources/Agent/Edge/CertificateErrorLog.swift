@@ -72,8 +72,8 @@ final class CertificateErrorLog: Sendable {
         }
     }
 
-    /// Returns the names that do not resolve, for which `getent` exits with 2. DNS itself must be working, because this
-    /// host has reached the certificate authority.
+    /// Returns the names that have no DNS record (`getent` exits with 2). A DNS outage can be ruled out as the cause,
+    /// because this host has just reached the certificate authority.
     private static func unresolvedNames(_ names: [String]) async -> [String] {
         await withTaskGroup(of: String?.self) { group in
             for name in names.prefix(20) {

@@ -11,6 +11,8 @@ struct CertificateFiles: Sendable {
     let root: String
     private let home: String
 
+    /// Creates an accessor for the certificates from the given ACME server.
+    ///
     /// - Parameter root: Caddy's storage directory, which must be directly inside the home of Caddy's user.
     init(root: String = EdgeSystem.certificateStore, acme: IngressSettings.ACME) {
         home = HostFile.parent(of: root)

@@ -40,7 +40,8 @@ struct AnchorController: Service {
     /// Whether the estate has at least three hosts. Smaller estates have no fast failover, so they need no anchor.
     private var isWanted: Bool { context.peers.all.count > 1 }
 
-    /// Whether no update, apply or host failure is in progress. The anchor must not join networks while tasks do.
+    /// Whether the anchor service may be updated now. It must not join overlay networks at the same time as other
+    /// tasks, so it waits while an update, an apply or a host failure is in progress.
     private var isSafeToUpdate: Bool {
         get async {
             await context.table.lastReading()?.isUpdating == false && context.suspects.current.isEmpty
@@ -86,7 +87,7 @@ struct AnchorController: Service {
         let container: JSONValue = [
             "Image": .string(Docker.Anchor.image), "Command": [.string(program), "infinity"],
             "User": "65534:65534", "ReadOnly": true, "CapabilityDrop": ["ALL"], "StopSignal": "SIGKILL",
-            // With forwarding on, the anchor would route between the networks of different stacks.
+            // Turn IP forwarding off, or this container would route between the networks of different stacks.
             "Sysctls": ["net.ipv4.ip_forward": "0"],
         ]
         return [

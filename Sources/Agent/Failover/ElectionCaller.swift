@@ -5,7 +5,8 @@ import Systems
 /// Triggers a leader election on this host's Swarm manager. It looks up the manager's Raft ID in advance, because the
 /// lookup needs a leader.
 actor ElectionCaller {
-    /// After this many failures in a row, `trivet status` reports the refusal and the attempts slow down.
+    /// After this many failed Raft ID lookups in a row, `trivet status` reports the error and retries become less
+    /// frequent.
     private static let toleratedFailures = 5
 
     private let lead: SwarmLeadership
@@ -14,7 +15,7 @@ actor ElectionCaller {
     /// Identifies the node and the Docker process for which `raftID` was looked up.
     private var identified: String?
     private var failures = 0
-    /// The reason why no election can be called.
+    /// The reason why this host cannot trigger a Swarm leader election, if any.
     private(set) var refusal: String?
 
     init(lead: SwarmLeadership, logger: Logger) {

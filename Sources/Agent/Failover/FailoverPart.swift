@@ -65,7 +65,8 @@ struct FailoverPart: AgentPart, Service {
         return health == SystemHealth() ? nil : health
     }
 
-    /// Returns the nodes that are marked as lost. The list is empty unless this host is the Swarm leader.
+    /// Returns the nodes that a failover has labelled as lost. Only the Swarm leader reports them; other hosts return
+    /// none.
     private func marked() async -> [HostStatus.Node] {
         guard await context.leader.isLeader(), let reading = await context.table.lastReading() else {
             return []

@@ -22,7 +22,7 @@ struct FailoverRunner: Sendable {
 
     private static let nodeListInterval = Duration.milliseconds(100)
 
-    /// Runs until the task is cancelled.
+    /// Observes the hosts and performs failover actions in a loop, until the task is cancelled.
     func run(observing view: () async -> Failover.View) async {
         let addresses = Dictionary(settings.peers.map { ($0.name, $0.address) }) { first, _ in first }
         var failover = Failover(address: settings.address, peers: addresses)
@@ -34,6 +34,8 @@ struct FailoverRunner: Sendable {
         }
     }
 
+    /// Performs one failover action and returns its outcome.
+    ///
     /// - Throws: only when the task is cancelled.
     func perform(_ action: Failover.Action, wokenBy signal: WakeSignal) async throws -> Failover.Event {
         try Task.checkCancellation()

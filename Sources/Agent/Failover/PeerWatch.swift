@@ -11,7 +11,8 @@ struct PeerWatch: Service {
         case responsive
         /// One connection attempt has failed, which also happens while an agent restarts.
         case missedOnce
-        /// Routing avoids the peer. `failedChecks` counts the checks since it became a suspect.
+        /// The peer's agent is unresponsive, so no requests are routed to its host. `failedChecks` counts the checks
+        /// since then.
         case suspect(failedChecks: Int)
 
         static let newSuspect = PeerState.suspect(failedChecks: 0)
@@ -38,7 +39,8 @@ struct PeerWatch: Service {
         var retryDelay: Duration { self == .responsive ? .milliseconds(500) : .seconds(1) }
     }
 
-    /// The number of TCP probes in a row that must fail before a suspect counts as gone. Together they take 2 s.
+    /// The number of TCP probes in a row that must fail before an unresponsive host counts as down. They take 2 s in
+    /// total.
     private static let probesUntilGone = 3
 
     let peers: Peers
@@ -70,7 +72,7 @@ struct PeerWatch: Service {
         var state = PeerState.responsive
         while !Task.isCancelled {
             state = await check(peer, previous: state)
-            // A host that is gone needs no pause, because each probe of it already takes time.
+            // Pause between checks only if the host is reachable. Probes of a dead host already wait for their timeout.
             if !isMarkedGone(peer) { try? await clock.sleep(for: state.retryDelay) }
         }
     }

@@ -23,7 +23,7 @@ struct CephFenceActions: FenceActions {
     func look(at volume: String) async throws -> Handover.Lock? {
         try await ceph.lockers(of: volume, lock: Self.lock, pool: Self.pool).first.map { locker in
             let holder = VolumeHolder(locker.description)
-            // A lock that was taken manually has no description, so its cookie supplies the host name.
+            // Fall back to the RADOS lock's cookie for the host name, because a manually taken lock has no description.
             return Handover.Lock(
                 locker: locker.name,
                 cookie: locker.cookie,

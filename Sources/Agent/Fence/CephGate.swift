@@ -6,7 +6,7 @@ import Systems
 ///
 /// The caller must serialise the calls that acquire and release the same volume.
 actor CephGate: VolumeGate {
-    /// The reason why the gate temporarily refuses all volumes.
+    /// The reason why this host temporarily refuses to mount any volume.
     enum CloseReason: String {
         case cutOff = "this host is cut off from the others"
         case mounting = "the file system is being remounted"
@@ -67,8 +67,9 @@ actor CephGate: VolumeGate {
         return lock.host != host
     }
 
-    /// Blocklists the client named in one of this host's locks unless it is the current client. The lock may belong to
-    /// an earlier server with the same name, which must never write again. Does nothing while CephFS is not mounted.
+    /// Blocklists an old Ceph client that holds a volume lock under this host's name. It may belong to an earlier
+    /// server with the same name, which must never write again. Does nothing for the current client, or while CephFS is
+    /// unmounted.
     private func blocklistStaleClient(_ client: String?, of volume: String) async throws {
         guard let client, let present = try? await actions.client(), client != present else { return }
         guard try await !actions.blocked().contains(client) else { return }
@@ -95,7 +96,7 @@ actor CephGate: VolumeGate {
             let client = try await actions.client()
             var handover = Handover(host: host, client: client, doubtful: doubtful[volume])
             if let refusal = await runHandover(&handover, volume) { return refusal }
-            // If CephFS was remounted in the meantime, the lock names the previous client.
+            // Check that CephFS was not remounted meanwhile, because the lock would then name an outdated Ceph client.
             let isSame = try await actions.client() == client
             return isSame && generation == started ? nil : .notMounted(CloseReason.mounting.rawValue)
         } catch {

@@ -59,8 +59,8 @@ struct FenceHandlers: Sendable {
         }
     }
 
-    /// Handles another host's request to release a volume. That host waits two seconds. A slower release may still
-    /// complete, which it then sees from the lock.
+    /// Handles another host's request to release a volume. The requester waits only two seconds. If the release takes
+    /// longer, the requester learns of it by checking the volume's lock in Ceph.
     private func answer(on volume: String) async -> Handover.ReleaseResult {
         switch await Logger.agent.attempt("releasing the volume \(volume)", { try await keeper.yield(volume) }) {
         case .free?: .letGo

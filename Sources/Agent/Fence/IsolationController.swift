@@ -15,7 +15,8 @@ struct IsolationController: Service {
     var run: @Sendable (Command) async -> CommandResult? = { await Logger.agent.run($0) }
 
     func run() async throws {
-        // A partial partition needs a third host that can reach both sides.
+        // Stay idle with fewer than three hosts, because a partial partition needs a third host that reaches both
+        // sides.
         guard settings.peers.count > 1 else { return try await gracefulShutdown() }
         await cancelWhenGracefulShutdown {
             var isolation = Isolation()

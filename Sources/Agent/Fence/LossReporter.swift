@@ -30,7 +30,7 @@ struct LossReporter: Service {
     var clock: any Clock<Duration> = ContinuousClock()
 
     func run() async throws {
-        // A single host has no peer to lose, but returning from a service would stop the agent.
+        // On a single host, idle until shutdown: there are no peers to watch, but returning would stop the agent.
         guard !settings.peers.isEmpty else { return try await gracefulShutdown() }
         await cancelWhenGracefulShutdown {
             var lost = LostHosts()
@@ -109,7 +109,7 @@ struct LossReporter: Service {
         let address = settings.address(of: host) ?? host
         let patient = ceph.within(.seconds(10))
         try await clock.sleep(for: .seconds(2))
-        // A host that is back may have a new client by now.
+        // Blocklist sessions only while the host is still lost, because a returned host may have a valid new client.
         for session in try await patient.sessions()
         where session.address.hasPrefix("\(address):") && neighbours.silent.contains(host) {
             try await patient.block(session.address, seconds: CephFenceActions.blocklistSeconds)

@@ -66,10 +66,10 @@ struct MountWatchdog: Service {
 
     private static let blocklisted = "the other hosts could not reach this host and blocklisted it in Ceph"
 
-    /// Handles a remount by another program, such as systemd after the client died, by killing the users of volumes.
-    /// Older ones have an unusable mount, and newer ones were admitted under the old client's lock.
+    /// Kills the processes that use volumes after another program, such as systemd, has remounted CephFS. Processes
+    /// from before the remount have an unusable mount, and later ones rely on a lock that the old Ceph client took.
     ///
-    /// A new mount may have the old device number. Then only its client shows that it is new.
+    /// A new mount may reuse the old device number, so the Ceph client is compared too.
     private func handleRemount(client: String?, _ memory: inout Memory) async {
         guard let device = watch.mount()?.device else { return }
         let isOtherClient = client != nil && memory.client != nil && client != memory.client
@@ -101,7 +101,7 @@ struct MountWatchdog: Service {
         await unit.start()
         memory.broken = 0
         memory.hung = 0
-        // The next check that finds the new mount working reopens the gate.
+        // Forget the old mount, so that the next check that finds a working mount allows volume mounts again.
         memory.device = nil
         let detail = ended.isEmpty ? "no container used the mount" : "killed: \(ended.joined(separator: ", "))"
         await journal.note(

@@ -36,7 +36,7 @@ struct Neighbours: Sendable {
         return Absence.judge(host, own: own, others: others, hosts: peers.all.count + 1)
     }
 
-    /// The peers that are not known to be unresponsive. Querying only these avoids waiting for a timeout.
+    /// The peers that are believed to be responsive. Querying only these avoids waiting for a timeout.
     var answering: Peers { peers.without(suspects.current) }
 
     /// This host's view of its peers, including their Swarm node states, as it is reported to other agents.

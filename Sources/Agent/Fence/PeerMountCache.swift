@@ -18,8 +18,9 @@ final class PeerMountCache: Sendable {
         return all.withLock { all in Set(all.filter { $0.value.state != .working }.keys) }
     }
 
-    /// Stores a host's report. If it names no client, the previous one is kept because it may still write. Clients at
-    /// other addresses are ignored, because they would be blocklisted when the host is lost.
+    /// Stores a host's report of its CephFS mount. If the report names no Ceph client, the previous client is kept
+    /// because it may still write. Clients at another host's address are ignored, so that losing this host cannot get
+    /// them blocklisted.
     func put(_ status: CephMountStatus, of host: String, at address: String) {
         let isOwn = { (client: String) in client.hasBytePrefix("\(address):") }
         all.withLock { all in

@@ -25,7 +25,8 @@ struct SelfFence: Service {
         var isFenced = false
         /// The number of consecutive checks that still found a user of an exclusive volume to kill.
         var attempts = 0
-        /// Starts as true, because a new agent does not know whether its predecessor unmounted CephFS.
+        /// Whether CephFS may need to be mounted again. It starts as true, because the previous agent may have
+        /// unmounted it.
         var mayBeUnmounted = true
     }
 

@@ -8,7 +8,7 @@ struct ContainerUsage: Sendable, Equatable {
     /// The memory usage in bytes, excluding the inactive page cache.
     var memory: Int
 
-    /// Returns nil if the container has no cgroup.
+    /// Reads the usage of the container with this ID. Returns nil if the container has no cgroup.
     init?(of id: String, below root: String = "/sys/fs/cgroup") {
         // Try the paths of the systemd and cgroupfs drivers, each for cgroup v2 and then v1.
         for group in ["system.slice/docker-\(id).scope", "docker/\(id)"] {

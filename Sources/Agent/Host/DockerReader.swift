@@ -27,12 +27,14 @@ struct DockerReader: Sendable {
         switch await within(patience, "Docker does not respond", { try await docker.info() }) {
         case .success(let info):
             status.docker = info.serverVersion
-            // Docker's own count goes wrong after a power cut.
+            // Count the running containers from the list, because the count in `docker info` is wrong after a power
+            // cut.
             let running = try? await containers.get().filter { $0.state == .running }.count
             status.containersRunning = running ?? info.containersRunning
             status.swarm = swarm(info, await nodes)
         case .failure(let error):
-            // During a leader election `docker info` hangs, but the version request still works.
+            // Use the version request to check that Docker is alive, because `docker info` hangs during a leader
+            // election.
             guard let version = try? await version.get() else {
                 return status.problem = "\(error)"
             }

@@ -54,7 +54,8 @@ extension Watchdog {
     init(keeper: RoutingTableController, client: AgentClient, environment: [String: String], logger: Logger) {
         self.init(
             isAlive: {
-                // If Docker does not respond, one refresh of the routing table can take three request timeouts.
+                // Allow a minute per routing table refresh, because it can take three request timeouts while Docker
+                // hangs.
                 guard await .now - keeper.lastPass < TimeoutFactor.stretch(Duration.seconds(60)) else { return false }
                 return (try? await client.get(StatusAPI.health)) != nil
             },

@@ -29,7 +29,7 @@ struct RouteErrors: Sendable {
         return await own(routes, within: seconds) + others.reduce(0) { $0 + Int($1.value ?? 0) }
     }
 
-    /// Requests the front pages of up to three routes, because there may be no real traffic at night.
+    /// Requests the front pages of up to three routes, so that a broken update shows errors even without real traffic.
     ///
     /// - Returns: the routes that responded without a server error.
     @discardableResult

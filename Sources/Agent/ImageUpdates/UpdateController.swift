@@ -10,7 +10,8 @@ import Systems
 /// Schedules image updates while this host is the Swarm leader. Checking registries, preparing updates and verifying
 /// them run concurrently, because each can take minutes.
 struct UpdateController: Service {
-    /// The pauses between passes. A signal ends a pause early, but not a cooldown.
+    /// The delays in the image update loops. A wake-up signal ends a normal delay early, but cooldowns always run in
+    /// full.
     private enum Pause {
         static let idle = Duration.seconds(10)
         static let ownRegistry = Duration.seconds(60)

@@ -21,6 +21,8 @@ struct UpdateRunner: Sendable {
         self.time = time
     }
 
+    /// Advances each image update that is in progress.
+    ///
     /// - Returns: whether an update has ended.
     mutating func pass() async throws -> Bool {
         let memory = try await store.read()

@@ -24,6 +24,8 @@ struct UpdateStarter: Sendable {
     }
     private var hasCeph: Bool { (try? volumes.config())?.engine == .ceph }
 
+    /// Starts the next image update, if one is due.
+    ///
     /// - Returns: whether an update has started, or is blocked by a condition that may clear at any moment.
     func pass() async throws -> Bool {
         let units = try await store.units()
@@ -39,7 +41,7 @@ struct UpdateStarter: Sendable {
             try await begin(next.unit, next.offer)
         } catch {
             context.logger.warning(
-                "an update could not begin",
+                "an image update could not begin",
                 metadata: ["service": "\(next.unit.name)", "cause": "\(error)"]
             )
             let cause = (error as? Planning.Failure)?.what ?? "\(error)"
@@ -129,7 +131,8 @@ struct UpdateStarter: Sendable {
         let services = try await context.docker.services(filters: ["label": ["\(Labels.stack)=\(stack.stack)"]])
         let time = Date(timeIntervalSince1970: Date().timeIntervalSince1970.rounded(.up))
         var point = RestorePoint(time: time, volumes: [], databases: [], hasSnapshots: false)
-        // Capture databases last. They must wait for the next whole second, and the snapshots can use that time.
+        // Capture databases last. Their restore point must wait for the next whole second, so volume snapshots use that
+        // time.
         for store in AllStores.all.reversed() {
             try await store.capture(stack, services: services, in: &point, on: storeHost)
         }

@@ -22,13 +22,16 @@ struct JobRunner: Sendable {
         return running.filter { run in !ended.contains { Self.name(of: $0) == Self.name(of: run) } } + ended
     }
 
+    /// Starts one run of a job as a Swarm service.
+    ///
     /// - Returns: the new run. If the job cannot start, the run is already marked as failed or skipped.
     func start(_ job: Job, id: String, now: Date) async throws -> JobRun {
         var run = JobRun(job: job.name, id: id, start: now)
         let name = "\(job.stack)_\(job.service)"
         let deployed = try await docker.services()
         let model = deployed.first { $0.spec.name == name }
-        // Deployment jobs are not paused while their data is being replaced, so check the pending swaps too.
+        // Also check for an unfinished volume replacement or data rollback, because those do not mark deployment jobs
+        // as paused.
         let swap = PendingSwap.all(among: deployed).first { model.map($0.affects) ?? false }
         guard let model, model.spec.labels?[Labels.paused] == nil, swap == nil else {
             run.state = model == nil ? .failed : .skipped
@@ -127,7 +130,7 @@ struct JobRunner: Sendable {
 
     private func record(_ run: JobRun) async throws {
         let content = Array(try StatusCoding.encoder().encode(run))
-        // The previous leader may have recorded this run already.
+        // Tolerate an existing record of this run, because the previous Swarm leader may have created it.
         do {
             try await docker.create(config: Self.name(of: run), content, labels: [Labels.job: .string(run.job)])
         } catch let failure as Docker.Failure where failure.code == .conflict {}

@@ -30,6 +30,8 @@ struct JobScheduler: Service {
         }
     }
 
+    /// Records the job runs that have ended, and starts the jobs that are due.
+    ///
     /// - Parameter begun: the last schedule slot that was handled for each job, which avoids repeated Swarm queries.
     private func pass(_ begun: inout [String: Int]) async throws {
         let jobs = jobs
@@ -58,8 +60,8 @@ struct JobScheduler: Service {
         }
     }
 
-    /// Returns the schedule slot that is due, if any. A missed slot stays due for two hours, unless the job was applied
-    /// after it.
+    /// Returns the scheduled start of the job that is due now, if any. A missed start is caught up for two hours,
+    /// provided that the job had already been applied at that time.
     static func turn(of job: Job, now: Int, zone: Int, since: Int) -> Int? {
         let last = job.schedule.last(before: now, zone: zone)
         return last.time >= since && now - last.time < 7200 ? last.turn : nil

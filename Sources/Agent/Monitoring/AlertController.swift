@@ -59,8 +59,8 @@ struct AlertController: Service {
             + over.map { JournalNote(what: JournalEntry.What.alertOver, subject: $0) }
     }
 
-    /// Returns the summaries of watch and notification alerts. `trivet status` detects engine, host and service
-    /// problems itself.
+    /// Returns the summaries of alerts about the estate file's watches and about notifications, for `trivet status`.
+    /// Other alerts are left out, because that command detects engine, host and service problems itself.
     static func problems(_ alerts: [Alertmanager.Alert]) -> [String] {
         let own = [
             DefaultAlert.watchFailed, .watchStale, .watchUnreadable, .heartbeatMissed, .notificationsFailing,

@@ -55,10 +55,12 @@ struct FreshnessSources: Sendable {
         return words.flatMap { $0.split(separator: ")", maxSplits: 1).last }.map { String($0.drop { $0 == " " }) }
     }
 
+    /// Extracts the time of a page's last change from curl's output, in seconds since 1970.
+    ///
     /// - Parameter value: the key path of a timestamp in the JSON response, or nil to use the Last-Modified header.
     static func time(of value: String?, in result: CommandResult) throws -> Int {
         guard result.succeeded else { throw Unreadable(description: Planning.Failure.tail(result.errors, lines: 1)) }
-        // curl does not enforce `--max-filesize` on a response without Content-Length.
+        // Check the size here too, because curl ignores `--max-filesize` for a response without Content-Length.
         guard result.output.utf8.count <= Self.longest else {
             throw Unreadable(description: "the response is larger than \(Self.longest / 1_000_000) MB")
         }

@@ -30,7 +30,8 @@ struct WatchReader: Sendable {
     func all() async -> [AlertsReport.Watch] {
         async let probed = probed()
         async let others = peers.ask(MonitoringAPI.watches)
-        // Only the Swarm leader has freshness results, but two hosts may have them just after an election.
+        // Collect freshness results from all hosts. Only the Swarm leader has them, but just after an election two
+        // hosts may.
         let looked = await [local()] + others.compactMap { $0.value }
         return await probed + (looked.max { $0.count < $1.count } ?? []) + jobs()
     }

@@ -57,7 +57,7 @@ struct AutomaticUpgrader: Service {
         guard let estate = await status() else { return }
         guard SelfUpgrade.isTurn(of: settings.host, in: estate, isOpen: isOpen && !memory.isOver) else { return }
         while let step = await next(estate, memory), await perform(step, estate, &memory) {}
-        // The next pass may be days later, and must not decide on a drain from a stale package list.
+        // Drop the cached package list, so that a pass days later does not drain the host for outdated updates.
         if !memory.hasBegun { memory.updates = nil }
     }
 
@@ -83,11 +83,14 @@ struct AutomaticUpgrader: Service {
         )
         seen.needsDownload = !memory.hasDownloaded
         seen.isAlone = estate.hosts.count == 1
-        // Leave Ceph alone: it re-replicates a host's data only after ten minutes of downtime, and by then it should.
+        // Skip the Ceph steps of a reboot. Ceph re-replicates a host's data only after ten minutes, which is the right
+        // reaction if the host stays down that long.
         return HostReboot.next(seen, hasCeph: false, followsServices: estate.hosts.count > 1, upgrades: true)
             .deferred(for: estate.database?.awaitedWork(beforeStopping: settings.host))
     }
 
+    /// Performs one step of this host's upgrade.
+    ///
     /// - Returns: whether there is more to do right now.
     private func perform(_ step: HostReboot.Step, _ estate: EstateStatus, _ memory: inout Memory) async -> Bool {
         guard let id = node(estate) else { return false }

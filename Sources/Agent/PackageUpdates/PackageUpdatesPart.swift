@@ -19,7 +19,7 @@ struct PackageUpdatesPart: AgentPart {
         let watch = PackageUpdateWatch(path: context.paths.updates)
         let agent = AgentClient(socket: context.paths.socket, http: context.http)
         news = watch.news
-        // Without automatic upgrades, peers have no reason to request a drain.
+        // Accept drain requests from peers only if automatic upgrades are configured, because nothing else needs them.
         peerPostPaths = context.settings.upgradeWindow == nil ? [] : [PackageUpdatesAPI.node.path]
         services = [
             watch,

@@ -15,7 +15,8 @@ protocol AgentPart: Sendable {
     /// The POST paths that other agents may call. All other POST requests are accepted only on the root-only socket.
     var peerPostPaths: Set<String> { get }
     func addRoutes(to router: Router<BasicRequestContext>)
-    /// Adds the part's API routes. Implement this variant if peers may do less than local root.
+    /// Adds the part's API routes. Implement this variant to give other agents fewer permissions than the local root
+    /// user.
     func addRoutes(to router: Router<BasicRequestContext>, isForPeers: Bool)
     /// Adds the routes that the console process may call. That process handles untrusted input.
     func addConsoleRoutes(to router: Router<BasicRequestContext>)

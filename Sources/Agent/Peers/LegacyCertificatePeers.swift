@@ -11,6 +11,8 @@ final class LegacyCertificatePeers: Sendable {
     private let path: String
     private let names: Mutex<Set<String>>
 
+    /// Loads the list of peers whose legacy certificates are still accepted.
+    ///
     /// - Parameter path: a file with one peer name per line, written when the host was upgraded. Hosts that never had
     ///   legacy certificates have no such file.
     init(path: String) {

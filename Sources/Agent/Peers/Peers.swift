@@ -121,7 +121,7 @@ struct Peers: Sendable {
     /// restarts.
     func isGone(_ peer: Peer) async -> Bool {
         guard let port = peer.base.split(separator: ":").last.flatMap({ Int($0) }) else { return false }
-        // Three tries within 0.7 s: a lost packet proves nothing.
+        // Try to connect three times within 0.7 s, so that one lost packet does not make the host look dead.
         let end = TimeoutFactor.stretch(Duration.milliseconds(700))
         return await withTaskGroup(of: Bool.self) { group in
             for delay in [Duration.zero, .milliseconds(300), .milliseconds(600)] {

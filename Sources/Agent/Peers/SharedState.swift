@@ -21,6 +21,8 @@ actor SharedState<Content: SharedContent>: Service {
     private let tidy: @Sendable (inout Content) -> Void
     private(set) var content: Content
 
+    /// Creates this agent's copy of the replicated value.
+    ///
     /// - Parameters:
     ///   - seal: signs the value, for state that a host certificate alone must not be able to change.
     ///   - tidy: removes obsolete and invalid entries, both before sending and after receiving.

@@ -7,6 +7,8 @@ import Planning
 struct TokenSigner: Sendable {
     let key: Secret
 
+    /// Returns a token that consists of the given fields and their signature.
+    ///
     /// - Parameters:
     ///   - kind: the token's purpose. The signature is not valid for any other purpose.
     ///   - words: the fields to sign, which must not contain dots.

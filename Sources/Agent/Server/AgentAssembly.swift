@@ -96,7 +96,7 @@ struct AgentAssembly {
         )
     }
 
-    /// The services that belong to no single system.
+    /// Returns the agent's general background services, which do not belong to any one ``AgentPart``.
     private static func watchers(_ context: AgentContext, _ parts: AgentParts) -> [any Service] {
         let table = context.table
         let journal = context.journal

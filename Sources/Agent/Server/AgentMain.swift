@@ -15,7 +15,7 @@ package enum AgentMain {
         package var description: String
     }
 
-    /// Returns after SIGTERM or SIGINT.
+    /// Runs the agent until it receives SIGTERM or SIGINT.
     package static func run(settingsPath: String, version: String = "0.1.0") async throws {
         // Keep the agent's files private: its socket, its journal and the saved routing table.
         umask(0o077)
@@ -67,7 +67,7 @@ package enum AgentMain {
         configuration.connectionPool.idleTimeout = .seconds(60)
         // Report a refused connection immediately. Callers have their own retry intervals.
         configuration.connectionPool.retryConnectionEstablishment = false
-        // Logs that are followed each hold a connection to the same socket.
+        // Allow many connections, because each followed log holds its own connection to Docker's socket.
         configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = 256
         configuration.redirectConfiguration = .disallow
         configuration.decompression = .disabled
@@ -101,7 +101,7 @@ package enum AgentMain {
             services: assembly.services.map { .init(service: $0) },
             logger: assembly.logger
         )
-        // Followed logs and open peer connections would otherwise delay the shutdown.
+        // Limit the graceful shutdown, because followed logs and open peer connections would delay it.
         configuration.maximumGracefulShutdownDuration = .milliseconds(500)
         try await Signals.run(ServiceGroup(configuration: configuration))
     }

@@ -19,7 +19,7 @@ struct AgentParts {
         database = DatabasePart(context)
         let writer = database.writer
         packageUpdates = PackageUpdatesPart(context) {
-            await context.logger.attempt("moving the writer away") { try await writer.leave() }
+            await context.logger.attempt("moving the database writer to another host") { try await writer.leave() }
         }
         let monitoring = MonitoringPart(context, storage: storage)
         imageUpdates = ImageUpdatesPart(context, volumes: volumes.files)

@@ -91,7 +91,7 @@ struct AgentServer: Sendable {
         // Only managers serve their routing table to peers, because a worker's table is itself a copy.
         router.serve(EdgeAPI.table) { call in
             guard let table = await keeper.current(), await keeper.lastReading() != nil || !call.request.isLocal else {
-                throw AgentResponses.Refusal(.serviceUnavailable, "not a manager")
+                throw AgentResponses.Refusal(.serviceUnavailable, "this host is not a Swarm manager")
             }
             return table
         }
@@ -145,7 +145,7 @@ struct AgentServer: Sendable {
         else {
             throw AgentResponses.Refusal(.notFound, "there is no service or container of this name")
         }
-        // Older CLI versions send the time as the operator typed it.
+        // Accept human-readable times too, because older CLI versions send `since` as the operator typed it.
         let since = query["since"].flatMap { LogTime(asked: String($0), now: Date()) }
         guard since != nil || query["since"] == nil else {
             return try AgentResponses.json(

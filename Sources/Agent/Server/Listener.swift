@@ -36,7 +36,10 @@ struct Listener: Service {
             } catch is CancellationError {
                 return
             } catch {
-                logger.warning("cannot listen yet", metadata: ["where": "\(name)", "problem": "\(error)"])
+                logger.warning(
+                    "the agent API cannot listen yet; retrying",
+                    metadata: ["where": "\(name)", "problem": "\(error)"]
+                )
             }
             let pause = backoff.next()
             let isOver = await cancelWhenGracefulShutdown { (try? await clock.sleep(for: pause)) == nil }

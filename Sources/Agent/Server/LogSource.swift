@@ -124,6 +124,8 @@ struct LogSource: Sendable {
         }
     }
 
+    /// Writes the log's lines to the HTTP response.
+    ///
     /// - Parameter isLive: whether to drop lines for a slow reader, so that it never falls behind.
     @concurrent func write(
         _ found: Found,
@@ -137,7 +139,7 @@ struct LogSource: Sendable {
         }()
         for await _ in outbox.news {
             let lines = outbox.take()
-            // An empty chunk would end the HTTP response.
+            // Skip empty batches, because an empty chunk would end the HTTP response.
             if lines.readableBytes > 0 { try await write(lines) }
         }
         try await reading

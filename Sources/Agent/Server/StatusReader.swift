@@ -104,6 +104,8 @@ struct StatusReader: Sendable {
         }.sorted { ($0.name, $0.id) < ($1.name, $1.id) }
     }
 
+    /// Collects the status of all hosts and services in the estate.
+    ///
     /// - Parameter isFollowed: whether the caller polls every second. It then gets a cached Ceph status, because that
     ///   query is the slowest.
     func estate(isFollowed: Bool) async -> EstateStatus {

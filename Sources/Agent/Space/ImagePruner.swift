@@ -64,7 +64,8 @@ struct ImagePruner: Sendable {
             do {
                 try await docker.remove(image: reference)
             } catch let failure as Docker.Failure where failure.code == .notFound {
-                // Removing the last tag also removes the digests of the same repository.
+                // Ignore a reference that is already gone: removing an image's last tag also removes its digest
+                // references.
                 continue
             } catch let failure as Docker.Failure where failure.code == .conflict {
                 return false

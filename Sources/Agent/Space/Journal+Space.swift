@@ -22,7 +22,7 @@ extension Journal {
     func note(fills: [String: Int]) throws {
         let time = now().timeIntervalSince1970
         try database.transaction {
-            // A clock that was ahead leaves samples dated in the future, which would block new samples.
+            // Delete expired samples, and future-dated ones from a wrong clock, which would block new samples.
             try database.run("DELETE FROM fill WHERE time > ? OR time <= ?", .real(time), .real(time - Self.kept))
             for (disk, used) in fills {
                 let newest = try database.rows("SELECT max(time) FROM fill WHERE disk = ?", .text(disk)) { $0.real(0) }

@@ -36,7 +36,7 @@ struct SpacePart: AgentPart {
 
     func addRoutes(to router: Router<BasicRequestContext>) {
         router.serve(StatusAPI.space) { _ in await keeper.status() }
-        // Workers send this request to managers, which do not forward it.
+        // Report the images to keep from the local Docker only. Workers send this request to the Swarm managers.
         router.serve(ImageUpdatesAPI.wantedImages) { _ in
             try await keeper.shelf.localWanted()
         }

@@ -69,7 +69,7 @@ struct CephHostProbe: Sendable {
             let fsid = text("\(daemon.place)/ceph_fsid")
         else { return nil }
         let device = BlockDevice("\(daemon.place)/block")
-        // The OSD's disk may have been swapped for another. An unreadable disk is assumed to be the original.
+        // Look for the OSD's UUID on the disk, to detect a swapped disk. An unreadable disk counts as the original.
         let isOwn = device?.head?.contains(uuid) ?? true
         let path = try? FileManager.default.destinationOfSymbolicLink(atPath: "\(daemon.place)/block")
         return HostCeph.OSD(id: id, uuid: uuid, fsid: fsid, device: isOwn ? device?.number : nil, path: path)

@@ -2,7 +2,7 @@ import FoundationEssentials
 import Planning
 import Systems
 
-/// Reads what the fsync guard has written to systemd's journal.
+/// Reads the systemd journal of the fsync guard, the service that kills processes whose writes Ceph has refused.
 enum FsyncGuardLog {
     struct Entry {
         /// Microseconds since 1970.
@@ -14,12 +14,12 @@ enum FsyncGuardLog {
         /// The process that this entry reports as killed, such as `postgres (process 71)`.
         var killedProcess: String? {
             guard let reason = message.ranges(of: ": Ceph refused its data").last else { return nil }
-            // A process chooses its own name, which may contain control characters.
+            // Make control characters visible, because a process can put them into its own name.
             return message[..<reason.lowerBound].trimmingPrefix("killed ").visible
         }
     }
 
-    /// Lists the entries from the second of `time` on, or those of the last day.
+    /// Builds the journalctl command that lists the entries since `time`, or those of the last day if it is nil.
     static func command(since time: Int?) -> Command {
         let start = time.map { "--since=@\($0 / 1_000_000)" } ?? "--since=-1d"
         let format = ["--quiet", "--output=json", "--output-fields=MESSAGE"]

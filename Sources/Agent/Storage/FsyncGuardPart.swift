@@ -6,7 +6,8 @@ import Planning
 import ServiceLifecycle
 import Systems
 
-/// Reports whether the fsync guard runs, and records each process that it kills as an event.
+/// Monitors the fsync guard, the service that kills processes whose writes Ceph has refused. Each kill becomes an
+/// event.
 struct FsyncGuardPart: AgentPart, Service {
     let system = SystemName("fsync-guard")
     let host: String

@@ -19,7 +19,7 @@ protocol MountProbe: Sendable {
 struct CephMountEntry: Sendable, Equatable {
     /// `ceph` or `fuse.ceph-fuse`.
     var type: String
-    /// Major and minor number. The kernel may give it to a later mount once nothing uses this one.
+    /// The mount's major and minor device number. The kernel may reuse it for a later mount once this one is unused.
     var device: String
 
     var isKernelClient: Bool { type == "ceph" }

@@ -28,7 +28,7 @@ actor MountWatch {
     func look() async -> CephMountStatus {
         var fresh = await probeStatus()
         fresh.osds = probe.osds()
-        // Hosts in containers see the clients of the whole machine, so only those at this host's address count.
+        // Count only Ceph clients at this host's address, because a containerised host sees those of the whole machine.
         let address = fresh.client.map { "\($0.prefix { $0 != ":" }):" }
         let others = probe.kernelClients().filter { $0 != fresh.client && address.map($0.hasPrefix) == true }
         fresh.otherClients = others.isEmpty ? nil : others

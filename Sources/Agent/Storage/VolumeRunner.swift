@@ -51,6 +51,8 @@ final class VolumeRunner: Service {
         }
     }
 
+    /// Runs a command as a child process and returns its result.
+    ///
     /// - Throws: ``Failure`` of kind `timeout` when it takes longer than its timeout.
     func run(_ command: Command) async throws -> CommandResult {
         try refuseWhenHung()
@@ -62,7 +64,7 @@ final class VolumeRunner: Service {
         } while command.extendsOnProgress == true && job.result.withLock({ $0 == nil })
         if let result = job.result.withLock({ $0 }) { return try Self.answer(result, to: command) }
         stuck.withLock { $0[ObjectIdentifier(job)] = .now }
-        // If the child exited just before it was marked as stuck, nothing else would remove the mark.
+        // Remove the child from the stuck list if it has just exited, because its own cleanup may already have run.
         if job.result.withLock({ $0 != nil }) { stuck.withLock { $0[ObjectIdentifier(job)] = nil } }
         throw Self.silence(seconds: Int(command.timeout.rounded(.up)))
     }

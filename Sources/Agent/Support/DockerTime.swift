@@ -10,7 +10,7 @@ enum DockerTime {
         return Date(timeIntervalSince1970: Double(seconds))
     }
 
-    /// Counts years from March, so that the leap day is the last of its year.
+    /// Returns the days from 1970-01-01 to a date. It counts years from March, so that the leap day ends its year.
     private static func daysSince1970(year: Int, month: Int, day: Int) -> Int {
         let shifted = month > 2 ? year : year - 1
         let era = shifted / 400

@@ -11,7 +11,7 @@ final class FileCache<Value: Sendable>: Sendable {
     private let last = Mutex<Entry?>(nil)
 
     func value(of path: String, read: () throws -> Value) rethrows -> Value {
-        // Take the stamp before reading, so that the next call detects a write in between.
+        // Read the file's metadata before its contents, so that the next call detects a write in between.
         let stamp = FileStamp(path)
         if let last = last.withLock({ $0 }), last.stamp == stamp { return last.value }
         let value = try read()

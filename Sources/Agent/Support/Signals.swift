@@ -19,8 +19,8 @@ enum Signals {
             group.addTask {
                 for await _ in stream {
                     await services.triggerGracefulShutdown()
-                    // Exit even if peer connections or followed logs are still open. The agent loses no data this way,
-                    // and its peers treat the host as dead until it has restarted.
+                    // Exit after a short wait even if peer connections or followed logs are still open. No data is
+                    // lost, and a slow shutdown would prolong the time for which peers treat this host as dead.
                     try await Task.sleep(for: .milliseconds(700))
                     Glibc.exit(0)
                 }

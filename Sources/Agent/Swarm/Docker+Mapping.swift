@@ -17,7 +17,8 @@ extension Docker.Node {
             id: id,
             name: name,
             address: address,
-            // Right after an election, every node is briefly `unknown`, although its tasks keep serving.
+            // Count `unknown` as ready, because every node briefly has that state after an election while its tasks
+            // keep serving.
             ready: status?.state == .ready || status?.state == .unknown,
             leader: manager?.leader == true
         )
@@ -53,6 +54,8 @@ extension Docker.Service {
         )
     }
 
+    /// Converts this Docker service to the status that Trivet reports.
+    ///
     /// - Parameter running: the number of running tasks on live hosts. Docker's own count includes dead hosts.
     func status(failed: [Docker.Task], running: Int) -> ServiceStatus {
         let last = failed.max { ($0.status?.timestamp ?? "") < ($1.status?.timestamp ?? "") }

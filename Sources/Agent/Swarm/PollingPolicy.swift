@@ -6,6 +6,8 @@ struct PollingPolicy {
 
     mutating func note(_ event: ContinuousClock.Instant) { lastEvent = event }
 
+    /// Returns the delay until the next poll of the Swarm.
+    ///
     /// - Parameter isSettled: whether all desired tasks are running, so that any change will arrive as an event.
     func interval(now: ContinuousClock.Instant, isUpdating: Bool, isSettled: Bool = false) -> Duration {
         let quiet = lastEvent.map { now - $0 } ?? .seconds(3600)

@@ -66,8 +66,8 @@ actor RoutingTableController {
         table = stored
     }
 
-    /// Returns the table without stopping tasks and unresponsive hosts. It is nil if the Swarm has never been read, and
-    /// Caddy is then left unchanged.
+    /// Returns the routing table, excluding tasks that are stopping or on unresponsive hosts. Returns nil if the Swarm
+    /// has never been read, and Caddy is then left unchanged.
     func current() -> RoutingTable? {
         table.map { lingering.serving($0, now: .now) }?.without(departures.current(now: .now)).avoiding(
             suspects.current

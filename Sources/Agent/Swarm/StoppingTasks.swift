@@ -2,7 +2,8 @@
 struct StoppingTasks {
     private var ends: [String: ContinuousClock.Instant] = [:]
 
-    /// How long an entry overrides Swarm's state. A container may survive a signal, and a peer's hint may be wrong.
+    /// How long a task counts as stopping while Swarm reports it as running. The time is limited because a container
+    /// may survive its stop signal, and a peer's notification may be wrong.
     private static let entryLifetime = Duration.seconds(15)
 
     mutating func note(_ ids: [String], now: ContinuousClock.Instant) {

@@ -21,7 +21,7 @@ struct SwarmReader: Sendable {
         var endings: [CompletedTask] = []
         /// The IDs of services that have a rebalancing move in progress.
         var balancing: [String] = []
-        /// Nodes that are marked as lost.
+        /// The nodes that a failover has labelled as lost, so that services avoid them.
         var marked: [String] = []
         var snapshot = SwarmSnapshot()
         var isUpdating: Bool { services.contains(where: \.isUpdating) }
@@ -37,12 +37,14 @@ struct SwarmReader: Sendable {
     var patience: Duration = .seconds(1)
     var clock: any Clock<Duration> = ContinuousClock()
 
+    /// Reads the Swarm's current nodes, services and tasks.
+    ///
     /// - Parameter full: whether to read stopped tasks too, for their error messages.
     func read(full: Bool) async throws -> Reading {
         let nodes = try await nodes()
         async let services = docker.services()
         async let tasks = docker.tasks(filters: full ? [:] : ["desired-state": ["running", "ready"]])
-        // Only their stopped tasks show whether one-shot services have completed.
+        // Find one-shot services with missing tasks. Their stopped tasks must be read to see whether they completed.
         let idle = try await services.filter { !full && $0.mayEnd && $0.tasks?.running ?? 0 < $0.tasks?.desired ?? 0 }
         let ended =
             idle.isEmpty
@@ -108,6 +110,8 @@ struct SwarmReader: Sendable {
         )
     }
 
+    /// Builds the status of each service from its tasks.
+    ///
     /// - Parameter failed: the failed tasks, by service ID.
     private static func statuses(
         of services: [Docker.Service],
@@ -125,7 +129,8 @@ struct SwarmReader: Sendable {
             let troubled = (failed[service.id] ?? []) + (stuck[service.id] ?? [])
             var status = service.status(failed: troubled, running: running[service.id] ?? 0)
             let finished = service.finished(among: tasks).count
-            // A job never counts as short of tasks, because the deployment reports its failure.
+            // For a job, report the running count as the desired count, because the deployment already reports a failed
+            // job.
             status.desired = service.isJob ? status.running : max(0, status.desired - finished)
             if status.desired == 0, finished > 0 {
                 status.outcome = "done"

@@ -68,7 +68,7 @@ struct TaskWatchdog: Service {
                 await journal.note(
                     what: "ended",
                     subject: name,
-                    detail: "with exit code 0; `restart: always` would restart it"
+                    detail: "its task ended with exit code 0; `restart: always` would restart it"
                 )
             case .stopped:
                 guard

@@ -44,8 +44,9 @@ struct VolumeGroupsPart: AgentPart, Service {
         }
     }
 
-    /// Whether this agent should move the labels. Normally the Swarm leader's agent does. Swarm cannot move a group by
-    /// itself, so the next manager by name takes over if that agent is unresponsive or not upgraded yet.
+    /// Whether this agent should move the node labels that keep a shared volume's services on one host. Normally the
+    /// Swarm leader's agent does. If it is unresponsive or too old, the next manager by name takes over, because Swarm
+    /// cannot move those services by itself.
     private func isResponsible(among nodes: [HostStatus.Node]) async -> Bool {
         let managers = nodes.filter(\.leader) + nodes.filter { $0.manager && $0.reachable }
         let earlier = managers.map(\.address).prefix { $0 != context.settings.address }
@@ -61,7 +62,7 @@ struct VolumeGroupsPart: AgentPart, Service {
         let isSettled = plan.changes.isEmpty && plan.obstacles.isEmpty
         guard !isSettled, await isResponsible(among: reading.nodes) else { return obstacles.put([]) }
         if !plan.changes.isEmpty {
-            // The last reading may predate this agent's own changes, and lacks the tasks that have ended.
+            // Read the Swarm afresh, because the cached state may predate this agent's changes and lacks ended tasks.
             let swarm = try await SwarmSnapshot(of: context.docker)
             plan = await self.plan(for: swarm, held: heldVolumes(on: swarm.nodes))
         }
@@ -101,7 +102,7 @@ struct VolumeGroupsPart: AgentPart, Service {
         try await context.docker.setLabels(keys, to: change.label?.rawValue, node: change.node.id)
         guard change.label == .current else { return }
         for volume in change.volumes {
-            let detail = "the services that share it run on \(change.node.name)"
+            let detail = "the services that share this volume run on \(change.node.name)"
             await context.journal.note(what: "volume placed", subject: volume, detail: detail)
         }
     }

@@ -30,7 +30,10 @@ struct PluginListener: Service {
                     try await application { isRunning.yield() }.run()
                 } catch is CancellationError {
                 } catch {
-                    logger.warning("cannot listen yet", metadata: ["where": "\(path)", "problem": "\(error)"])
+                    logger.warning(
+                        "the volume driver cannot listen yet; retrying",
+                        metadata: ["where": "\(path)", "problem": "\(error)"]
+                    )
                 }
             }
             group.addTask {

@@ -6,7 +6,7 @@ import Systems
 
 /// Tracks the mounts of each volume on this host. The first mount acquires the volume's lock, and the last unmount
 /// releases it. Each step is saved before the next, so the agent can be killed at any point:
-/// - A mount records the hold, acquires the lock, and then responds to Docker.
+/// - A mount saves a hold (a record that a container uses the volume), acquires the lock, and then responds to Docker.
 /// - An unmount removes the hold, releases the lock, and then forgets the volume.
 ///
 /// ``reconcile(with:)`` releases holds that no container uses.
@@ -29,7 +29,7 @@ actor VolumeController {
     /// The error for each volume that local containers use although its lock could not be acquired.
     private var lockErrors: [String: String] = [:]
     private var lastObservation: HeldVolumes.UsageObservation?
-    /// Whether the saved holds have been reconciled with the running containers.
+    /// Whether the saved list of volume mounts has been checked against the running containers.
     private var isSure = false
 
     init(
@@ -139,7 +139,7 @@ actor VolumeController {
     ) async throws {
         try change { $0.take(name, id: id, at: now()) }
         do {
-            // Acquire on every mount, because CephFS may have been remounted since the last confirmation.
+            // Acquire the volume's lock on every mount, because a CephFS remount may have invalidated the earlier lock.
             if isExclusive { try await acquire(name, until: deadline) }
             confirmed.insert(name)
             lockErrors[name] = nil
@@ -165,7 +165,8 @@ actor VolumeController {
         await release(name)
     }
 
-    /// Releases the lock of a volume that has no holds left. A failure is retried later and is not reported to Docker.
+    /// Releases the lock of a volume with no mounts left on this host. A failure is retried later, not reported to
+    /// Docker.
     private func release(_ name: String) async {
         guard held.isLoose(name) else { return }
         confirmed.remove(name)
@@ -178,7 +179,7 @@ actor VolumeController {
         }
     }
 
-    /// Edits the held volumes. The edit takes effect only after it has been written to disk.
+    /// Edits the record of which volumes this host uses. The edit takes effect only after it has been written to disk.
     private func change(_ edit: (inout HeldVolumes) -> Void) throws {
         var next = held
         edit(&next)
@@ -215,7 +216,8 @@ extension VolumeController {
         )
     }
 
-    /// Compares the holds with Docker's containers. Releases unused volumes and confirms the locks of used ones.
+    /// Compares the recorded mounts with Docker's containers. Releases unused volumes and confirms the locks of used
+    /// ones.
     func reconcile(with look: HeldVolumes.UsageObservation) async throws {
         let before = Set(held.held)
         let previous = lastObservation

@@ -33,7 +33,7 @@ extension VolumeFiles {
 
     func trash(within seconds: Double) async throws -> [TrashName] {
         if try await read(within: seconds, { FileSystem.isDirectory("\($0)/.bin") }) {
-            try await succeed("moving the trash") { $0.command("migrate_trash", within: seconds) }
+            try await succeed("migrating the trash of removed volumes") { $0.command("migrate_trash", within: seconds) }
         }
         let names = try await read(within: seconds) { try FileSystem.names(in: "\($0)/.trash", directoriesOnly: true) }
         return names.compactMap(TrashName.init).sorted()

@@ -10,7 +10,7 @@ extension VolumeFiles {
         guard try config().engine == .ceph else { return [:] }
         return try await read(within: seconds) { root in
             try Self.volumes(root).reduce(into: [String: [String]]()) { all, name in
-                // CephFS also lists the snapshots of parent directories, with a leading `_`.
+                // Skip names with a leading `_`, which CephFS uses for the snapshots of parent directories.
                 let own = try FileSystem.names(in: "\(root)/volumes/\(name)/.snap").filter { !$0.hasPrefix("_") }
                 if !own.isEmpty { all[name] = own }
             }

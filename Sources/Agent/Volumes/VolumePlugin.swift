@@ -117,6 +117,8 @@ struct VolumePlugin: Sendable {
 /// The operations behind Docker's volume plugin requests.
 protocol VolumeDriverBackend: Sendable {
     func list() async throws -> [VolumePlugin.Volume]
+    /// Returns the volume with this name.
+    ///
     /// - Throws: when there is no such volume.
     func get(_ name: String) async throws -> VolumePlugin.Volume
     func path(_ name: String) throws -> String

@@ -42,7 +42,8 @@ struct VolumeReconciler: Service {
         try await keeper.settle()
         let started = dockerStarted()
         if started == nil || started != memory.loadedSince { memory.loadedSince = try await load() ? started : nil }
-        // Check this before listing, so that a container created between the two calls appears in the list.
+        // Check for containers being created before listing containers, so that one that finishes in between is not
+        // missed.
         let isMaking = isMaking()
         let containers = try await docker.containers()
         let uses = containers.filter(\.isAlive).reduce(into: [String: Set<String>]()) { uses, container in

@@ -97,7 +97,8 @@ struct VolumeTrash: Sendable {
         let others =
             isShared ? await peers.ask(VolumesAPI.users) : []
         for reply in others { users += reply.value?[name] ?? [] }
-        // Check containers first, so the error can name them. The check of holds then catches any that are starting.
+        // Check containers first, so that the error can name them. The later check of recorded mounts catches starting
+        // ones.
         if let refusal = VolumeStatus.refusal(of: name, usedBy: users, countsStopped: !isStaying) { throw refusal }
         for reply in others { _ = try requireResponse(by: reply.peer, reply.answer) }
         if isShared { try await checkPeerHolds(of: name) }

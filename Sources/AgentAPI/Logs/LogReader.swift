@@ -17,6 +17,8 @@ package final class LogReader: Sendable {
     /// How many seconds before the newest line to start following, to catch lines that were missed from other tasks.
     private let overlap = Mutex(10)
 
+    /// Creates a reader for the log lines in `range`.
+    ///
     /// - Parameter isLive: whether a slow reader skips lines instead of falling behind.
     package init(_ range: LogRange, isLive: Bool = false) {
         self.range = range
