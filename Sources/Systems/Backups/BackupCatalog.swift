@@ -14,6 +14,8 @@ package struct BackupCatalog: Sendable {
     private let markTags: Set<String>
     private let partialRuns: [BackupRecord]
 
+    /// Separates a repository's restic snapshots into backups and the markers that flag a backup as partial.
+    ///
     /// - Parameter records: the hosts' last jobs, which reveal a partial backup whose marker could not be written.
     package init(_ snapshots: [Restic.Snapshot], records: [BackupRecord] = []) {
         backups = snapshots.filter { !Self.isMark($0) }.sorted { $0.time > $1.time }

@@ -42,7 +42,8 @@ package enum BackupCommands {
         if case .directory(let path) = target { call("prepare", [path]) } else { call("prepare", [""]) }
     }
 
-    /// The user name of the restic key that belongs to the recovery sheet.
+    /// The user name of the restic key whose password is on the recovery sheet, the operator's record for disaster
+    /// recovery.
     package static let sheetUser = "sheet"
 
     /// Adds the password on standard input as a key of the repository.

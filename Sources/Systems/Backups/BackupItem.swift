@@ -14,7 +14,8 @@ package struct BackupItem: Sendable, Hashable, Codable, RawRepresentable {
         /// The TLS certificates that the hosts have obtained.
         case certificates
 
-        /// Whether the item is application data, which a data store backs up, tests and restores.
+        /// Whether the item is application data, such as a volume or database, as opposed to configuration, accounts,
+        /// images or certificates.
         package var isData: Bool { ![.estate, .users, .registry, .certificates].contains(self) }
     }
 

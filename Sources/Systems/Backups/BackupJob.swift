@@ -109,6 +109,8 @@ package struct BackupRecord: Sendable, Equatable, Codable {
     private static let lockPrefix = "lock: "
     private static let mostWarnings = 20
 
+    /// Parses a backup job's log.
+    ///
     /// - Parameter isAlive: whether a job is running on the host. If not, a log without an end line was interrupted.
     package init?(log: String, host: String, isAlive: Bool) {
         let lines = log.split(whereSeparator: \.isNewline)
@@ -157,7 +159,7 @@ package struct BackupRecord: Sendable, Equatable, Codable {
     /// The error, including the engine's own message. It is nil if the job is running or has succeeded.
     package var problem: String? {
         guard !isRunning, status != 0 else { return nil }
-        // restic 0.14 reports files that were deleted during the backup, which is harmless.
+        // Treat the backup as successful if its only errors are files deleted while it ran, which restic 0.14 reports.
         if status == Self.partialStatus, !words.isEmpty,
             words.split(separator: "\n").allSatisfy({ $0.hasSuffix("no such file or directory") })
         {

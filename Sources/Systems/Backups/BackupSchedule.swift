@@ -51,7 +51,8 @@ package struct BackupSchedule: Sendable {
             return true
         }
         if let retry = retryTime(of: item, in: estate) { return now >= retry }
-        // A backup that succeeded but is not in the repository must not be repeated without a pause.
+        // Wait before repeating a backup that succeeded but is not listed in the repository, so that it does not run in
+        // a loop.
         if let tried, (saved ?? .distantPast) < tried, now.timeIntervalSince(tried) < Self.retryDelay { return false }
         return saved.map { $0 < slot(item, now: now) } ?? true
     }
@@ -88,9 +89,9 @@ package struct BackupSchedule: Sendable {
 
     /// Returns the jobs to start now. Each job goes to a least loaded host, and waits if that host is running another.
     package func next(_ estate: EstateBackups, now: Date) -> [JobAssignment] {
-        // A repository that cannot be read cannot be written either.
+        // Start no jobs while the repository is unreadable, because writing to it would fail too.
         guard let shelf = estate.shelf, shelf.problem == nil,
-            // Pruning and checking need exclusive access to the repository.
+            // Start no jobs during pruning or checking, which need exclusive access to the repository.
             !estate.records.contains(where: { $0.isRunning && $0.job.item == nil })
         else { return [] }
         var busy = Set(estate.records.filter(\.isRunning).map(\.host))
@@ -124,7 +125,7 @@ package struct BackupSchedule: Sendable {
         if isDue(7 * Self.day, { $0 == .tidy }) { return .tidy }
         if isDue(Self.day, { if case .check = $0 { true } else { false } }) {
             let last = estate.records.filter(\.isCheck).max { $0.began < $1.began }
-            // Keep checking a damaged part until it is repaired.
+            // Repeat a failed repository check, so that the same damaged part is checked until it is repaired.
             if let last, last.problem != nil { return last.job }
             return .check(part: Int(now.timeIntervalSince1970 / Self.day) % 30)
         }

@@ -11,7 +11,7 @@ package struct BackupSettings: Sendable, Equatable, Codable {
     package var without: [String]
     package var appendOnly: Bool
     package var drill: Int?
-    /// True if the estate file shows that the estate stores its own backups, and nil otherwise.
+    /// True if the backup target is inside the estate and would be lost with it, and nil otherwise.
     package var isInsideEstate: Bool?
 
     package init(_ spec: BackupSpec, estate: String, isInsideEstate: Bool = false) {

@@ -58,7 +58,7 @@ package enum BackupsSystem: System {
     private static func text(_ files: [String: String]) -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // Encoding strings cannot fail.
+        // No error handling is needed, because encoding strings as JSON cannot fail.
         return encoder.text(files) + "\n"
     }
 }

@@ -56,7 +56,8 @@ package struct ResticAccess: Sendable {
         return SealedText(parts: [.text(environment)] + repository(login) + [.text(call)])
     }
 
-    /// Quotes a path for the shell, unless it starts with a tilde. Existing backups are stored at the expanded path.
+    /// Quotes a path for the shell. A path that starts with `~` stays unquoted, so that the shell expands it to the
+    /// directory where existing backups are.
     private static func word(for path: String) -> String { path.hasBytePrefix("~") ? path : Quote.shell(path) }
 
     private func repository(_ login: Login?) -> [SealedText.Part] {
@@ -82,8 +83,8 @@ package struct ResticAccess: Sendable {
         }
     }
 
-    /// restic exits as soon as SSH's output ends, and may not have passed on SSH's error by then. This shell keeps the
-    /// output open a little longer. It has no double quotes, because restic reads its options as CSV.
+    /// A shell wrapper that keeps SSH's output open for 0.2 s after a failure. Without it, restic may exit before it
+    /// has printed SSH's error. The wrapper avoids double quotes, because restic reads its options as CSV.
     private static let lingerOnFailure = "sh -fc '$@ || { sleep 0.2; exit 255; }' sh"
 
     /// The `ssh` command for an SFTP repository. It uses only this directory's keys, and ignores the user's SSH

@@ -51,8 +51,7 @@ add_key() {
         "$restic" key add --user "$1" --new-password-file "$file"
 }
 
-# Waits until the repository has no locks. No backup starts meanwhile, so the wait ends once the lock of a dead host
-# must have expired.
+# Waits until the repository has no locks, for up to 40 minutes. That is long enough for a dead host's lock to expire.
 wait_for_others() { wait_for_locks any 2400 || exit; }
 
 # tidy ARGUMENTS…: runs `restic forget` with these arguments. The last 30 days are always kept, because an attacker with
@@ -60,7 +59,8 @@ wait_for_others() { wait_for_locks any 2400 || exit; }
 # removed, and the function fails if pruning is a month overdue.
 tidy() {
     wait_for_others
-    # Retention counts from the newest snapshot, so one dated in the future would expire all others.
+    # Check for snapshots dated in the future. Retention counts from the newest snapshot, so one would expire all
+    # others.
     set -o pipefail
     all=$("$restic" snapshots --json --no-lock) || exit
     newest=$(tr , '\n' <<< "$all" | sed -nE 's/.*"time":"([^"]*).*/\1/p' | sort | tail -n 1) || exit
@@ -155,7 +155,8 @@ save_dump() {
         cat "$work/dump" "$work/restic" >&2
         exit $status
     fi
-    # Whichever side failed first makes the other fail too. Only the first one's message names the cause.
+    # Find out whether the dump or restic failed first. One makes the other fail, and only the first error names the
+    # cause.
     if [ "$passed_on" = 0 ]; then cause=dump; else cause=restic; fi
     kill -TERM $saving 2> /dev/null
     exec 3>&-
@@ -167,13 +168,15 @@ save_dump() {
 # Prints $FILE of the backup ${snapshot[@]}, and writes the lines that name its broken views to the file $skipped_views.
 saved() { "$restic" dump "${snapshot[@]}" "/${FILE:?}" | LC_ALL=C sed -E "/^-- Broken view ([0-9A-F]{2})+$/w ${skipped_views:-/dev/null}"; }
 
-# need_room TIMES DIRECTORY: exits unless TIMES the backup's size is free. A full disk would stop all databases.
+# need_room TIMES DIRECTORY: exits if DIRECTORY has less free space than the backup's size multiplied by TIMES, because
+# a full disk would stop all databases.
 need_room() {
     size=$("$restic" stats --json --mode restore-size "${snapshot[@]}" | grep -o '"total_size":[0-9]*' | cut -d : -f 2) || exit $away
     [ $((size * $1 + ${more:-0})) -lt "$(df --output=avail -B1 "$2" | tail -n 1)" ] || exit $no_room
 }
 
-# make_aside TIMES: initialises the temporary server's data directory, if TIMES the backup's size is free.
+# make_aside TIMES: initialises the temporary MariaDB's data directory. It needs free space of the backup's size
+# multiplied by TIMES.
 make_aside() {
     rm -rf "$aside" && install -d -o mysql -g mysql -m 0700 "$aside" || exit 1
     trap 'rm -rf "$aside"' EXIT
@@ -260,8 +263,8 @@ create_skipped_views() {
     done < "$skipped_views"
 }
 
-# Exits unless TABLE exists on the temporary server. Cutting a table out of the dump's text instead would mean trusting
-# data that applications wrote.
+# Exits if TABLE is missing on the temporary MariaDB server. The table is read from a server because cutting it out of
+# the dump's text could be misled by application data.
 expect_table() {
     [ -z "$(ask "$TABLE_QUESTION")" ] || return 0
     printf 'the backup has no table %s\n' "$TABLE" >&2
@@ -293,8 +296,8 @@ carry_on() {
     make_aside 4
     own cp -- "${logs[@]}" "$aside/data/" && cd "$aside/data" || exit
     printf './%s\n' "${logs[@]}" | own tee $changes.index > /dev/null || exit
-    # The skipped errors concern users, events and routines of other databases, which pass the filter, and views and
-    # triggers that did not load.
+    # Start the temporary server as a replica that skips harmless errors. They come from users, events and routines of
+    # other databases, and from views and triggers that did not load.
     remake --relay-log=$changes --server-id=2 --skip-slave-start "--replicate-wild-do-table=$ONLY" \
         --slave-skip-errors=1049,1133,1141,1269,1304,1305,1360,1396,1410,1537,1539,4092
     create_skipped_views
@@ -320,7 +323,8 @@ prove_database() {
     make_aside 2
     serve
     ask 'CREATE DATABASE proof' || exit
-    # A view may need a user or another database that is not here, which says nothing about the backup.
+    # Hide warnings about views. Even in a good backup, a view may need a user or database that the temporary server
+    # lacks.
     { saved && printf '%s' "$MARK"; } | sh -c "$LOAD" 2>&1 | sed '/^warning: the view /d' >&2 || exit 1
     rows=$(ask "$COUNT") || exit
     echo "$rows rows restored${2:+, $2 in the previous test}"

@@ -2,16 +2,19 @@
 extension Balance {
     /// The drawbacks of a placement. Costs are compared field by field, in the order of declaration.
     struct Cost: Comparable {
-        /// At least one field must fall by its margin, so that tasks do not move back and forth.
+        /// The minimum improvement in each part of the cost that justifies a move. It keeps tasks from moving back and
+        /// forth.
         private static let margins = Cost(surplusReplicas: 1, memoryShortage: 1, fullestHost: 2, unevenTasks: 2)
 
         /// The replicas that share a host although they could be spread.
         var surplusReplicas: Int
-        /// The memory that would be missing, summed over the failure of each host, in units of 64 MiB.
+        /// The memory that the remaining hosts would lack if one host failed, summed over all such failures, in units
+        /// of 64 MiB.
         var memoryShortage: Int
         /// The memory usage of the fullest host, in tenths of its capacity.
         var fullestHost: Int
-        /// The differences between task counts beyond the tolerance, summed over all pairs of hosts.
+        /// A measure of how unevenly tasks are spread: the differences in task count between all pairs of hosts, less a
+        /// tolerance.
         var unevenTasks: Int
 
         static func < (left: Cost, right: Cost) -> Bool {
@@ -26,7 +29,7 @@ extension Balance {
             if hasFallen(\.surplusReplicas) { return "its replicas share a host" }
             if hasFallen(\.memoryShortage) { return "a host's failure would leave too little memory" }
             if hasFallen(\.fullestHost) { return "\(host) has the least memory left" }
-            if hasFallen(\.unevenTasks) { return "\(host) runs more tasks" }
+            if hasFallen(\.unevenTasks) { return "\(host) runs more tasks than other hosts" }
             return nil
         }
     }

@@ -2,6 +2,8 @@ package import EngineTypes
 import Estate
 
 extension Balance.Service {
+    /// Describes a Swarm service for rebalancing: where its tasks run, where they may run, and the memory they use.
+    ///
     /// - Parameters:
     ///   - nodes: the nodes that can run tasks.
     ///   - containers: the service's running containers.
@@ -90,7 +92,8 @@ extension Balance.Move {
         let note = spec["Labels"][Labels.balancing]
         spec["Labels"] = .object(spec["Labels"].members.filter { $0.key != Labels.balancing })
         if let replicas = note.text.flatMap({ Int32($0) }).map(Int64.init) {
-            // The operator may have scaled or paused the service during the move.
+            // Remove the move's extra replica only if the count is unchanged, because the operator may have scaled or
+            // paused the service.
             if spec["Mode"]["Replicated"]["Replicas"].integer == replicas + 1 {
                 spec["Mode"]["Replicated"]["Replicas"] = .integer(replicas)
             }

@@ -22,7 +22,8 @@ package struct Balance: Sendable {
         package var hindrance: String?
         /// The other services in the same ``VolumeGroup``.
         package var companions: [String] = []
-        /// The number of tasks that each entry of `hosts` represents. It exceeds 1 only for a merged volume group.
+        /// The number of tasks that each entry of `hosts` represents. It exceeds 1 when services that share a volume
+        /// move as one.
         package var weight = 1
     }
 
@@ -72,8 +73,8 @@ package struct Balance: Sendable {
     }
 
     private static let maximumMoves = 5
-    /// The number of least loaded hosts that larger estates consider as targets. Only the fullest host is then a
-    /// source.
+    /// The number of least loaded hosts to consider as targets of a move. In larger estates, tasks move only from the
+    /// fullest host to these.
     private static let maximumTargets = 3
     private static let stopFirstOutageSeconds = 4
     private static let restartOutageSeconds = 1
@@ -154,7 +155,7 @@ package struct Balance: Sendable {
         return best
     }
 
-    /// Returns nil if the option does not lower the cost enough.
+    /// Evaluates a possible move. Returns nil if it does not improve the balance enough.
     private func candidate(_ option: Option, forServiceAt index: Int, improving currentCost: Cost) -> Candidate? {
         var after = self
         after.services[index].hosts = option.hosts

@@ -16,7 +16,8 @@ package enum DatabaseCommands {
 
     /// Bootstraps the cluster again from this host's data. The command fails if it starts after `deadline`.
     ///
-    /// - Parameter forks: the forks known to any member, including this one. Every remaining member records them.
+    /// - Parameter forks: the records of restarts that left members out, as known to any member. Every remaining member
+    ///   stores them.
     package static func recover(noting forks: [HostDatabase.Fork], until deadline: Date) -> Command {
         call("recover", text(forks), "\(Int(deadline.timeIntervalSince1970))", timeout: longWorkTimeout)
     }

@@ -48,7 +48,8 @@ package enum DatabaseNames {
     static let copy = "trivet restored it beside the one that is there"
     /// The subject of the client certificate that a password login requires.
     static let loginSubject = "/CN=\(RouterSystem.name)"
-    /// The accounts that are never reported as leftovers: those of MariaDB, of Debian and of a removed exporter.
+    /// The built-in accounts of MariaDB, Debian and the metrics exporter. Trivet does not report them as missing from
+    /// the estate file.
     static let foreign: Set<String> = [
         "root", "mariadb.sys", "mysql", "debian-sys-maint", "PUBLIC", "", metricsUser,
     ]

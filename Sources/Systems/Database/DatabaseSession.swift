@@ -53,6 +53,8 @@ package struct EstateSessions: Sendable, Equatable, Codable {
     /// The error for each host that did not respond, by host name.
     package var missing: [String: String]
 
+    /// Combines the sessions of all database routers into one list.
+    ///
     /// - Parameter hosts: the sessions of each router, by host name.
     package init(_ hosts: [String: [DatabaseSession]], missing: [String: String] = [:]) {
         sessions = hosts.flatMap { host, sessions in

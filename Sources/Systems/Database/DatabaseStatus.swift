@@ -25,11 +25,13 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
     package var problems: [String]
     /// The member that each router writes to, by host. Routers that have no writer or do not respond are omitted.
     package var writers: [String: String]
-    /// The epoch of the latest writer assignment that all routers have received.
+    /// The sequence number of the latest choice of writer that all database routers have received.
     package var epoch: UInt64?
     /// The reason why the database is not fault-tolerant, or nil if it can survive the loss of a host.
     package var refusal: String?
 
+    /// Derives the database status from the reports of the members and the routers.
+    ///
     /// - Parameters:
     ///   - routers: the report of each host's router.
     ///   - leaderless: the seconds for which no member has been seen to accept writes.
@@ -81,7 +83,8 @@ package struct DatabaseStatus: Sendable, Equatable, Codable {
         let canWrite = members.contains { $0.state?.isPrimary == true }
         var problems = members.compactMap { problem($0, canWrite: canWrite) }
         if engine == .galera, let delay = delayedWrites(members) { problems.insert(delay, at: 0) }
-        // A running server that responds late does not prove a lost quorum, unless another member reports it.
+        // Treat the quorum as unknown if a running server merely responds late and no member reports the quorum as
+        // lost.
         let isUnknown =
             engine == .galera && members.contains { $0.state?.unit == .running && $0.state?.live == nil }
             && !members.contains { $0.state?.live?.isPrimary == false }

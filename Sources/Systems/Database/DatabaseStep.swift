@@ -82,7 +82,8 @@ extension DatabaseDriver {
         case .member(.join(let host, let donors)):
             try await on(host, DatabaseCommands.join(donors: donors), "starting MariaDB failed")
         case .member(.restart(let host, _)):
-            // If the writer cannot be moved first, the routers fail over as usual when it stops.
+            // Try to move the writer role off this host. Ignore a failure, because the routers fail over anyway when
+            // MariaDB stops.
             let donors = donors(for: host, seen.members, writer: try? await leave(host))
             try await on(host, DatabaseCommands.restart(donors: donors), "restarting MariaDB failed")
         case .member(.setAside(let host, _)):
@@ -203,6 +204,8 @@ extension DatabaseDriver {
         return GaleraFormation(goal: goal.cluster, isApply: true).donors(for: host, seen)
     }
 
+    /// Checks that the other database members are synced, and throws otherwise.
+    ///
     /// - Returns: the current state of all members.
     @discardableResult
     func refuseUnlessOthersAreSynced(_ host: String, _ what: String) async throws -> GaleraState {

@@ -34,7 +34,7 @@ package enum DatabaseSystem: System {
             spec: spec,
             memory: design.facts[host.name]?.memoryBytes ?? 0
         )
-        // The packages come first, because they create the group that may read the key, and the initial data directory.
+        // Install the packages first, because they create the data directory and the group that may read the TLS key.
         var resources: [Resource] = [
             .packages(Packages("database", packages, held: held)),
             .directory(Directory(DatabaseNames.directory)),

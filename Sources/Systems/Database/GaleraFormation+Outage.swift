@@ -59,7 +59,8 @@ extension GaleraFormation {
         guard !missing.isEmpty else { return resume(newest.host, host, without: [], seen) }
         if host.wasLast { return resume(newest.host, host, without: missing, seen) }
         guard isMajority(holders.map(\.host), seen) else {
-            // When all hosts boot together, some come up a little later than others.
+            // Agents first wait briefly for missing members, because hosts that boot together come up at different
+            // times.
             let isEarly = !isApply && seen.leaderless < Self.grace
             return isEarly ? .wait(Self.list(missing)) : .decide(tooFew(newest, holders, missing))
         }
@@ -103,7 +104,8 @@ extension GaleraFormation {
     func isMajority(_ hosts: [String], _ seen: GaleraState) -> Bool {
         let views = hosts.compactMap { seen.hosts[$0]?.view }
         guard let last = views.max(by: { $0.number < $1.number }), !last.members.isEmpty else { return false }
-        // Different membership views with the same number would belong to two clusters.
+        // Reject Galera membership views that have the same number but different members, because they come from two
+        // clusters.
         guard views.allSatisfy({ $0.number < last.number || Set($0.members) == Set(last.members) }) else {
             return false
         }
@@ -128,7 +130,8 @@ extension GaleraFormation {
                     "stop MariaDB on the hosts of the unwanted cluster, then run `trivet apply` to set their data aside"
             )
         }
-        // A member's report may be a minute old, so only views without any common member prove a split brain.
+        // Compare the member lists that the servers report. A list may be a minute old, so only lists with no member in
+        // common prove a split brain.
         let views = primaries.compactMap { name, host in host.view.map { (name: name, members: Set($0.members)) } }
             .filter { !$0.members.isEmpty }
         for view in views {

@@ -37,9 +37,11 @@ package struct GaleraFormation: Sendable {
         case recover(host: String, without: [String])
         /// Makes a running member that lost its quorum accept writes again.
         case revive(host: String, without: [String])
+        /// Starts the host's MariaDB so that it joins the running cluster.
+        ///
         /// - Parameter donors: the preferred sources for a full state transfer.
         case join(host: String, donors: [String])
-        /// Moves data aside that must not be overwritten.
+        /// Renames the host's MariaDB data directory, so that joining the cluster does not overwrite it.
         case setAside(host: String, reason: String)
         case stop(host: String, reason: String)
         /// Immediately removes a member that blocks the others.
@@ -71,7 +73,8 @@ package struct GaleraFormation: Sendable {
         return .act(actions)
     }
 
-    /// Returns the fork records that are still needed, dropping the members that are synced again.
+    /// Updates the records of which members were left out of a cluster restart, dropping the members that are synced
+    /// again.
     package func current(_ forks: [HostDatabase.Fork], _ seen: GaleraState) -> [HostDatabase.Fork] {
         forks.compactMap { fork in
             var fork = fork
@@ -112,7 +115,8 @@ package struct GaleraFormation: Sendable {
             guard host.isCatchingUp else {
                 return .stop(host: name, reason: "it is running outside the cluster and has not rejoined")
             }
-            // The member may be waiting for a donor that is busy with a long statement or with another joining member.
+            // Leave the stalled member running while any member is busy, because it may be waiting for that one to send
+            // it data.
             if seen.hosts.values.contains(where: \.isBusy) { return nil }
             return .stop(host: name, reason: "it has stopped making progress while catching up")
         }
@@ -157,7 +161,8 @@ package struct GaleraFormation: Sendable {
             return
                 "it is at transaction \(position.change), but the other members continued from \(fork.from.change) without it"
         }
-        // The cluster may only seem to be behind, because it is still applying queued transactions.
+        // Compare transaction numbers only when the cluster has applied all queued transactions. Until then it may only
+        // seem to be behind.
         guard lead.queue == 0, position.change > lead.position.change else { return nil }
         return "it is at transaction \(position.change), but the cluster is only at \(lead.position.change)"
     }

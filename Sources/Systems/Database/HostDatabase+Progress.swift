@@ -5,7 +5,8 @@ extension HostDatabase {
     /// The seconds without progress after which a member that blocks no writes counts as stuck.
     package static let idleLimit = 120
 
-    /// A member in crash recovery counts as starting, so that older agents wait for it too.
+    /// Returns the state of a MariaDB in crash recovery. It is reported as starting, so that older agents wait for it
+    /// too.
     package static func recovering(forks: [Fork]) -> HostDatabase {
         var member = HostDatabase(unit: .starting, forks: forks)
         member.isRecovering = true

@@ -92,7 +92,7 @@ package struct HostDatabase: Sendable, Equatable, Codable {
         package var isSynced: Bool { isPrimary && isReady && state == 4 }
     }
 
-    /// The position from which a majority or the operator restarted the cluster without some members. Any later
+    /// A record that the Galera cluster was restarted from a certain transaction without some members. Any later
     /// transactions on those members are not part of the cluster's history.
     package struct Fork: Sendable, Equatable, Hashable, Codable {
         package var from: Position
@@ -196,7 +196,7 @@ package struct HostDatabase: Sendable, Equatable, Codable {
     /// The member's Galera position, whether or not the server is running.
     package var reached: Position? {
         guard unit == .running else { return position }
-        // A joining member may not know its cluster yet.
+        // Return nil for a joining member that does not know its cluster's UUID yet.
         return isPrimary || live?.position.cluster.isEmpty == false ? live?.position : nil
     }
 }

@@ -11,7 +11,8 @@ package struct MemberActivity: Sendable, Equatable, Codable {
         fileprivate var minimumByteRate: Int { self == .appliers ? 16 << 10 : 128 << 10 }
     }
 
-    /// The kernel counts CPU time in steps of 10 ms, so a smaller difference may be rounding.
+    /// The smallest change in CPU time that counts as work. Less may be rounding, since the kernel counts in steps of
+    /// 10 ms.
     private static let minimumMilliseconds = 30
 
     package var scope: Scope
@@ -53,6 +54,8 @@ package struct MemberProgress: Sendable {
 
     package init() {}
 
+    /// Compares a database member's activity with earlier readings to find how long it has made no progress.
+    ///
     /// - Parameter now: the seconds on a monotonic clock.
     /// - Returns: the member with ``HostDatabase/idleSeconds`` set and its activity counters removed.
     package mutating func measure(_ member: HostDatabase, now: Int) -> HostDatabase {

@@ -28,7 +28,7 @@ package struct PasswordChange: Sendable {
         users.filter { user in design.routerPasswords.keys.contains { !previousPasswords(of: user, on: $0).isEmpty } }
     }
 
-    /// Refuses a partial plan that would give a stack or the members a password that a router does not know.
+    /// Returns errors if the plan would put a new database password into use before every database router accepts it.
     package func obstacles(to plan: Plan) -> [Failure] {
         changingUsers.compactMap { user in
             let password = design.password(of: user)

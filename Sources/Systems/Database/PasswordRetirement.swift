@@ -33,7 +33,7 @@ struct PasswordRetirement: CleanupStep {
     private let spec: DatabaseSpec
     private let users: [DatabaseUser]
 
-    /// Returns nil unless a password is being changed.
+    /// Creates the step, or returns nil if no database password is being changed.
     init?(_ design: Design) {
         users = PasswordChange(design).changingUsers
         guard let spec = design.estate.database, !users.isEmpty else { return nil }
@@ -49,7 +49,8 @@ struct PasswordRetirement: CleanupStep {
         async let tasks = OutdatedTasks.read(from: hosts, for: design)
         async let database = DatabaseDriver(DatabaseSystem.goal(of: design, spec), hosts).see()
         var now = design
-        // A router that cannot be read now counts as unchanged, so that its failure is reported.
+        // Keep the last known passwords of an unreadable router, so that the step still tries to update it and reports
+        // the failure.
         now.routerPasswords.merge(await PasswordChange.read(from: hosts, of: design.estate)) { $1 }
         let change = PasswordChange(now)
         let accounts = await database.contents?.accounts ?? []

@@ -122,7 +122,8 @@ extension RouterSystem {
         own.policy = .init(rawValue: user.routing.rawValue) ?? .writer
         own.causal = .init(rawValue: (user.causality ?? spec.causality).rawValue) ?? .estate
         own.connections = user.connections ?? 0
-        // The exactly-once commit markers are stored in a database on which the user has all privileges.
+        // For exactly-once commits, the router records each commit in a database. Choose one that the user may write
+        // to.
         own.exactlyOnce = user.isExactlyOnce ? user.writes.first : nil
         return own
     }
@@ -151,7 +152,7 @@ extension RouterSystem {
 
     /// Returns the text as a JSON string literal.
     private static func quoted(_ text: String) -> String {
-        // Encoding a string cannot fail.
+        // No error handling is needed, because encoding a string as JSON cannot fail.
         JSONEncoder().text(text)
     }
 

@@ -3,7 +3,7 @@ import Estate
 
 /// A long-running schema change or replicated transaction. Galera commits in order, so later writes wait for it.
 package struct SlowStatement: Sendable, Equatable, Codable {
-    /// Shorter statements are not reported.
+    /// The seconds for which a statement must run before it is reported as slow.
     package static let minimumSeconds = 5
     private static let summaryLength = 160
 

@@ -38,6 +38,8 @@ package struct WriterAgreement: Sendable {
 
     package init() {}
 
+    /// Decides which database member all routers should write to now.
+    ///
     /// - Parameter now: the seconds on a monotonic clock.
     /// - Returns: the writer assignment. It is unchanged if it is still correct or no member is known to be usable.
     package mutating func next(_ seen: ObservedRouters, now: Int) -> WriterAssignment? {

@@ -90,7 +90,7 @@ start_cluster() {
 
 name_donors() { printf 'MYSQLD_OPTS=%s\n' "${1:+--wsrep-sst-donor=$1,}" > "$options"; }
 
-# note_forks JSON: atomically writes the fork records, or removes the file if JSON is empty.
+# note_forks JSON: atomically saves the records of cluster restarts that left members out. Empty JSON removes the file.
 note_forks() {
     if [ -n "$1" ]; then
         printf '%s\n' "$1" > "$forks.new"
@@ -107,8 +107,8 @@ bootstrap() {
     start_cluster
 }
 
-# recover FORKS UNTIL: bootstraps the cluster from this member's data. It fails once the votes expire at UNTIL, because
-# the other members may then have continued without this one.
+# recover FORKS UNTIL: bootstraps the cluster from this member's data. It fails after the time UNTIL, when the other
+# members' consent expires and they may have continued without this one.
 recover() {
     await_turn
     [ "$(date +%s)" -lt "$2" ] || { echo 'the vote is out of date' >&2; exit 1; }
@@ -214,7 +214,8 @@ find_position() {
     exec 9> $lock
     flock -w 15 9 || exit 75
     case $(unit_state) in inactive | failed) ;; *) exit 0 ;; esac
-    # The modification times validate the cached position, because both recovery and a running server write these files.
+    # Prints the modification times of two files that every server run changes. If they differ, the cached Galera
+    # position is outdated.
     mark() { stat -c %.Y "$data/ib_logfile0" "$data/grastate.dat" | paste -sd ,; }
     if [ "$(cut -f 1 "$position" 2> /dev/null)" != "$(mark)" ]; then
         recover_data > "$position.new"

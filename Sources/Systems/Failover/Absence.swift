@@ -43,6 +43,8 @@ extension PeerReachability {
 }
 
 extension Absence {
+    /// Decides whether an unresponsive host is down, from Swarm's node state and the other agents' reports.
+    ///
     /// - Parameter own: the view of the local agent, which cannot reach `host`.
     /// - Parameter hosts: the number of hosts in the estate.
     package static func judge(
@@ -56,7 +58,7 @@ extension Absence {
         let said = Set(states.compactMap { $0[host] })
         if said.contains(.ready) { return .present }
         if said.contains(.down) { return .gone }
-        // A host that has left the Swarm no longer runs any of the estate's tasks.
+        // Treat a host that Swarm does not list as gone, because it no longer runs any of the estate's tasks.
         if !states.isEmpty, said.isEmpty { return .gone }
         let missing = all.filter { $0.silent.contains(host) }.count
         return missing * 2 > hosts ? .gone : .unclear

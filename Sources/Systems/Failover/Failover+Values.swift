@@ -14,7 +14,7 @@ extension Failover {
         /// The delay between successive Swarm managers' attempts to call an election.
         static let electionStagger = Duration.milliseconds(1500)
         static let newLeader = Duration.seconds(4)
-        /// A worker cannot see the election, and allows this much time for it.
+        /// The time that a Swarm worker waits for the managers to elect a leader, since it cannot observe the election.
         static let workerDelay = Duration.milliseconds(500)
         /// The time for the remaining nodes to register with a new leader.
         static let nodeRegistration = Duration.seconds(2)

@@ -28,17 +28,19 @@ package struct Failover: Sendable {
     private var state = State.watching
     private var pause = Timeouts.idlePause
     private var gone: Set<String> = []
-    /// The time at which `gone` last changed.
+    /// The time at which the set of unreachable hosts last changed.
     private var changed = Duration.zero
     /// The time of the most recent step towards labelling a node as lost.
     private var lastMarking = Duration.zero
-    /// The lost hosts that became reachable again when `gone` last changed.
+    /// The hosts that had been declared lost and became reachable again at the latest change in reachability.
     private var returned: Set<String> = []
     /// The names of the hosts that all other hosts agree are down.
     package private(set) var lost: Set<String> = []
 
     package static let firstAction = Action.watch(Timeouts.idlePause)
 
+    /// Creates the failover state machine for this host.
+    ///
     /// - Parameters:
     ///   - address: this host's private address.
     ///   - peers: the addresses of all other hosts, by name.
@@ -76,8 +78,8 @@ package struct Failover: Sendable {
         guard gone.isSubset(of: known) else {
             return enter(.voting(own: PeerReachability(silent: gone, gone: gone), known: known), .askPeers)
         }
-        // A manager that returns with a higher Raft term unseats the leader but cannot win itself. The others may not
-        // notice for 10 s.
+        // After a host returns, check that the Swarm still has a leader. A returning manager with a higher Raft term
+        // unseats the leader but cannot win itself, and the others may not notice for 10 s.
         guard !returned.isEmpty, now - changed < Timeouts.returnPeriod, let rank = rank(in: view, without: returned)
         else { return nil }
         let timeout = Timeouts.leaderAfterReturn + Timeouts.electionStagger * rank
@@ -111,7 +113,8 @@ package struct Failover: Sendable {
     private mutating func advance(_ host: LostHost, from step: Step, listed: [Node]?, _ view: View) -> Action? {
         switch step {
         case .awaitingOtherElection where listed == nil: enter(.losing(host, .electing), .callElection)
-        // Docker's sessions hang for 5 s if they end before there is a leader.
+        // Wait for a Swarm leader before closing connections, because Docker's sessions hang for 5 s if they end
+        // without one.
         case .awaitingOtherElection, .electing:
             enter(.losing(host, .awaitingLeader), .awaitNodes(.listed, within: Timeouts.newLeader))
         case .awaitingLeader: closeConnections(to: host, view)

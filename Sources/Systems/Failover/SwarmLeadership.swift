@@ -28,6 +28,8 @@ package struct SwarmLeadership: Sendable {
     private let manager: String
     private let run: @Sendable (Command) async throws -> CommandResult
 
+    /// Creates a client that can make one Swarm manager start a leader election.
+    ///
     /// - Parameter manager: the address and port of the manager that is to stand for election.
     package init(manager: String, run: @escaping @Sendable (Command) async throws -> CommandResult) {
         self.manager = manager

@@ -5,7 +5,7 @@ grpc() {
   own=/var/lib/docker/swarm/certificates/swarm-node
   work=$(mktemp -d /run/trivet-lead.XXXXXX) || return 1
   trap 'rm -rf "$work"' EXIT
-  # OpenSSL cannot read a key that has Swarm's headers in it.
+  # Strip Swarm's PEM headers from the node's key, because OpenSSL cannot read them.
   sed '/: /d; /^$/d' $own.key > "$work/key"
   base64 -d |
     curl -sS --insecure --noproxy '*' --http2 --max-time 2 --cert $own.crt --key "$work/key" -H 'Content-Type: application/grpc' \

@@ -89,7 +89,8 @@ package struct Handover: Sendable, Equatable {
     }
 
     private func own(_ lock: Lock) -> Step {
-        // If the lock belongs to an earlier mount, that mount's client must never flush its pending writes.
+        // Replace a lock from this host's earlier CephFS mount. That blocklists the old Ceph client, so it cannot flush
+        // pending writes.
         guard lock.client == client else { return replace(lock) }
         return lock.locker == doubtful ? .breakLock(lock) : .done
     }
@@ -155,7 +156,7 @@ extension Handover {
     /// - Parameter mounted: the holder's clients that still have CephFS mounted, or nil if they are unknown.
     package mutating func confirmed(blocked: Set<String>, mounted: Set<String>?) {
         guard case .locked(let lock) = lockState else { return }
-        // If this host holds the lock, only the client named in it must be blocklisted, not the current one.
+        // Collect the Ceph clients that must be blocklisted. If this host holds the lock, leave out its current mount.
         var all = lock.host == host ? [] : mounted ?? []
         if let client = lock.client { all.insert(client) }
         // A lock that names no client could belong to any client on its host, so all of them must be known.

@@ -18,7 +18,7 @@ extension Handover {
             case .held: .seconds(5)
             case .notMounted: .seconds(15)
             case .unsure, .silentButReady, .unclear, .unconfirmed: .seconds(30)
-            // Each attempt has already waited for a Ceph timeout.
+            // Retry only briefly when Ceph does not respond, because each attempt has already waited for a timeout.
             case .cephSilent: .seconds(2)
             }
         }

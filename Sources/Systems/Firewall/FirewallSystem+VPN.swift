@@ -52,7 +52,7 @@ extension FirewallSystem {
         }
     }
 
-    /// A VPN that works through the current rules keeps working, unless a rule for VPNs is removed.
+    /// Whether a firewall change could block a VPN that works now, for example by removing a VPN rule.
     private static func mayCloseVPN(_ change: Change) -> Bool {
         change.action == .create || change.diff.contains { $0.mark == .gone && $0.text.hasSuffix(vpnComment) }
     }

@@ -77,7 +77,8 @@ package enum FirewallSystem: System {
 
         """
 
-    /// Each IPv6 range has a rule of its own, because nftables refuses an anonymous set whose ranges overlap.
+    /// Renders the rules that allow SSH. Each IPv6 range gets its own rule, because nftables refuses an anonymous set
+    /// whose ranges overlap.
     private static func ssh(_ network: Network, ports: [Int]) -> String {
         let sources = ["ip saddr @admin"] + network.adminIPv6.map { "ip6 saddr \($0)" }
         return sources.map { source in "\t\ttcp dport \(set(ports)) \(source) accept\n" }.joined()

@@ -46,7 +46,8 @@ extension ImageUpdateState {
         return last.errorsBefore
     }
 
-    /// Records the start of an update, unless another one started or the image was rejected during the preparation.
+    /// Records the start of an update. Does nothing if another update started or the image was rejected in the
+    /// meantime.
     package mutating func begin(_ run: UpdateRun, of unit: String) {
         guard active.isEmpty, refusal(of: run.offer.image, in: run.stack) == nil else { return }
         runs[unit] = run

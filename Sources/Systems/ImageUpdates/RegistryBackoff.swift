@@ -5,7 +5,7 @@ import Estate
 package struct RegistryBackoff: Sendable, Equatable {
     package var words: String
     package var until: Duration
-    /// Whether the failure has just passed one day in length, which triggers a single notification.
+    /// Whether the registry has just reached a full day of failing. The operator is notified once, at that point.
     package var isNews = false
     private var since: Duration
     private var last: Duration

@@ -51,7 +51,8 @@ package struct UpdateChoice: Sendable {
         candidates(among: units).filter { reason($0.unit, $0.offer) == nil }.min { $0.precedes($1) }
     }
 
-    /// Whether any new image needs announcing or may be deployed. Only then is the estate's status worth reading.
+    /// Whether a new image is ready to be announced or deployed. If none is, the caller can skip reading the estate's
+    /// status.
     package func needsStatus(for units: [UpdateUnit]) -> Bool {
         candidates(among: units).contains { !$0.offer.isTold || delay($0.unit, $0.offer) == nil }
     }
@@ -103,7 +104,7 @@ package struct UpdateChoice: Sendable {
         let left =
             Double(unit.settings.rule.wait ?? (unit.isOwn ? 0 : Timeouts.defaultWait))
             - max(0, now.timeIntervalSince(offer.since))
-        if left > 0 { return "its waiting time ends in \(Age.text(Int(clamping: left)))" }
+        if left > 0 { return "the waiting time for the new image ends in \(Age.text(Int(clamping: left)))" }
         let window = unit.settings.rule.window ?? (unit.stopsFirst ? Self.nightWindow : .whole)
         if !window.contains(minute) { return "its update window is \(window)" }
         guard !unit.isOwn else { return busy }

@@ -16,7 +16,8 @@ package struct UpdateRun: Sendable, Equatable, Codable {
     private static let endedTasksLimit = 3
     /// Fewer server errors than this never count against an update.
     private static let minimumErrors = 3
-    /// The routes may return ``errorsBefore`` server errors for every this many seconds of the trial period.
+    /// The interval for the error allowance. In each such interval after an update, the routes may return as many
+    /// server errors as in the ten minutes before it.
     private static let errorAllowanceSeconds = 120.0
 
     package enum Phase: String, Sendable, Codable { case updating, goingBack, over }
@@ -26,7 +27,7 @@ package struct UpdateRun: Sendable, Equatable, Codable {
         case wait(String)
         /// All tasks run the target image.
         case serving
-        /// - Parameter isSure: whether the image itself ran and failed.
+        /// The update failed for the given reason. `isSure` is true if the image itself ran and failed.
         case failed(String, isSure: Bool)
         /// The update was superseded, because the operator deployed another image or removed a service.
         case overtaken
@@ -41,7 +42,7 @@ package struct UpdateRun: Sendable, Equatable, Codable {
     /// The reference of the previous image, for a rollback. It may point to a copy in the estate's registry.
     package var before: String
     package var began: Date
-    /// The length of the trial period, in seconds.
+    /// The seconds for which the new image is monitored before the update counts as successful.
     package var trial: Int
     package var isOwn: Bool
     package var mark: RestorePoint?

@@ -39,6 +39,8 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
     /// The most recent update, or nil if a different image has been deployed since.
     package var last: Last?
 
+    /// Builds the update status of a group of services that share an image.
+    ///
     /// - Parameters:
     ///   - problem: the reason why the registry check failed.
     ///   - progress: the progress message of the running update.
@@ -64,7 +66,7 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
                 isAsked: offer.isAsked
             )
             state = choice.memory.refusal(of: offer.image, in: stack) == nil ? .waiting : .refused
-            reason = choice.reason(unit, offer) ?? problem ?? "it is next in the queue"
+            reason = choice.reason(unit, offer) ?? problem ?? "this update is the next to run"
             if let failed = offer.problem, failed != reason { reason = "\(failed); \(reason ?? "")" }
         }
         if active != nil || progress != nil {

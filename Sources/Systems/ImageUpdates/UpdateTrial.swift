@@ -93,7 +93,8 @@ package struct UpdateTrial: Sendable {
         case .serving:
             let since = servingSince ?? now
             servingSince = since
-            // The route of a paused service responds with 503, which says nothing about the image.
+            // Probe the routes only while a task is serving, because a paused service returns 503 even with a good
+            // image.
             guard seen.tasks.contains(where: \.isServing), isProbeDue(now: now) else {
                 return watch(run, seen, now: now)
             }
@@ -115,7 +116,8 @@ package struct UpdateTrial: Sendable {
 
     private func watch(_ run: UpdateRun, _ seen: Observation, now: Duration) -> Action {
         let length = length(of: run, seen)
-        // A newer push ends this trial period early, unless the services have data that may need a rollback.
+        // Find out whether the services store data. If they do, monitoring runs its full length even when a newer image
+        // is pushed, because the data may need a rollback.
         let hasData = run.mark?.databases.isEmpty == false || seen.services.contains { !$0.written.isEmpty }
         let isCutShort = seen.isOutdated && errors == 0 && !hasData
         guard isCutShort || now - (servingSince ?? now) >= length else {

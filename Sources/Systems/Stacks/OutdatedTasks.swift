@@ -22,7 +22,8 @@ extension OutdatedTasks {
         }
         for job in jobs {
             guard let run = swarm.services.first(where: { $0.spec.labels?[Labels.job] == job.name }) else { continue }
-            // A run has the settings that its service had when the run began.
+            // Look up the job's deployed service, because a running job keeps the settings from its start and may be
+            // outdated.
             let model = deployed["\(job.stack)_\(job.service)"]
             let updated = model?.updateStatus?.startedAt ?? model?.updated
             if let updated, let started = run.created, started > updated { continue }

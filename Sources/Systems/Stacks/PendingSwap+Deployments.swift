@@ -3,8 +3,8 @@ package import Estate
 package import Planning
 
 extension PendingSwap {
-    /// Returns an error if this unfinished data swap makes deploying the stack unsafe. A deployment runs jobs and
-    /// starts new services, which the swap has not paused.
+    /// Returns an error if this unfinished replacement of volumes or databases makes deploying the stack unsafe. A
+    /// deployment would run jobs and start new services on the half-replaced data.
     ///
     /// - Parameter present: the existing volumes, or nil if no agent could list them.
     package func refusal(of stack: Stack, in estate: Estate, services: [Docker.Service], present: EstateVolumes?)
@@ -22,8 +22,8 @@ extension PendingSwap {
         )
     }
 
-    /// Returns an error if the stack is part of this unfinished swap. Removing it would delete the service labels that
-    /// tell later deployments about the swap.
+    /// Returns an error if the stack's data is still being replaced. Removing the stack would delete the service labels
+    /// that record the unfinished replacement.
     package func refusal(toRemove stack: String) -> Failure? {
         guard stacks.contains(stack) else { return nil }
         return Failure(

@@ -49,6 +49,8 @@ package struct RollOut: Sendable {
     package let subject: Subject
     private var services: [String]?
 
+    /// Follows the deployment of a stack.
+    ///
     /// - Parameter services: the services of the stack to follow, or nil for all.
     package init(stack: String, services: [String]? = nil) {
         self.services = services
@@ -59,6 +61,8 @@ package struct RollOut: Sendable {
         subject = .service(service, change)
     }
 
+    /// Decides whether the roll-out has finished, is still in progress or has failed.
+    ///
     /// - Parameter earlier: the IDs of the tasks that existed before the roll-out. Their failures are ignored.
     package func judge(_ swarm: SwarmListing, earlier: Set<String>) -> Judgement {
         guard !swarm.services.isEmpty else { return .waiting("Swarm to respond") }
@@ -80,7 +84,8 @@ package struct RollOut: Sendable {
         let tasks = swarm.tasks(of: service)
         let running = tasks.count(where: \.isServing)
         let wanted = service.wanted(among: tasks)
-        // During the rollback of several replicas, some running tasks may still have the failed version.
+        // With several replicas, also wait for Swarm to finish the rollback, because some running tasks may still have
+        // the failed version.
         let isWhole = running >= wanted && (wanted < 2 || service.updateStatus?.state != .rollbackStarted)
         return isWhole ? nil : "\(name) \(running) of \(wanted)"
     }

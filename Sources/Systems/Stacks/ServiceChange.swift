@@ -9,7 +9,8 @@ package enum ServiceChange: Sendable, Equatable {
     case pause
     /// Pauses the service while Trivet swaps its data. Trivet resumes it afterwards.
     case hold(PendingSwap)
-    /// Ends the pause for one data swap. The service starts unless another swap or the operator keeps it paused.
+    /// Ends the pause for one replacement of the service's data. The service stays paused if another replacement or the
+    /// operator has paused it too.
     case release(PendingSwap)
     /// Resumes the service, whether the operator or a data swap paused it.
     case resume
@@ -48,7 +49,10 @@ package enum ServiceChange: Sendable, Equatable {
         }
         func replicas() throws -> Int {
             guard let replicas = service.replicas else {
-                throw refusal("\(service.name) is a global service", "change `deploy.mode` in its Compose file")
+                throw refusal(
+                    "\(service.name) is a global service, which always runs one task per host",
+                    "change `deploy.mode` in its Compose file"
+                )
             }
             return replicas
         }
@@ -80,7 +84,8 @@ package enum ServiceChange: Sendable, Equatable {
         return service.hold?.staysPaused == false && remainingHold(of: service) == nil
     }
 
-    /// Returns the data swaps that still keep the service paused after this change, or nil if there are none.
+    /// Returns the unfinished data replacements that keep the service paused after this change, or nil if there are
+    /// none.
     package func remainingHold(of service: Service) -> DataHold? {
         var hold = service.hold ?? DataHold(swaps: [], staysPaused: service.paused != nil)
         switch self {
@@ -118,7 +123,7 @@ package enum ServiceChange: Sendable, Equatable {
     /// Returns an error if the target host of a move cannot accept tasks, given the Swarm's nodes.
     package func refusal(among nodes: [SwarmNode]) -> Failure? {
         guard case .move(let host) = self else { return nil }
-        // A host that was replaced appears twice in the node list.
+        // Collect all nodes with this name, because a replaced host appears twice in the node list.
         let lives = nodes.filter { $0.name == host }
         if lives.contains(where: { $0.ready && !$0.isDrained }) { return nil }
         if lives.contains(where: \.isDrained) {

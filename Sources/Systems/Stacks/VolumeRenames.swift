@@ -18,6 +18,8 @@ package struct VolumeRenames: Sendable {
         stack.volumes.filter { users(of: $0.name).isEmpty }
     }
 
+    /// Returns a warning for each of the stack's volumes that seems to be renamed and would start without its files.
+    ///
     /// - Parameter present: the existing volumes, or nil if no agent could list them. In that case, only mounted
     ///   volumes are considered.
     package func warnings(for stack: Stack, present: EstateVolumes?) -> [String] {
@@ -38,13 +40,14 @@ package struct VolumeRenames: Sendable {
         let suffix = "_" + volume.trimmingBytePrefix("\(stack.name)_")
         let namesakes = dropped.filter { $0.hasSuffix(suffix) }
         guard dropped.isEmpty, isNewStack else { return namesakes.isEmpty ? dropped : namesakes }
-        // An earlier apply may have removed the stack under its old name.
+        // Search the unused volumes too, because an earlier apply may have removed the stack under its old name.
         return abandoned.filter { name in
             name.hasSuffix(suffix) && users(of: name).isEmpty && !listed.contains { name.hasPrefix("\($0)_") }
         }
     }
 
-    /// The old services must be gone before the volume is renamed, and the new ones must not start before that.
+    /// Builds the warning for a renamed volume. It advises removing the old services, renaming the volume, and only
+    /// then starting the new services.
     private func warning(for volume: DeployableVolume, of stack: Stack, earlier: [String]) -> String {
         let start = volume.seed.map { "with only the files of \($0)" } ?? "empty"
         let rename = "`trivet volume replace \(volume.name) \(earlier.count == 1 ? earlier[0] : "OLD")`"

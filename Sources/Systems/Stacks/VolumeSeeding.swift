@@ -69,7 +69,7 @@ package struct VolumeSeeding: ClusterStep {
         else { return }
         let place = [VolumeConfig.root, design.estate.storage.engine.rawValue, action.volume.name]
         let what = "filling \(action.volume.name) from \(seed) failed"
-        let next = "fix that, then run the same command again"
+        let next = "fix the reported error, then run the same command again"
         let sent = try await send(seed, Self.file.script("unpack", place), host)
         guard sent.succeeded else {
             throw Failure(.refused, what, host: host.name, words: Failure.tail(sent.errors), next: next)

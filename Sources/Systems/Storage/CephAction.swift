@@ -124,7 +124,7 @@ extension CephPlanner.Action {
                     + " with monitors on \(monitors.joined(separator: ", "))"
             )
         case .seal: Change(.remove, "remove the cluster's bootstrap keys")
-        case .addMonitor: Change(.create, "add a monitor")
+        case .addMonitor: Change(.create, "add a monitor to Ceph")
         case .removeMonitor(let name, _): Change(.remove, "remove the monitor \(name)")
         case .start(let unit, _): Change(.create, "start \(unit)")
         case .configure(let settings):

@@ -42,7 +42,8 @@ extension CephPlanner {
     package func leaving(_ seen: ObservedCephState) -> [Int] {
         guard let cluster = seen.cluster else { return [] }
         return goal.members.flatMap { member -> [Int] in
-            // A listed disk that is missing or refused may be an OSD's disk under its former name.
+            // Skip a host if one of its listed disks is missing or unusable, because that path may be the former name
+            // of an OSD's disk.
             guard let host = seen.hosts[member.host],
                 !member.disks.contains(where: { state(of: $0, on: member, seen).isRefused })
             else { return [] }
@@ -80,7 +81,7 @@ extension CephPlanner {
         let empty = states.filter { if case .empty = $0.state { true } else { false } }.map(\.path)
         let place = host.osds.first { $0.uuid == osd.uuid }?.path
         if let place, empty.contains(place) { return .newDisk(place) }
-        // Any disk that cannot be identified may belong to this OSD.
+        // Keep the OSD if any of the host's disks cannot be identified, because that disk may belong to it.
         let isClear = !states.contains { $0.state.isRefused }
         guard isClear else { return nil }
         return empty.first.map(Reason.newDisk) ?? .unnamed

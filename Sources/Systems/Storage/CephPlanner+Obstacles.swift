@@ -158,7 +158,7 @@ extension CephPlanner {
                     "if nothing on it is needed, run `trivet host wipe \(member.host) \(path)`, then `trivet apply` again"
             )
         }
-        // An OSD links to its disk's stable path, while the estate file may use another, such as /dev/sdb.
+        // OSDs link to stable paths, so for a path like /dev/sdb, pick any OSD whose disk is missing.
         let diskless = Names.isUnstableDevice(path) ? host.osds.first { $0.device == nil } : nil
         guard let osd = host.osds.first(where: { $0.path == path }) ?? diskless else {
             return Failure(
@@ -233,7 +233,8 @@ extension CephPlanner {
 
     private func labelled(_ label: HostCeph.Disk.Label, _ cluster: CephCluster?) -> DiskState {
         guard let osd = label.osd, let fsid = label.fsid else {
-            // The host has no tool to read the label yet. An OSD that has a host in the CRUSH map was fully created.
+            // Look the OSD up by UUID, because the host has no tool to read the disk's label yet. Only a fully created
+            // OSD has a host in the CRUSH map.
             let known = cluster?.osds.first { $0.value.uuid == label.uuid && $0.value.host != nil }
             return known.map { .whole(osd: $0.key) } ?? .refused("an unfinished OSD")
         }

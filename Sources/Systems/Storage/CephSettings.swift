@@ -59,20 +59,22 @@ package enum CephSettings {
 
     /// The options for Ceph's configuration database, tuned for fast failure detection on a single network.
     static let stored: [CephGoal.Setting] = [
-        // Only old clients without the security fix need this option, and Trivet has none.
+        // Disallow insecure reuse of client IDs. Only old, unpatched Ceph clients need it, and Trivet has none.
         CephGoal.Setting("mon", "auth_allow_insecure_global_id_reclaim", "false"),
         // An OSD is reported down after 8 s without a heartbeat, even if it has been slow before.
         CephGoal.Setting("global", "osd_heartbeat_interval", "2"),
         CephGoal.Setting("global", "osd_heartbeat_grace", "8"),
         CephGoal.Setting("mon", "mon_osd_adjust_heartbeat_grace", "false"),
-        // The threshold is in milliseconds. Its default, 5 % of the heartbeat grace, assumes a grace of 20 s.
+        // Warn about OSD pings slower than 1000 ms. The default, 5 % of the heartbeat grace, is too low with a
+        // shortened grace.
         CephGoal.Setting("global", "mon_warn_on_slow_ping_time", "1000"),
         // A lost monitor is detected after 2 s. The election takes 0.5 s, or 1 s if two monitors call it at once. A
         // false alarm costs 10 ms. The monitors run their periodic checks every 2 s.
         CephGoal.Setting("mon", "mon_lease", "1"),
         CephGoal.Setting("mon", "mon_election_timeout", "0.5"),
         CephGoal.Setting("mon", "mon_tick_interval", "2"),
-        // Map changes are rare here. By default, each waits up to a second to be batched with others.
+        // Commit cluster map changes after 50 ms. Ceph's default batches them for up to a second, but they are rare
+        // here.
         CephGoal.Setting("mon", "paxos_propose_interval", "0.05"),
         // Clients of a lost monitor switch to another after 3 s, when the election is over. By default they get no new
         // maps for half a minute, which stalls the next metadata server for 20 s.
@@ -92,7 +94,7 @@ package enum CephSettings {
         CephGoal.Setting("mon", "mon_mgr_beacon_grace", "12"),
         // A volume may have 90 scheduled snapshots, plus those for updates and a backup. The default limit is 100.
         CephGoal.Setting("mds", "mds_max_snaps_per_dir", "150"),
-        // Trivet derives the number of placement groups from the number of disks instead.
+        // Turn Ceph's autoscaler off, because Trivet derives the number of placement groups from the number of disks.
         CephGoal.Setting("global", "osd_pool_default_pg_autoscale_mode", "off"),
         // Warn only below 10 % free space, because Trivet monitors the hosts' system disks itself.
         CephGoal.Setting("mon", "mon_data_avail_warn", "10"),

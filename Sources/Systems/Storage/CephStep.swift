@@ -118,7 +118,7 @@ extension CephExecutor {
         } late: { _ in
             throw Failure(
                 .timeout,
-                "the monitors on \(names.sorted().joined(separator: ", ")) did not reach a quorum within 60 s",
+                "the Ceph monitors on \(names.sorted().joined(separator: ", ")) did not reach a quorum within 60 s",
                 next: "read `journalctl -u 'ceph-mon@*'` there, then run `trivet apply` again"
             )
         }

@@ -70,6 +70,8 @@ package struct StorageReport: Sendable, Equatable, Codable {
     /// Ceph's own message for each health warning.
     package var details: [String]
 
+    /// Builds the report that `trivet storage` shows.
+    ///
     /// - Parameter hosts: the names of the estate's hosts, or nil if they are unknown.
     package init(
         status: StorageStatus,

@@ -27,8 +27,8 @@ package struct SwarmFormation: Sendable {
             return .success(bootstrap(on: first, others: ready.filter { $0 != first }))
         }
         let gone = departed(members.map(\.state.node), nodes: nodes, seen: seen, via: lead.host)
-        // Remove dead nodes before any join. A dead manager still counts, so the quorum would depend on the new
-        // manager.
+        // Remove dead nodes before any host joins. A dead manager still counts towards the quorum's size, so a failed
+        // join could cost the Swarm its quorum.
         var actions = gone.filter { !$0.removesLiveNode }
         actions += ready.map { .join(host: $0.host, via: lead.host, manager: $0.manager) }
         actions += roles(members, nodes: nodes, via: lead.host)
@@ -180,7 +180,7 @@ extension SwarmFormation.Action {
         case .join(let host, _, let manager): Change(.create, "\(host) joins as \(manager ? "manager" : "worker")")
         case .promote(_, let host, _): Change(.change, "\(host) becomes a manager")
         case .demote(_, let host, _): Change(.change, "\(host) becomes a worker")
-        case .configure: Change(.change, "set heartbeat and task history")
+        case .configure: Change(.change, "set the heartbeat period and task history limit of the Swarm")
         case .remove(_, let name, _, let alive, _):
             Change(
                 .remove,

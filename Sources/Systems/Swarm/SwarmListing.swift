@@ -30,6 +30,8 @@ package struct SwarmListing: Sendable {
 
     package var taskIdentifiers: Set<String> { Set(tasks.map(\.id)) }
 
+    /// Reads the services, tasks and nodes from a Swarm manager.
+    ///
     /// - Parameter isWanted: selects the services to include.
     package init(of docker: some Docker.SwarmSource, where isWanted: (Docker.Service) -> Bool = { _ in true })
         async throws

@@ -90,6 +90,8 @@ package enum SwarmObservation {
     package static let state = Command("test", ["-e", "/var/lib/docker/swarm/docker-state.json"])
     package static let nodes = Command("docker", ["node", "ls", "--format", "{{json .}}"], timeout: 20)
 
+    /// Parses a host's Swarm membership from the results of the inspection commands.
+    ///
     /// - Parameters:
     ///   - info: the result of ``info``, or nil if the command could not be run.
     ///   - state: the result of ``state``. If nil, the host is assumed to have Swarm state.

@@ -12,6 +12,8 @@ package struct GroupMove: Sendable {
     /// The failed tasks allowed per service. A new task may fail because it starts before a service that it needs.
     private static let toleratedFailures = 2
 
+    /// Prepares to move a group of services that share volumes to another host.
+    ///
     /// - Throws: a ``Failure`` if the group cannot move to that host now.
     package init(_ group: VolumeGroup, to host: String, in swarm: SwarmSnapshot) throws {
         func refusal(_ reason: String, next: String) -> Failure {
@@ -60,7 +62,7 @@ package struct GroupMove: Sendable {
         return missing.isEmpty ? nil : "\(missing.joined(separator: ", ")) to start on \(target.name)"
     }
 
-    /// The failure for a caller that stops waiting.
+    /// Returns the error to show when Trivet stops waiting for a move that is still in progress.
     package func unfinished(_ kind: Failure.Kind, waitingFor remainder: String) -> Failure {
         failure(kind, "The move continues, and is waiting for \(remainder).", next: "trivet ps --all")
     }

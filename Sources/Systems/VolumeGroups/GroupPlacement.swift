@@ -1,8 +1,9 @@
 package import EngineTypes
 package import Estate
 
-/// Decides which node carries the labels of each ``VolumeGroup``. All state is in those labels, so any manager can
-/// continue. The fence keeps a second host away from the volumes even if a decision is wrong.
+/// Chooses the node for each group of services that share volumes, and pins them there with node labels. All state is
+/// in those labels, so any manager can continue. Even after a wrong choice, each volume's lock in Ceph keeps a second
+/// host from using it.
 package struct GroupPlacement: Sendable {
     /// One atomic update of a node.
     package struct Change: Sendable, Equatable {
@@ -24,6 +25,8 @@ package struct GroupPlacement: Sendable {
     private let impaired: Set<String>
     private let held: [String: Set<String>]
 
+    /// Prepares to choose a node for each group of services that share volumes.
+    ///
     /// - Parameters:
     ///   - hasSharedFiles: false with plain directories, where a group that moves leaves its files behind.
     ///   - impaired: the IDs of the nodes that cannot mount a volume because their agent or CephFS mount is down.
@@ -38,7 +41,8 @@ package struct GroupPlacement: Sendable {
     package func plan() -> Plan {
         let groups = VolumeGroup.all(among: swarm.services).map { $0.resolvingConflicts(among: swarm.nodes) }
         var plan = Plan()
-        // Groups that leave a host together must not all choose the same target.
+        // Count what is being sent to each node, so that groups that leave a host together do not all choose the same
+        // target.
         var arrivals: [String: Int] = [:]
         for group in groups {
             guard let target = target(of: group, arrivals: arrivals) else {
@@ -74,7 +78,8 @@ package struct GroupPlacement: Sendable {
         return (suitable.isEmpty ? possible : suitable).min { rank($0) < rank($1) }
     }
 
-    /// The usable node that has the group's labels. A group that is new starts where its volumes were last written.
+    /// Returns the usable node to which labels pin this group of services. For a new group, it is the node that last
+    /// wrote to its volumes.
     private func home(of group: VolumeGroup) -> Docker.Node? {
         let labelled = swarm.nodes.filter { group.has(.current, on: $0) }
         let usable = (labelled.isEmpty ? swarm.nodes : labelled).filter(group.mayStay)
@@ -112,8 +117,8 @@ package struct GroupPlacement: Sendable {
         swarm.tasks(mounting: group.volumes).contains { $0.node == node.id && $0.hasContainer }
     }
 
-    /// Returns the node that still holds the group's volumes. A move waits for it, because the fence would refuse the
-    /// new tasks until the last old one has stopped.
+    /// Returns the node that still has the group's volumes mounted. A move waits for it, because the volumes stay
+    /// locked until the last old task has stopped.
     private func previousHolder(of group: VolumeGroup, movingTo target: Docker.Node) -> Docker.Node? {
         let isPlaced = swarm.nodes.contains { group.has(.current, on: $0) || group.has(.next, on: $0) }
         guard hasSharedFiles, isPlaced, !group.has(.current, on: target) else { return nil }

@@ -5,7 +5,8 @@ import Estate
 package struct VolumeGroup: Sendable {
     /// The group's services, sorted by name.
     package private(set) var services: [Docker.Service]
-    /// The volumes whose labels the services require, sorted by name.
+    /// The group's exclusive volumes, sorted by name. Placement constraints tie the services to the node labelled with
+    /// them.
     package let volumes: [String]
 
     package static func all(among services: [Docker.Service]) -> [VolumeGroup] {
@@ -18,7 +19,7 @@ package struct VolumeGroup: Sendable {
         all(among: services).first { group in group.services.contains { $0.spec.name == service } }
     }
 
-    /// The services without the jobs, unless only jobs are deployed so far.
+    /// The group's long-running services, or its jobs if it has only jobs so far.
     package var members: [Docker.Service] {
         let lasting = services.filter { $0.spec.labels?[Labels.run] == nil }
         return lasting.isEmpty ? services : lasting

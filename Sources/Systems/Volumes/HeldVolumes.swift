@@ -1,5 +1,6 @@
-/// Records the volumes that this host's containers use, with one hold per mount ID. It is reconciled with the running
-/// containers, because a killed Docker sends no unmount and the agent may be killed between any two steps.
+/// Records the volumes that this host's containers use. Each mount request adds a reservation, called a hold. The holds
+/// are compared with the running containers, because a killed Docker sends no unmount and the agent may be killed
+/// between any two steps.
 ///
 /// A volume without holds stays listed until its lock has been released.
 ///
@@ -40,26 +41,28 @@ package struct HeldVolumes: Sendable, Equatable, Codable {
             self.isMaking = isMaking
         }
 
-        /// Whether a hold belongs to a container that no longer exists. A new one would be listed or being created.
+        /// Whether a volume is reserved for a container that no longer exists, because Docker neither lists nor is
+        /// creating one.
         func isStale(_ volume: String, since: Duration, at now: Duration) -> Bool {
             if let dockerStarted, since < dockerStarted { return true }
             return !isMaking && named.map { !$0.contains(volume) && now - since >= HeldVolumes.settling } ?? false
         }
     }
 
-    /// How long an unused hold is kept, to give a container time to start or a copy time to mount the volume.
+    /// How long a volume stays reserved while unused, to give a container time to start or a copy time to mount it.
     package static let patience = Duration.seconds(120)
     /// The maximum time by which Docker's container list may be out of date.
     package static let settling = Duration.seconds(10)
-    /// The file in which the agent stores the holds.
+    /// The file in which the agent records which volumes are in use on this host.
     package static let path = "/var/lib/trivet/volumes-held.json"
-    /// The hold ID that reserves a volume exclusively while files are copied into it.
+    /// The ID, used in place of a Docker mount ID, that reserves a volume exclusively while files are copied into it.
     package static let copy = "copy"
 
-    /// Returns the text that the stored JSON contains exactly while a copy holds the volume.
+    /// Returns the text that scripts search for in the agent's JSON file to see whether the volume is reserved for a
+    /// copy.
     package static func trace(ofCopyInto volume: String) -> String { "\"\(volume)\":{\"\(copy)\":{" }
 
-    /// The ID of the boot during which these holds were recorded.
+    /// The ID of the boot during which these volume mounts were recorded.
     package private(set) var boot: String
     private var volumes: [String: [String: Hold]]
 
@@ -70,34 +73,35 @@ package struct HeldVolumes: Sendable, Equatable, Codable {
 
     package func isHeld(_ volume: String) -> Bool { !(volumes[volume]?.isEmpty ?? true) }
     package var held: [String] { volumes.filter { !$0.value.isEmpty }.keys.sorted() }
-    /// The volumes that have no holds left and whose locks must still be released.
+    /// The volumes that this host no longer uses and whose locks must still be released.
     package var loose: [String] { volumes.filter { $0.value.isEmpty }.keys.sorted() }
     package func isLoose(_ volume: String) -> Bool { volumes[volume]?.isEmpty ?? false }
     package func holds(of volume: String) -> [String] { (volumes[volume] ?? [:]).keys.sorted() }
 
-    /// Records a hold, once per ID. Call this before acquiring the lock, so that no acquired lock goes unrecorded.
+    /// Reserves a volume for a mount ID. Call this before acquiring the volume's lock, so that no lock goes unrecorded.
     package mutating func take(_ volume: String, id: String, at now: Duration) {
         volumes[volume, default: [:]][id] = Hold(since: now)
     }
 
     package mutating func drop(_ volume: String, id: String) { volumes[volume]?[id] = nil }
 
-    /// Forgets a volume after its lock was released, unless a new hold was added in the meantime.
+    /// Forgets a volume after its lock was released. A volume that was reserved again in the meantime is kept.
     package mutating func forget(_ volume: String) {
         if isLoose(volume) { volumes[volume] = nil }
     }
 
-    /// Drops all holds if the host has rebooted, because no mount survives a reboot.
+    /// Drops all volume reservations if the host has rebooted, because no mount survives a reboot.
     package mutating func begin(boot now: String) {
         guard now != boot else { return }
         boot = now
         for volume in volumes.keys { volumes[volume] = [:] }
     }
 
-    /// Drops the surplus holds that a killed Docker has left, so that the volume is released with its last container.
+    /// Drops the surplus reservations that a killed Docker has left, so that the volume is released with its last
+    /// container.
     ///
-    /// Holds of the running Docker stay. They also outnumber the containers while one of several is starting, and
-    /// dropping the oldest would later release the fence under a running container.
+    /// Reservations of the running Docker stay, even if they outnumber the containers, because one may still be
+    /// starting. Dropping the oldest would later unlock the volume under a running container.
     private mutating func dropSurplusHolds(_ volume: String, to users: Int, dockerStarted: Duration?, at now: Duration)
     {
         guard users > 0, let dockerStarted, let holds = volumes[volume], holds.count > users else { return }
@@ -108,10 +112,10 @@ package struct HeldVolumes: Sendable, Equatable, Codable {
         for (id, _) in oldest.prefix(holds.count - users) { volumes[volume]?[id] = nil }
     }
 
-    /// Drops unused holds, and adds holds for containers that use a volume without one.
+    /// Drops unused volume reservations, and adds one for each container that uses a volume without it.
     ///
-    /// - Parameter before: the previous observation. A container must appear in both to get a hold, which excludes one
-    ///   that was just exiting.
+    /// - Parameter before: the previous observation. A container must appear in both to get a reservation, which
+    ///   excludes one that was just exiting.
     package mutating func reconcile(with look: UsageObservation, after before: UsageObservation, at now: Duration) {
         for (volume, holds) in volumes {
             let users = look.uses[volume] ?? []

@@ -18,7 +18,8 @@ package struct VolumeHistory: Sendable, Equatable, Codable {
     package mutating func note(_ sizes: [String: Int], at now: Date) {
         samples = samples.filter { sizes[$0.key] != nil }
         for (name, size) in sizes {
-            // A clock that was ahead leaves samples dated in the future, which would block new samples.
+            // Drop old samples and those dated in the future. A clock that was ahead leaves the latter, and they would
+            // block new samples.
             var kept = (samples[name] ?? []).filter { $0.time <= now && now.timeIntervalSince($0.time) < Self.days }
             let newest = kept.last.map { now.timeIntervalSince($0.time) } ?? .infinity
             if newest >= Self.hour - 60 { kept.append(Sample(time: now, size: size)) }

@@ -23,7 +23,7 @@ package struct VolumeHolder: Sendable, Equatable, Codable {
     package var text: String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        // Two strings and a number always encode.
+        // No error handling is needed, because encoding two strings and a number cannot fail.
         return encoder.text(self)
     }
 }

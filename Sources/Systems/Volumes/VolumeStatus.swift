@@ -163,7 +163,8 @@ package struct EstateVolumes: Sendable, Equatable, Codable {
 /// The volumes that a host holds, as its agent reports them to other agents.
 package struct HostHolds: Sendable, Equatable, Codable {
     package var host: String
-    /// Whether the agent has reconciled its holds with Docker's containers. Until then, it may hold any volume.
+    /// Whether the agent has checked its list of volumes in use against Docker's containers. Until then, any volume may
+    /// be in use.
     package var isSure: Bool
     package var held: [String]
 

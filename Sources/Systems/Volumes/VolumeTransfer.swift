@@ -56,8 +56,8 @@ package enum VolumeTransfer {
     package static func sender(_ source: String, isCheck: Bool, isNew: Bool, isExact: Bool = false, asRoot: Bool)
         -> String
     {
-        // The channel replaces rsync's remote shell, and first sends the receiver's command line. It must exit when the
-        // receiver does, because rsync waits for that before it closes its own end.
+        // Build the script that rsync runs in place of SSH. It first sends the receiver's command line. It must exit
+        // when the receiver does, because rsync waits for that before it closes its own end.
         let channel =
             #"shift; echo "$*" >&4; exec 5<&0 2>/dev/null; cat <&5 >&4 & exec 4>&- 5<&-; cat <&3; kill $!"#
         let words =

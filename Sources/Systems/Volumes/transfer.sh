@@ -71,7 +71,7 @@ receive() {
     exec 9> "$LOCK"
     flock -w 100 9 || exit $busy
     watch
-    # Except with ceph-fuse, sparse mode is cheap and saves the space of preallocated files.
+    # Add --sparse to save the space of preallocated files. Skip it on ceph-fuse, where it is slow.
     findmnt -no FSTYPE -T "$PLACE" | grep -q '^fuse' || set -- "$@" --sparse
     # shellcheck disable=SC2016 # the shell in there expands it
     exec unshare -m sh -c 'mount --bind "$0" "$0" && cd "$0" || exit 1
