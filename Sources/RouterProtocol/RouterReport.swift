@@ -1,4 +1,5 @@
-/// Names the database member that receives writes. A router ignores it unless its epoch is higher than the last one.
+/// Tells the routers which database member receives writes. A router accepts an assignment only if its epoch (sequence
+/// number) is higher than the previous assignment's.
 package struct WriterAssignment: Sendable, Equatable, Codable {
     package var writer: String
     package var epoch: UInt64
@@ -67,7 +68,8 @@ package struct HostRoutingState: Sendable, Equatable {
     }
 }
 
-/// The JSON keys for a writer assignment. Both are written, because agents that use format 1 only know `decree`.
+/// The JSON keys for the choice of the database writer. The value is encoded under both keys, because older agents
+/// (data format 1) only read `decree`.
 private enum AssignmentKey: String, CodingKey {
     case assignment
     case decree

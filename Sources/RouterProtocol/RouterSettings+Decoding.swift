@@ -32,6 +32,8 @@ extension RouterSettings: Decodable {
         }
     }
 
+    /// Reads and validates the router's JSON settings file.
+    ///
     /// - Throws: an error that names the invalid key, or says why the file cannot be used.
     package static func read(_ path: String) throws -> RouterSettings {
         guard let data = FileManager.default.contents(atPath: path) else {

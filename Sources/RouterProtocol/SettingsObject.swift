@@ -16,6 +16,8 @@ struct SettingsObject {
     private let container: KeyedDecodingContainer<Key>
     private let path: [any CodingKey]
 
+    /// Opens a JSON object for decoding, and throws if it contains an unknown key.
+    ///
     /// - Parameter known: the keys that the object may contain.
     init(_ decoder: any Decoder, _ known: [String]) throws {
         container = try decoder.container(keyedBy: Key.self)

@@ -91,7 +91,8 @@ package struct Authority: Sendable {
         self.signer = signer
         let known = secrets[Self.identitySecret]
         identity = try known?.reveal() ?? LegacySecrets.identity(Self.pem(signer))
-        // Ignore a stored seed if no identity is stored, because such a seed has never been applied to the hosts.
+        // Use the stored seed, from which passwords are derived, only if the estate's UUID is stored too. A seed
+        // without the UUID was never applied to the hosts, which still use the seed derived from the CA key.
         seed = known.flatMap { _ in secrets[Self.seedSecret] } ?? LegacySecrets.seed(self.key)
         rotations = Self.count(Self.rotationsSecret, secrets)
         recoveries = Self.count(Self.recoveriesSecret, secrets)
@@ -184,8 +185,8 @@ extension Authority {
         switch step {
         case .trustNext:
             let next = nextKey ?? P256.Signing.PrivateKey()
-            // Store the key first, because the certificate is useless without it. Also store the identity and seed,
-            // which estates of format 1 derive from the old CA.
+            // Store the new CA key first, because its certificate is useless without it. Also store the estate's UUID
+            // and password seed, because old estates (format 1) derive both from the CA that is being replaced.
             try await store.update { [identity, seed] in
                 $0[Self.nextSecret] = Secret(next.pemRepresentation)
                 $0[Self.identitySecret] = Secret(identity)
@@ -246,7 +247,8 @@ extension Authority {
         )
     }
 
-    /// Identifies a registry login. Without the estate's secrets, nobody can test a guessed password against it.
+    /// Returns a keyed hash of a registry login, for detecting changed credentials. Testing a guessed password against
+    /// the hash requires the estate's secrets.
     package func digest(of login: RegistryLogin, password: Secret?) -> String {
         String(derived("registry login \(login.server) \(login.user):\(password?.reveal() ?? "")").reveal().prefix(16))
     }

@@ -5,7 +5,7 @@ import Planning
 /// An HMAC that proves that the estate's files in a backup are the ones that an operator applied. Root on any host
 /// could alter the backed-up files, but no host has the key for this seal.
 package struct EstateSeal: Sendable {
-    /// The file name of the seal in a backup.
+    /// The name of the file in a backup that holds the HMAC of the estate's files.
     package static let name = "estate.seal"
     private static let secret = SecretStore.ownPrefix + "estate-seals"
 
@@ -13,14 +13,15 @@ package struct EstateSeal: Sendable {
 
     package init(_ line: RecoveryKey) { keys = [line.sealKey.reveal()] }
 
-    /// Loads the seal keys of all recovery sheets registered with ``share(_:in:)``. Returns nil if there are none.
+    /// Loads the HMAC keys that authenticate backed-up estate files, one for each recovery sheet registered with
+    /// ``share(_:in:)``. Returns nil if there are none.
     package init?(_ secrets: [String: Secret]) {
         guard let text = secrets[Self.secret]?.reveal() else { return nil }
         keys = text.split(separator: "\n").map(String.init)
     }
 
-    /// Adds a recovery sheet's seal key to the secrets, so that all operators produce the same seal. Otherwise each
-    /// operator's plan would change it again.
+    /// Stores a recovery sheet's HMAC key in the shared secrets, so that all operators compute the same `estate.seal`
+    /// file. Otherwise each operator's plan would rewrite that file.
     ///
     /// - Returns: whether the key was new.
     package static func share(_ line: RecoveryKey, in store: SecretStore) async throws -> Bool {
@@ -31,11 +32,11 @@ package struct EstateSeal: Sendable {
         return true
     }
 
-    /// Computes the seal, with one line for each key.
+    /// Computes the content of `estate.seal`: an HMAC of the estate's files under each key, one per line.
     ///
     /// - Parameter files: the file contents by path. An existing seal file is ignored.
     package func text(of files: [String: String]) -> String {
-        // Include the lengths, so that moving text from one file to the next changes the seal.
+        // Include the lengths in the hashed data, so that moving text from one file to the next changes the HMAC.
         let all = files.filter { $0.key != Self.name }.sorted { $0.key < $1.key }.map { path, text in
             "\(path.utf8.count) \(path) \(text.utf8.count) \(text)"
         }.joined()
@@ -46,7 +47,8 @@ package struct EstateSeal: Sendable {
         }.joined(separator: "\n")
     }
 
-    /// Whether the files include a seal that matches their content.
+    /// Whether the files include an `estate.seal` whose HMAC matches their content, which proves that they are
+    /// unaltered.
     package func isValid(for files: [String: String]) -> Bool {
         let own = text(of: files).split(separator: "\n")
         return files[Self.name]?.split(separator: "\n").contains { own.contains($0) } ?? false

@@ -23,7 +23,8 @@ package struct KnownHosts: Sendable {
         path = "\(directory)/known_hosts"
     }
 
-    /// The algorithms of each type of host key. A connection shows only one key.
+    /// The SSH algorithms for each type of host key. Each type is fetched separately, because a server presents only
+    /// one key per connection.
     private static let keyTypes = [
         "ssh-ed25519", "ecdsa-sha2-nistp256,ecdsa-sha2-nistp384,ecdsa-sha2-nistp521", "rsa-sha2-512,rsa-sha2-256",
     ]
@@ -114,8 +115,8 @@ package struct KnownHosts: Sendable {
     }
 }
 
-/// The `known_hosts` line of a provisioned server ends with `trivet:HOST`. Commands can therefore find its address even
-/// while the provider's API is down.
+/// Stores the addresses of provisioned cloud servers in `known_hosts`, on lines that end with `trivet:HOST`, so that
+/// commands can find a server even while the provider's API is down.
 extension KnownHosts {
     /// The addresses of the provisioned servers, by host name.
     package var servers: [String: String] {

@@ -50,7 +50,7 @@ enum Age {
         do {
             result = try await Shell.run(Command(program, arguments, input: input))
         } catch {
-            throw Failure(.failed, "the program \(program) is missing", next: "apt-get install age")
+            throw Failure(.failed, "the program \(program) is missing", next: "run `apt-get install age`")
         }
         guard result.succeeded else {
             throw Failure(

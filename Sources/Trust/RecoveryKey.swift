@@ -8,6 +8,8 @@ import Planning
 package struct RecoveryKey: Sendable {
     package let line: Secret
 
+    /// Parses the key that the operator typed from the printed recovery sheet.
+    ///
     /// - Throws: ``Failure`` if the text is not a valid `age` key. The key's checksum detects typing errors.
     package init(_ text: String) async throws {
         let line = text.uppercased().filter { !$0.isWhitespace }

@@ -27,7 +27,7 @@ extension Workspace {
             throw InvalidEstate(faults: checked.faults)
         }
         let authority = try Authority(directory: directory, secrets: secrets)
-        // Read through the recording source, so that these files are backed up with the estate's directory.
+        // Use the reader that records every file it reads, so that these files are included in the estate's backup.
         let named: [String: String] = try [estate.edge.acme?.root].compactMap(\.self).reduce(into: [:]) {
             $0[$1] = try read.source.text($1)
         }
@@ -98,8 +98,8 @@ extension Workspace {
         return all
     }
 
-    /// Chooses the keys that authenticate the backed-up files. With several operators, only the shared keys of the
-    /// recovery sheets are used, because personal keys would give different seals.
+    /// Chooses the HMAC keys that authenticate the backed-up estate files. With several operators, only the keys in the
+    /// shared secrets are used, because personal keys would give each operator a different HMAC.
     private func seal(_ secrets: [String: Secret]) async -> EstateSeal? {
         if let shared = EstateSeal(secrets) { return shared }
         guard !store.isShared else { return nil }

@@ -3,7 +3,8 @@ import Synchronization
 
 /// The work that a process and its descendants have done so far, according to `/proc`.
 struct ProcessActivity: Sendable, Equatable {
-    /// An idle program's timers and keep-alive messages stay below these rates.
+    /// The minimum rates of CPU use and I/O that count as progress. An idle program's timers and keep-alive messages
+    /// stay below them.
     private static let minimumCPUShare = 0.002
     private static let minimumBytesPerSecond = 1024.0
 
@@ -44,7 +45,8 @@ struct ProcessActivity: Sendable, Equatable {
 /// Some fields of `/proc/ID/stat`.
 private struct ProcessEntry {
     private static let ticksPerSecond = 100.0
-    /// `utime`, `stime`, `cutime` and `cstime`, counted from the field after the program's name.
+    /// The indices of the CPU time fields in `/proc/PID/stat` (`utime`, `stime`, `cutime` and `cstime`), counted from
+    /// the field after the program's name.
     private static let timeFields = 11...14
 
     let id: Int32
@@ -52,7 +54,7 @@ private struct ProcessEntry {
     let cpuSeconds: Double
 
     init?(id: Int32) {
-        // The program's name may contain spaces and parentheses.
+        // Split the fields only after the last `)`, because the program's name may contain spaces and parentheses.
         let fields = HostFile.text("/proc/\(id)/stat")?.splitBytes(at: ")").last?.splitBytes(at: " ") ?? []
         guard fields.count > Self.timeFields.upperBound, let parent = Int32(fields[1]) else { return nil }
         self.id = id
@@ -68,7 +70,8 @@ final class ActivityMonitor: Sendable {
 
     func watch(process id: Int32) { root.withLock { $0 = id } }
 
-    /// Starting counts as progress, so the first check of a process only takes a baseline.
+    /// Whether the command has used CPU time or done I/O since the previous check. The first check of a process only
+    /// records a baseline, and counts as progress.
     ///
     /// - Parameter seconds: the time since the previous check.
     func hasProgressed(over seconds: Double) async -> Bool {

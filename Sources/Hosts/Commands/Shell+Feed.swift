@@ -22,7 +22,8 @@ extension Shell {
         ) { process in
             try await withThrowingTaskGroup(of: Void.self) { group in
                 group.addTask {
-                    // A write fails if the command has exited. Its exit status then gives the reason.
+                    // Do not report a failed write to the command's input. It means that the command has exited, and
+                    // the exit status gives the reason.
                     while !Task.isCancelled, let piece = await pieces() {
                         guard (try? await process.standardInputWriter.write(piece)) != nil else { break }
                     }

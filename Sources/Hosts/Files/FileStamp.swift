@@ -12,7 +12,7 @@ package struct FileStamp: Sendable, Equatable {
     /// The modification time, in seconds since 1970.
     package var modified: Double { Double(seconds) + Double(nanoseconds) / 1e9 }
 
-    /// Returns nil if the path does not exist.
+    /// Reads a file's inode, size and modification time. Returns nil if the path does not exist.
     package init?(_ path: String) {
         var facts = stat()
         guard unsafe lstat(path, &facts) == 0 else { return nil }

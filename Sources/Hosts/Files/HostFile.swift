@@ -180,7 +180,7 @@ package struct FileStatus: Sendable, Equatable {
     /// The modification time, in seconds since 1970.
     package var modified: Double
 
-    /// Returns nil if the path does not exist.
+    /// Reads a file's metadata. Returns nil if the path does not exist.
     package init?(_ path: String) {
         guard let all = try? FileManager.default.attributesOfItem(atPath: path) else { return nil }
         isDirectory = all[.type] as? FileAttributeType == .typeDirectory

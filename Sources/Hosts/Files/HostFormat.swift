@@ -15,6 +15,8 @@ enum HostFormat {
         HostFile.text(root + path).flatMap { Int($0.filter { !$0.isWhitespace }) }
     }
 
+    /// Prevents this Trivet version from changing a host whose data a newer version has migrated.
+    ///
     /// - Throws: ``Failure`` if the host's data format is newer than `known`.
     static func refuse(above known: Int, in root: String = "") throws {
         guard let format = noted(in: root), format > known else { return }

@@ -9,7 +9,7 @@ package struct BlockDevice: Sendable {
     /// The first 60 bytes of the device, or nil if they cannot be read.
     package var head: String?
 
-    /// Returns nil if the path is not a block device.
+    /// Inspects the block device at `path`. Returns nil if the path is not a block device.
     package init?(_ path: String) {
         var facts = stat()
         guard unsafe stat(path, &facts) == 0, facts.st_mode & S_IFMT == S_IFBLK else { return nil }

@@ -19,9 +19,13 @@ package final class FileSystemReader: Sendable {
     /// The deadlines of the reader threads that are still running.
     private let deadlines = Mutex<[ContinuousClock.Instant]>([])
 
+    /// Creates a reader that limits how many threads can pile up on a hung file system.
+    ///
     /// - Parameter maxStuck: the number of hung threads at which new reads are throttled, since they would hang too.
     package init(maxStuck: Int) { self.maxStuck = maxStuck }
 
+    /// Runs a blocking file system read on its own thread, with a timeout.
+    ///
     /// - Returns: the result of `body`, or nil if the file system does not respond in time.
     package func read<Value: Sendable>(within seconds: Double, _ body: @escaping @Sendable () throws -> Value)
         async throws -> Value?
@@ -35,7 +39,8 @@ package final class FileSystemReader: Sendable {
             let job = Job {
                 let outcome = Result { try body() }
                 result.withLock { $0 = outcome }
-                // The file system responds, so forget overdue threads. They are stuck on an old mount.
+                // This read returned, so the file system responds. Stop counting the threads that timed out earlier,
+                // because they are stuck on a previous mount.
                 self.deadlines.withLock { $0.removeAll { $0 == deadline || $0 < .now } }
                 done.signal()
             }

@@ -15,7 +15,8 @@ package enum Netfilter {
         guard channel >= 0 else { return false }
         defer { close(channel) }
         let name = Array(words[1].utf8) + [0]
-        // nlmsghdr of a request NFT_MSG_GETTABLE, nfgenmsg, and the attribute NFTA_TABLE_NAME.
+        // Build the netlink request NFT_MSG_GETTABLE: an `nlmsghdr` header, an `nfgenmsg` header, and the table's name
+        // in the attribute NFTA_TABLE_NAME.
         var request: [UInt8] = [0, 0, 0, 0, 1, 10, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0]
         request += [family, 0, 0, 0, UInt8(4 + name.count), 0, 1, 0]
         request += name + repeatElement(0, count: -name.count & 3)

@@ -29,7 +29,8 @@ extension File: HostResource {
             try HostFile.setOwnership(HostFile.followed(path), mode: mode, owner: owner, group: group)
         } else {
             try HostFile.write(path, Array(content.reveal().utf8), mode: mode, owner: owner, group: group)
-            // Reload systemd for files that affect several units, because no single unit's start would do so.
+            // Reload systemd now if the file configures several units. Trivet otherwise reloads when it starts the unit
+            // that a file belongs to, but such a file belongs to no single unit.
             if path.hasBytePrefix("/etc/systemd/system/"),
                 !path.contains(".service") || path.contains("/docker.service.d/")
             {

@@ -17,7 +17,7 @@ extension Firewall: HostResource {
     /// rules.
     package func apply(_ change: Change, report: @escaping Reporter) async throws {
         let check = Command(Self.nft, ["--check", "-f", "-"], input: trial.script(ruleset))
-        try await Shell.check(check, what: "nftables refuses the ruleset")
+        try await Shell.check(check, what: "nftables refuses the new firewall rules")
         try await trial.begin(ruleset, replacing: try await list())
     }
 

@@ -22,7 +22,8 @@ struct FirewallTrial: Sendable {
     /// - Parameter current: the table as the kernel lists it now, or nil if there is none.
     func begin(_ ruleset: String, replacing current: String?) async throws {
         try await stopTimer()
-        // Keep the rollback file of an unfinished trial, because that trial's rules were never confirmed.
+        // Save the current rules for rollback only if none are saved yet. An existing file comes from an interrupted
+        // change, whose rules are loaded but were never confirmed to work.
         if !HostFile.exists(previousRules) {
             try HostFile.write(previousRules, Array(script(current ?? "").utf8), mode: "0600", owner: nil, group: nil)
         }
@@ -72,7 +73,8 @@ struct FirewallTrial: Sendable {
         )
     }
 
-    /// `systemctl` fails when no timer exists, so its status is ignored.
+    /// Cancels the timer that would roll back the firewall. The exit status is ignored, because `systemctl` fails when
+    /// no timer exists.
     private func stopTimer() async throws { _ = try await run(Command("systemctl", ["stop", "\(Self.unit).timer"])) }
 
     private func check(_ command: Command, what: String) async throws {

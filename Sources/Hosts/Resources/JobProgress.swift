@@ -1,7 +1,8 @@
 /// Decides whether a job of a deployment, or a service that it needs, is still making progress.
 struct JobProgress {
     enum Activity: Equatable {
-        /// Docker pulls an image or awaits a first health check, and fails the task if that goes wrong.
+        /// The task is starting: Docker is pulling its image or waiting for its first health check. Docker itself fails
+        /// the task if either goes wrong.
         case starting
         /// The last log lines of the running jobs.
         case output([String])

@@ -8,7 +8,8 @@ extension KernelModules: HostResource {
             if HostFile.exists("/sys/module/\(module)") || Self.builtIn(module) {
                 loaded.append(module)
             } else if let probe = try? await Shell.run(Command("modprobe", ["-n", "-q", module])), !probe.succeeded {
-                // If modprobe is not installed yet, the module does not count as absent. The plan installs modprobe.
+                // Record a module as unavailable only if `modprobe` ran and could not find it. On a new host,
+                // `modprobe` itself may be missing until the plan installs it.
                 absent.append(module)
             }
         }
@@ -20,7 +21,8 @@ extension KernelModules: HostResource {
         for module in modules { _ = try await Shell.run(Command("modprobe", ["-q", module])) }
     }
 
-    /// File systems leave no directory under /sys/module when they are built in.
+    /// Whether the module is a file system that is built into the kernel. These need a separate check, because they
+    /// have no directory under `/sys/module`.
     private static func builtIn(_ module: String) -> Bool {
         (HostFile.text("/proc/filesystems") ?? "").split(whereSeparator: \.isWhitespace).contains(Substring(module))
     }

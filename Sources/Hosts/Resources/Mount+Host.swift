@@ -89,7 +89,11 @@ extension Mount: BatchObservedResource {
         }
         try HostFile.makeDirectory(path)
         let sealed = try await Shell.run(Command("chattr", ["+i", path]))
-        if !sealed.succeeded { await report("\(path) cannot be made immutable here: \(Failure.tail(sealed.errors))") }
+        if !sealed.succeeded {
+            await report(
+                "the mount point \(path) cannot be made immutable on this host: \(Failure.tail(sealed.errors))"
+            )
+        }
     }
 
     static func retire(_ path: String) async throws {

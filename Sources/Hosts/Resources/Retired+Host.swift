@@ -24,7 +24,8 @@ extension Retired: HostResource {
         case Firewall.kind: try await Firewall.retire(name)
         case ServiceAddress.kind: try await ServiceAddress.retire(name)
         case Stack.kind:
-            // The anchor service would keep the stack's networks in use. The Swarm leader's agent recreates it later.
+            // Remove Trivet's anchor service first. It is attached to the stacks' overlay networks, so Docker could not
+            // delete them. The Swarm leader's agent recreates the service later.
             if let anchor = try await Docker.Client().anchor() { try await Docker.Client().remove(service: anchor.id) }
             try await Shell.check(
                 Command("docker", ["stack", "rm", name], timeout: 120),

@@ -7,7 +7,8 @@ extension Stack {
     /// correct no matter who deployed the stack.
     func heldPrivileges(_ docker: Docker.Client) async throws -> [String: [Privilege]] {
         let networks = try await docker.networkNames()
-        // A missing reverse-proxy network was replaced by one of the stack's own, so it is not a new privilege.
+        // If the Compose file names an external reverse-proxy network that does not exist, Trivet substitutes a network
+        // of the stack's own. Count access to it as already granted, so that plans do not report a new privilege.
         let replaced = Set(proxyNetworks).subtracting(networks.values).map { Privilege(.externalNetwork, $0) }
         var held: [String: [Privilege]] = [:]
         for spec in try await docker.serviceSpecs(labelled: "\(Labels.stack)=\(name)") {

@@ -17,7 +17,8 @@ extension Stack: HostResource {
                 observed.services[index].privileges = held[service.name]
             }
         }
-        // A deployment needs the digests of all images, unless it only adds the constraint that avoids lost hosts.
+        // Decide whether all image digests must be looked up. Every deployment needs them, except one that only adds
+        // the placement constraint that keeps tasks off failed hosts.
         var plain = observed
         for index in plain.services.indices { plain.services[index].leavesLostHost = nil }
         if deployment(over: plain) != nil { found.add(await published(services.filter { !$0.isFollowed })) }
@@ -31,7 +32,7 @@ extension Stack: HostResource {
             let services = try await Docker.Client().services(filters: ["label": ["\(Labels.stack)=\(name)"]])
             return services.map { $0.observed(in: name) }.sorted { $0.name < $1.name }
         } catch let failure as Docker.Failure where failure.code == .unreachable {
-            // Docker is not running yet. The plan starts it before deploying the stack.
+            // Report no services, because Docker is not running yet. The plan starts Docker before deploying the stack.
             return []
         }
     }
@@ -126,7 +127,8 @@ extension Stack: HostResource {
                 [kind, "ls", "--filter", "label=\(Labels.stack)=\(name)", "--format", "{{.Name}}"]
             )
             for old in (try? await Shell.run(list).lines) ?? [] where !text.shown.contains(old) {
-                // Docker refuses while a service still uses the object. The next deployment then tries again.
+                // Ignore errors, because Docker refuses to remove a secret or config that a service still uses. The
+                // next deployment tries again.
                 _ = try? await Shell.run(Command("docker", [kind, "rm", old]))
             }
         }
@@ -135,8 +137,8 @@ extension Stack: HostResource {
 
 extension Docker.Service {
     func observed(in stack: String) -> Stack.Observed.Service {
-        // A volume replacement holds the apply lock, so a deployment only sees the hold of an interrupted one. The plan
-        // skips the stack while the volume is missing.
+        // Read the labels that keep a service stopped while its data is replaced. A volume replacement found here was
+        // interrupted, because a running one locks out deployments. Plans skip the stack while the volume is missing.
         let hold = DataHold(self)
         let isLeftOver = hold.map { !$0.hasRollback && !$0.staysPaused } ?? false
         let paused = isLeftOver ? nil : spec.labels?[Labels.paused].flatMap { Int($0) }

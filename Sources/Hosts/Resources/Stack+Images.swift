@@ -54,7 +54,8 @@ extension Stack {
     }
 
     func isPaused(_ service: Service, among running: [Observed.Service]) -> Bool {
-        // A job that was skipped has no Swarm service, so its paused state follows the other services.
+        // Keep each deployed service's paused state. A skipped job has no Swarm service to read that state from, so
+        // derive it from the stack's other services.
         running.first { $0.name == service.name }?.isPaused ?? (beginsPaused && running.allSatisfy(\.isPaused))
     }
 

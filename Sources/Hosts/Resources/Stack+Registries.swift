@@ -37,12 +37,13 @@ extension Stack {
     func updateLogins(of names: [String], _ docker: Docker.Client) async throws {
         for service in services where names.contains(service.name) {
             let fullName = "\(name)_\(service.name)"
-            // Changing a service during an update would overwrite its rollback target, and resume a paused update.
+            // Check for an unfinished rolling update first, because changing the service now would overwrite the spec
+            // that Swarm rolls back to, and would resume a paused update.
             let update = try await docker.service(fullName).updateStatus?.state
             guard [nil, .completed, .rollbackCompleted].contains(update) else {
                 throw Failure(
                     .refused,
-                    "\(fullName) did not get its registry login, because its last update is running or paused",
+                    "the service \(fullName) did not get its registry login, because its last update is running or paused",
                     next: "run the same command again when `trivet status` shows that the update has ended"
                 )
             }
@@ -106,13 +107,13 @@ extension Stack {
                 + "Correct the user under `registries`, or the password with `trivet secret set`, then run `trivet apply`."
         case .limited:
             return "The registry \(server) is limiting requests (429), so hosts may be unable to pull its images. "
-                + "Running services keep theirs. Try again later, or use a login with a higher limit under `registries`."
+                + "Running services keep their images. Try again later, or use a login with a higher limit under `registries`."
         case .missing:
             return "The registry \(server) does not have \(image), or denies access to it (401, 403 or 404). "
                 + "Check the image's name, and the login under `registries`."
         case .unreachable:
             return "The registry \(server) does not respond, so this plan cannot see new images there. "
-                + "Running services keep theirs. Check that the hosts can reach it without a proxy."
+                + "Running services keep their images. Check that the hosts can reach the registry without a proxy."
         default: return nil
         }
     }

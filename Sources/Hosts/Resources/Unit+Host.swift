@@ -158,7 +158,7 @@ package enum Systemd {
             guard !result.succeeded else { return }
             let log = try await Shell.run(Command("journalctl", ["-u", unit, "-n", "12", "--no-pager", "-o", "cat"]))
             attempts += 1
-            // The socket's address may stay in use for a moment after its service has stopped.
+            // Retry a socket unit, because its address may stay in use for a moment after its service has stopped.
             if unit.hasSuffix(".socket"), attempts < 10, log.output.contains("Address already in use") {
                 try await Task.sleep(for: .milliseconds(500))
                 continue

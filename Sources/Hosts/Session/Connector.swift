@@ -64,6 +64,8 @@ package struct Connector: Sendable {
 
     package var configurationArguments: [String] { configuration.map { ["-F", $0] } ?? [] }
 
+    /// Builds the `ssh` command line that runs `command` on the target.
+    ///
     /// - Parameter settings: SSH options that override Trivet's defaults. They go first, because OpenSSH uses the first
     ///   value of each option.
     private func ssh(to target: SSHTarget, settings: [String] = [], terminal: Bool = false, running command: String)

@@ -32,7 +32,8 @@ extension HostSession {
     }
 
     package func run(_ command: Command) async throws -> CommandResult {
-        // Only the host can see a command's progress. SSH's keep-alive notices a host that is lost meanwhile.
+        // Set no local timeout for a command that may run as long as it makes progress, because only the host can
+        // measure that. SSH's keep-alive still detects a lost host.
         let reply =
             if command.extendsOnProgress == true {
                 try await receive(.run(command), report: { _ in }, chunk: { _ in })
@@ -76,7 +77,7 @@ extension HostSession {
         } onExpiry: {
             Failure(
                 .timeout,
-                "no response within \(Int(TimeoutFactor.stretch(seconds))) s",
+                "the host sent no response within \(Int(TimeoutFactor.stretch(seconds))) s",
                 host: name,
                 next: "check the host's load, then run the same command again"
             )

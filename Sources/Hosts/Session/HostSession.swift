@@ -79,7 +79,7 @@ package final class HostSession: Sendable {
         }
         if let ended { throw ended }
         if case .terminated = enqueue.yield(frame) {
-            throw Failure(.failed, "the session is closed", host: host.name)
+            throw Failure(.failed, "the SSH session is closed", host: host.name)
         }
     }
 
@@ -104,7 +104,7 @@ package final class HostSession: Sendable {
     package func serve() async {
         do {
             try await connect()
-            end(Failure(.failed, "the session is closed", host: host.name))
+            end(Failure(.failed, "the SSH session is closed", host: host.name))
         } catch {
             end(Failure.of(error, while: "the session").on(host.name))
         }

@@ -11,7 +11,9 @@ package enum SSHFailure {
         var next: String
     }
 
-    /// - Parameter words: the last lines of `ssh` and of the server.
+    /// Turns the output and exit status of a failed `ssh` into an error with a cause and a remedy.
+    ///
+    /// - Parameter words: the last lines of output from `ssh` and the server.
     package static func explain(_ words: String, status: Int32, host: Host, connector: Connector) -> Failure {
         guard host.ssh != ServerSpec.nowhere(host.name) else {
             let next = "run `trivet apply` to find or provision the server"
@@ -63,7 +65,8 @@ package enum SSHFailure {
             "that the firewall still allows your address (`network.admin` allows \(places)). If not, see \"Locked out\" in docs/troubleshooting/access.md"
     }
 
-    /// OpenSSH's name for the peer of a jump host or a proxy command.
+    /// The text that OpenSSH prints in place of an address when a connection through a jump host or proxy command
+    /// fails.
     private static let proxyEnded = "UNKNOWN port 65535"
 
     private static func causes(_ host: Host, _ connector: Connector) -> [Cause] {

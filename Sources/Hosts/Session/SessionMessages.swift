@@ -64,6 +64,8 @@ package struct LockHolder: Codable, Sendable, Equatable {
 
 /// Forwards a session's requests to the agent on the same host. The command that serves the session provides it.
 package protocol AgentGateway: Sendable {
+    /// Sends a request to the local agent, and passes each chunk of the response to `onChunk`.
+    ///
     /// - Throws: ``Failure`` if the agent is not running or rejects the request.
     func send(_ request: AgentRequest, onChunk: @Sendable (String) async throws -> Void) async throws
 }

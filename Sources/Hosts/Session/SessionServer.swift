@@ -19,7 +19,7 @@ package struct SessionServer: Sendable {
 
     /// Handles requests until the input ends. If the connection is lost, changes in progress still run to completion.
     package func run() async throws {
-        // A lost connection must not end a change half way.
+        // Ignore SIGPIPE, so that a lost SSH connection does not kill this process in the middle of a change.
         _ = signal(SIGPIPE, SIG_IGN)
         _ = signal(SIGHUP, SIG_IGN)
         let lock = ApplyLock()
@@ -127,7 +127,8 @@ package struct SessionServer: Sendable {
         report: @escaping Reporter
     ) async throws {
         let record = Facts.Record(system: system, resource: resource.id)
-        // Record the resource before creating it, so that an interruption cannot leave it out of the manifest.
+        // Add the resource to the host's list of Trivet-created resources before creating it, so that Trivet can remove
+        // it later even if this run is interrupted.
         if resource.value.isRetirable { try Manifest.add(record) }
         try await resource.onHost.apply(change, report: report)
         if case .retired(let retired) = resource { try Manifest.remove(retired.target) }

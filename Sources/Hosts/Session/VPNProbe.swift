@@ -54,6 +54,8 @@ enum VPNProbe {
         }.sorted()
     }
 
+    /// Determines what the firewall must allow for a VPN interface, such as WireGuard's UDP port.
+    ///
     /// - Parameters:
     ///   - listenPorts: the lines of `wg show all listen-port`, such as `wg0 51820`.
     ///   - settings: the interface's file for `wg-quick`, if it has one.
@@ -65,7 +67,8 @@ enum VPNProbe {
         guard let port = (row?.last ?? configured).flatMap({ Int($0) }), port > 0 else {
             return outgoingPrefixes.contains { name.hasPrefix($0) } ? .outgoing : .unknown
         }
-        // Without `ListenPort`, WireGuard takes another port at each start. No peer can rely on it.
+        // Treat the port as temporary if the configuration file lacks `ListenPort`. WireGuard then picks a new port at
+        // each start, so no peer can rely on it.
         let hasFixedPort = settings == nil || setting != nil
         return hasFixedPort ? .wireGuard(port: port) : .outgoing
     }

@@ -27,6 +27,8 @@ package struct ConfinedDirectory: Sendable {
         for name in try FileSystem.names(in: origin) { try move("\(origin)/\(name)", to: "\(path)/\(name)") }
     }
 
+    /// Resolves an untrusted relative path to an absolute path inside the root directory.
+    ///
     /// - Throws: ``Failure`` if the path leaves the root, or if one of its directories is a symbolic link.
     package func absolute(_ path: String) throws -> String {
         guard Paths.staysInside(path), !path.isEmpty else {

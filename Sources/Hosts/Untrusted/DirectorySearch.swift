@@ -26,7 +26,7 @@ package enum DirectorySearch {
                 .invalid,
                 "some files cannot be read",
                 words: Failure.tail(result.errors),
-                next: "correct their permissions"
+                next: "correct the permissions of the unreadable files"
             )
         }
         return result.output.splitBytes(at: "\0").sorted().filter { path in

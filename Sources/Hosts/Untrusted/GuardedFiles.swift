@@ -18,7 +18,7 @@ package struct GuardedFiles: Sendable {
     /// The device and inode of each key, which identify it even through a hard link or a bind mount.
     private let keyIdentities: [Identity]
 
-    /// - Parameter keys: the operator's keys, which are never read.
+    /// Creates a file reader that refuses to read the operator's private key files, whose paths are given in `keys`.
     package init(keys: [String] = []) {
         keyPaths = keys.compactMap(Self.realPath)
         keyIdentities = keys.compactMap(Self.status).map(Identity.init)
@@ -52,7 +52,7 @@ package struct GuardedFiles: Sendable {
         if keyIdentities.contains(Identity(status)) {
             throw FileRefusal(
                 "`\(path)` is your key to the estate's secrets, which no stack may have",
-                "remove the line that names it"
+                "remove the line that names the key file"
             )
         }
         let real = HostFile.followed(path)

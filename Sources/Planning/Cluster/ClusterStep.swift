@@ -18,7 +18,8 @@ package protocol ClusterStep: Sendable {
 
     /// Predicts the state after the plan's other steps have been applied.
     func expecting(_ steps: [Plan.Step], in state: State) -> State
-    /// Whether this step now manages a resource that used to belong to a single host.
+    /// Whether this cluster-wide step has taken over a resource that used to be managed on a single host, so that the
+    /// plan must not remove the resource.
     func keeps(_ resource: ResourceID, on host: String) -> Bool
 }
 

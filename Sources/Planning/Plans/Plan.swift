@@ -6,9 +6,9 @@ package struct Plan: Sendable, Equatable, Codable {
         package var system: SystemName
         package var resource: ResourceID
         package var change: Change
-        /// The index of the step's stage in the blueprint.
+        /// The index of the stage that contains this step. `trivet apply` runs the stages in order.
         package var stage: Int
-        /// The system whose cluster step must succeed before this step runs.
+        /// The system, such as Swarm, whose cluster-wide setup must succeed before this step runs.
         package var needs: SystemName?
 
         package init(
@@ -27,7 +27,8 @@ package struct Plan: Sendable, Equatable, Codable {
             self.needs = needs
         }
 
-        /// Whether this is an action of a cluster step. Its summary then describes it without the resource's name.
+        /// Whether this step is a cluster operation, such as joining a host to the Swarm. Such a step is displayed by
+        /// its summary alone, without a resource name.
         package var isClusterAction: Bool { resource.kind == "step" }
     }
 

@@ -15,7 +15,8 @@ package struct Packages: ResourceValue {
 
     package var name: String
     package var packages: [String]
-    /// The packages to put on APT's hold, so that no engine is upgraded and restarted unless the operator decides so.
+    /// The packages to pin with `apt-mark hold`, so that engines such as Docker are upgraded and restarted only when
+    /// the operator decides.
     package var held: [String]
     /// Maps a package to the conflicting alternatives that are removed when it is installed.
     package var replacing: [String: [String]]

@@ -2,7 +2,8 @@
 package struct Retired: ResourceValue {
     package static let kind = "retired"
 
-    /// An empty state, because the host's manifest already shows that the resource exists.
+    /// An empty state. Nothing needs to be inspected, because the host's list of Trivet-created resources already shows
+    /// that the resource exists.
     package struct Observed: Codable, Sendable, Equatable {
         package init() {}
     }

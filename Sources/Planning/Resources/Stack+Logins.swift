@@ -1,8 +1,8 @@
 package import Estate
 import FoundationEssentials
 
-/// Swarm pulls an image with the login that it has stored with the service, so a changed login must reach every
-/// service.
+/// Plans updates of registry credentials. Swarm stores a copy of the credentials with each service and pulls images
+/// with that copy, so a changed login must be written to every service.
 extension Stack {
     package func loginDigest(of service: Service) -> String? { loginDigests?[ImageReference.server(of: service.image)] }
 

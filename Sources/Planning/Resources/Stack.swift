@@ -76,7 +76,7 @@ extension Stack: ResourceValue {
         deployment(over: observed) ?? loginChange(from: observed)
     }
 
-    /// Returns nil if the stack does not need to be deployed.
+    /// Returns the change that deploys the stack over its running services, or nil if no deployment is needed.
     package func deployment(over observed: Observed) -> Change? {
         guard var change = difference(from: observed) else { return nil }
         change.details += loginChange(from: observed)?.details ?? []
@@ -114,7 +114,8 @@ extension Stack: ResourceValue {
         let good = observed.services.filter {
             $0.origin.repository == wanted.repository && !observed.refuses($0.origin.digest)
         }
-        // A new service, or a job whose image was later rejected, follows another service with the same `image`.
+        // Reuse the digest of another running service with the same `image`. This applies to a new service, and to a
+        // job whose own digest an automatic update has since rejected.
         let sibling = good.first { other in services.contains { $0.name == other.name && $0.image == service.image } }
         guard let deployed = good.first(where: { $0.name == service.name }) ?? sibling else { return nil }
         if observed.refuses(published) { return deployed.image }

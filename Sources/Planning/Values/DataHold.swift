@@ -31,7 +31,7 @@ package struct PendingSwap: Sendable, Hashable, Codable {
 
     package var title: String { "the \(kind.rawValue) of \(name ?? "an update")" }
 
-    /// The command that finishes the swap.
+    /// The `trivet` command that the operator runs to finish this volume replacement or data rollback.
     package var command: String {
         switch kind {
         case .rollback: "trivet update rollback \(name ?? "SERVICE") --with-data"
@@ -40,10 +40,11 @@ package struct PendingSwap: Sendable, Hashable, Codable {
         }
     }
 
-    /// Whether the volumes are guessed from a service's mounts, because an earlier release began the swap.
+    /// Whether the affected volumes are guessed from a service's mounts, because the earlier Trivet release that began
+    /// this operation did not record them.
     package var isGuessed: Bool { kind == .rollback ? name == nil : other == nil }
 
-    /// Whether completing this swap also completes an earlier, interrupted one.
+    /// Whether completing this volume replacement or data rollback also completes an earlier, interrupted one.
     package func finishes(_ earlier: PendingSwap) -> Bool {
         guard kind == earlier.kind else { return false }
         guard earlier.name != nil else {
@@ -56,7 +57,7 @@ package struct PendingSwap: Sendable, Hashable, Codable {
         volumes.contains(where: other.volumes.contains) || databases.contains(where: other.databases.contains)
     }
 
-    /// Whether a service or a job can reach the data that is swapped.
+    /// Whether a service or job can access the data that is being replaced or rolled back.
     package func affects(_ service: Docker.Service) -> Bool {
         stacks.contains(service.spec.labels?[Labels.stack] ?? "")
             || service.mounts.contains { volumes.contains($0.source ?? "") }
@@ -71,7 +72,8 @@ package struct PendingSwap: Sendable, Hashable, Codable {
 /// labels, so it survives an interrupted command.
 package struct DataHold: Sendable, Equatable, Codable {
     package var swaps: [PendingSwap]
-    /// Whether the operator has paused the service too, so that the last swap does not start it.
+    /// Whether the operator has also paused the service, so that it stays stopped after its data has been replaced or
+    /// rolled back.
     package var staysPaused: Bool
 
     package init(swaps: [PendingSwap], staysPaused: Bool = false) {
@@ -79,7 +81,7 @@ package struct DataHold: Sendable, Equatable, Codable {
         self.staysPaused = staysPaused
     }
 
-    /// Returns nil for a service that is not held.
+    /// Reads a service's unfinished volume replacements and data rollbacks from its labels. Returns nil if it has none.
     package init?(_ service: Docker.Service) {
         let labels = service.spec.labels ?? [:]
         guard labels[Labels.paused] != nil, let reason = labels[Labels.held] else { return nil }
@@ -87,7 +89,8 @@ package struct DataHold: Sendable, Equatable, Codable {
             self = stored
             return
         }
-        // Earlier releases stored only the reason, so any volume of the service may be affected.
+        // Assume that all of the service's volumes are affected, because earlier Trivet releases recorded only why the
+        // service was stopped.
         let volumes = service.trivetVolumes
         if HoldReason(rawValue: reason) == .replacement {
             self.init(swaps: volumes.map { .replacement(of: $0, by: nil) })
@@ -99,7 +102,8 @@ package struct DataHold: Sendable, Equatable, Codable {
 
     package var hasRollback: Bool { swaps.contains { $0.kind == .rollback } }
 
-    /// The swap to finish first. Volume replacements go first, because a rollback needs its volumes in place.
+    /// The pending operation to finish first. Volume replacements precede data rollbacks, because a rollback needs its
+    /// volumes in place.
     package var next: PendingSwap? { swaps.first { $0.kind == .replacement } ?? swaps.first }
 
     package func labels() throws -> [String: String] {

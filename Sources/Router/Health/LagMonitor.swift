@@ -1,9 +1,10 @@
 import Logging
 import RouterProtocol
 
-/// Measures how long `wsrep_sync_wait` takes on one member, so that sessions do not each find out by waiting.
+/// Measures one database member's replication lag by timing a query with `wsrep_sync_wait`, which blocks until the
+/// member has caught up. Client sessions use the result to avoid waiting for a lagging member.
 ///
-/// It needs a connection of its own, because its statement can block for seconds.
+/// The monitor needs its own connection, because the query can block for seconds.
 struct LagMonitor: Sendable {
     let watch: MemberHealthCheck
 
@@ -39,7 +40,8 @@ struct LagMonitor: Sendable {
         } catch let error as ErrorPacket where error.isWaitTimeout {
             note(isLagging: true)
         } catch {
-            // `MemberHealthCheck` reports unresponsive members. Reads stay correct whether or not this one counts as lagging.
+            // Close the failed connection without reporting the error, because `MemberHealthCheck` already reports
+            // unresponsive members. A missing lag measurement cannot make reads incorrect.
             connection?.close()
             connection = nil
         }
@@ -64,7 +66,7 @@ struct LagMonitor: Sendable {
         guard watch.fleet.view.members[watch.index].isLagging != isLagging else { return }
         watch.fleet.note(watch.index, isLagging: isLagging)
         watch.logger.info(
-            isLagging ? "member lags" : "member has caught up",
+            isLagging ? "database member lags in replication" : "database member has caught up",
             metadata: ["name": "\(watch.member.name)"]
         )
     }

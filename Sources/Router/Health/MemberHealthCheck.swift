@@ -53,7 +53,8 @@ struct MemberHealthCheck: Sendable {
         var received: ContinuousClock.Instant
     }
 
-    /// Limits the load on a member while many reads wait for its reports.
+    /// The minimum time between two health checks. Reads that wait for a lagging database member trigger extra checks,
+    /// and this pause limits the resulting load.
     private static let shortestPause = Duration.milliseconds(5)
 
     func run() async {
@@ -64,7 +65,7 @@ struct MemberHealthCheck: Sendable {
             let now = await checkHealth(&connection, &full)
             if now != last {
                 logger.info(
-                    "member condition changed",
+                    "database member condition changed",
                     metadata: ["name": "\(member.name)", "condition": "\(now.words)"]
                 )
             }
@@ -93,7 +94,8 @@ struct MemberHealthCheck: Sendable {
         return fleet.view.members[index].condition
     }
 
-    /// Queries the member's state. The extra checks that waiting reads trigger fetch only the cheap status variables.
+    /// Queries the database member's state. An extra check, triggered by a read that waits for replication, fetches
+    /// only the status variables, which are cheap to query.
     private func report(from connection: QueryConnection, within deadline: Duration, _ full: inout FullReport?)
         async throws -> MemberReport
     {

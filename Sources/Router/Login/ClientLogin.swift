@@ -76,7 +76,8 @@ struct ClientLogin: Sendable {
         }
         let method = request.plugin.flatMap(Method.init) ?? (request.plugin == nil ? .native : nil)
         guard let method, method != .clear || transport.isPrivate else { return ask(request, next) }
-        // A response of this length was computed for another authentication method, so request a new one.
+        // Ask the client to authenticate again if its password hash has the wrong length for `caching_sha2_password`,
+        // because the hash was then computed for another method.
         if method == .sha2, ![0, 32].contains(request.answer.count) { return ask(request, next) }
         return verify(request, method, request.answer, next)
     }
@@ -88,7 +89,8 @@ struct ClientLogin: Sendable {
         buffer.writePacket(next) {
             $0.writeInteger(UInt8(0xFE))
             $0.writeTerminated(Method.native.rawValue)
-            // Reuse the greeting's scramble, as MariaDB does. Clients ignore a new one during `COM_CHANGE_USER`.
+            // Send the same random challenge (scramble) as in the initial handshake, as MariaDB does, because clients
+            // ignore a new challenge during `COM_CHANGE_USER`.
             $0.writeBytes(greeting.scramble)
             $0.writeInteger(UInt8(0))
         }

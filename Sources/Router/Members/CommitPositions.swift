@@ -3,10 +3,12 @@
 /// `wsrep_sync_wait` is stricter: it waits for every replicated change, including an `ALTER` that is still running.
 /// Such a change has not been acknowledged to any client, so a read need not see it.
 struct CommitPositions: Sendable {
-    /// A member may acknowledge a commit a moment before `wsrep_last_committed` includes it.
+    /// The time to allow for Galera's counters to catch up, because a database member may acknowledge a commit a moment
+    /// before its `wsrep_last_committed` includes that commit.
     static let settlingTime = Duration.milliseconds(200)
 
-    /// The counters of the changes that began on one member.
+    /// Galera's counters for the writes that clients sent directly to one database member, excluding writes that it
+    /// received through replication.
     private struct OwnWrites: Equatable {
         var replicated: UInt64
         var committed: UInt64
@@ -19,9 +21,10 @@ struct CommitPositions: Sendable {
         var position: UInt64
         var own: OwnWrites
         var asked: ContinuousClock.Instant
-        /// When `own.committed` was first seen at its present value.
+        /// The time when this member's count of local commits was first seen at its present value.
         var quietSince: ContinuousClock.Instant
-        /// An earlier position, since which the member has only applied the changes of others.
+        /// An earlier value of `wsrep_last_committed`, after which this member has only applied writes that were
+        /// replicated from other members.
         var positionAfterOwnWrites: UInt64?
 
         var isSettled: Bool { asked - quietSince >= CommitPositions.settlingTime }
@@ -49,7 +52,8 @@ struct CommitPositions: Sendable {
     mutating func note(_ report: MemberReport, of member: Int, asked: ContinuousClock.Instant) {
         let previous = samples.removeValue(forKey: member)
         guard var sample = Sample(report, asked: asked) else { return }
-        // A member that restarts counts from zero again, and joins in a new view.
+        // Compare commit counts only within the same Galera view (cluster membership), because a member that restarts
+        // counts from zero again. Its rejoining always starts a new view.
         if let previous, previous.view.number == sample.view.number, previous.own.committed == sample.own.committed {
             sample.quietSince = previous.quietSince
             if sample.isSettled, sample.own == previous.own, sample.own.runningInIsolation == 0 {
@@ -59,7 +63,8 @@ struct CommitPositions: Sendable {
         samples[member] = sample
     }
 
-    /// Returns a time such that the member has every write acknowledged before it, or nil if that cannot be proven.
+    /// Returns the time up to which a database member is known to be up to date: it has applied every write that was
+    /// acknowledged earlier. Returns nil if the counters prove no such time.
     func completeUntil(_ member: Int) -> ContinuousClock.Instant? {
         guard let own = samples[member] else { return nil }
         let cluster = samples.filter { $0.value.view.number == own.view.number }

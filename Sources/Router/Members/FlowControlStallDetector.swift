@@ -1,6 +1,7 @@
 /// Detects a database member that blocks all writes through Galera's flow control while it commits nothing itself.
 ///
-/// A large transaction looks the same from here, so the member's agent checks for progress before it acts.
+/// The router cannot tell such a stall from a large transaction that is being applied, so the agent on the member's
+/// host checks for progress before it acts.
 struct FlowControlStallDetector: Sendable {
     private var committed: String?
     private var since: ContinuousClock.Instant?

@@ -1,6 +1,7 @@
 import Synchronization
 
-/// The reads of all event loops that wait until a lagging database member has every acknowledged write.
+/// Tracks the read queries, across all event loops, that are waiting for a lagging database member to apply every
+/// acknowledged write.
 final class WaitingReads: Sendable {
     private struct Read {
         var since: ContinuousClock.Instant
@@ -12,13 +13,16 @@ final class WaitingReads: Sendable {
         var byMember: [Int: [Read]] = [:]
     }
 
-    /// The age at which an entry is dropped. A read that is still waiting has registered again by then.
+    /// How long a waiting read stays registered. Older entries are safe to drop, because a read that is still waiting
+    /// has registered again by then.
     private static let lifetime = Duration.seconds(10)
 
     private let state = Mutex(State())
 
     var isEmpty: Bool { state.withLock { $0.byMember.isEmpty } }
 
+    /// Registers a read that must wait until the given database member has caught up.
+    ///
     /// - Parameter proceed: called at most once, on any thread.
     func add(for member: Int, proceed: @escaping @Sendable () -> Void) {
         state.withLock { $0.byMember[member, default: []].append(Read(since: .now, proceed: proceed)) }

@@ -9,7 +9,8 @@ struct WriterChoice: Sendable, Equatable {
     private(set) var assignment: WriterAssignment?
     private(set) var current: String?
 
-    /// Applies a writer assignment. Returns false and ignores it if its epoch is not higher than the current one.
+    /// Applies the leader agent's choice of the member that receives writes. Returns false, and changes nothing, if an
+    /// assignment with the same or a higher epoch (sequence number) is already known.
     mutating func hear(_ new: WriterAssignment) -> Bool {
         guard new.epoch > assignment?.epoch ?? 0 else { return false }
         assignment = new
@@ -22,6 +23,8 @@ struct WriterChoice: Sendable, Equatable {
         var isUsable: Bool?
     }
 
+    /// Returns the name of the database member that should receive writes, or nil if none can be chosen yet.
+    ///
     /// - Parameter members: the candidates in order of preference. `isUsable` is nil before the first health check.
     mutating func choose(_ members: [Candidate]) -> String? {
         // At startup, wait for the first candidate's health check, so that all routers start with the same writer.

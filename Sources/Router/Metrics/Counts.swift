@@ -24,7 +24,8 @@ struct Counts: Sendable, Equatable {
     var rolledBack = 0
     /// The number of statements whose outcome is unknown because their database member failed.
     var inDoubt = 0
-    /// The number of in-doubt writes whose outcome the router determined afterwards, by outcome.
+    /// The number of writes that a member's failure interrupted and that the router later found to be committed or
+    /// lost, by outcome.
     var told: [String: Int] = [:]
     /// The number of sessions closed because they lost state such as temporary tables, by kind of state.
     var ended: [String: Int] = [:]

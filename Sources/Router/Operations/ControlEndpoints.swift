@@ -78,7 +78,11 @@ struct ControlEndpoints: Sendable {
             )
         }
         guard fleet.view.index(of: assignment.writer) != nil else {
-            return ControlResponse(status: 400, type: "text/plain", body: "there is no member \(assignment.writer)\n")
+            return ControlResponse(
+                status: 400,
+                type: "text/plain",
+                body: "there is no database member \(assignment.writer)\n"
+            )
         }
         fleet.hear(assignment)
         return Self.encode(members())

@@ -26,7 +26,7 @@ struct Reloader: Service {
             logger.info("settings reloaded")
         } catch {
             logger.error(
-                "reload failed, keeping the previous settings",
+                "router settings reload failed, keeping the previous settings",
                 metadata: ["file": "\(path)", "problem": "\(error)"]
             )
         }

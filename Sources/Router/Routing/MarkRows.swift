@@ -1,6 +1,7 @@
 import NIOCore
 
-/// Allocates rows of the `trivet_writes` table to one event loop's sessions, and schedules the table's maintenance.
+/// Allocates rows of the `trivet_writes` table to one event loop's sessions, and schedules the table's maintenance. A
+/// session updates its row with each write, so that the router can tell whether an interrupted write committed.
 struct MarkRows {
     /// The last allocated row ID. It starts at random to avoid the rows of other event loops and earlier router
     /// processes.
@@ -17,8 +18,8 @@ struct MarkRows {
         return next
     }
 
-    /// Returns a new write number. All sessions share the counter, because a reused row still holds the previous
-    /// session's last number, which must not match a new write.
+    /// Returns a new serial number that identifies a write in the `trivet_writes` table. All sessions share the
+    /// counter, because rows are reused, and a number left by a previous session must never match a new write.
     mutating func nextNumber() -> UInt64 {
         number += 1
         return number

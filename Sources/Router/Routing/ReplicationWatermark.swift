@@ -10,7 +10,8 @@ struct ReplicationWatermark {
     private var asked: [Int: UInt64] = [:]
     private var last: [Int: NIODeadline] = [:]
 
-    /// The minimum interval between sync probes of a member. Each probe makes all members exchange a message.
+    /// The minimum interval between two queries that check whether a database member has caught up. They are limited
+    /// because each one makes all members exchange a message.
     static let pace = TimeAmount.milliseconds(2)
 
     mutating func wrote() -> UInt64 {
@@ -20,7 +21,8 @@ struct ReplicationWatermark {
 
     func hasReached(_ member: Int, _ mark: UInt64) -> Bool { mark <= reached[member] ?? 0 }
 
-    /// Records the start of a sync probe. Returns false if one is already running or the last one was too recent.
+    /// Records the start of a query that checks whether a database member has caught up. Returns false if such a query
+    /// is already running or the last one was too recent.
     mutating func begin(_ member: Int, now: NIODeadline) -> Bool {
         guard asked[member] == nil else { return false }
         if let last = last[member], now < last + Self.pace { return false }

@@ -6,7 +6,8 @@ struct SessionState: Sendable, Equatable {
     struct Variable: Sendable, Equatable {
         var name: String
         var value: String
-        /// The session state's version when this variable was last set.
+        /// The value of the session's change counter when this variable was last set. It shows which server connections
+        /// still lack the new value.
         var version: Int
     }
 
@@ -36,11 +37,14 @@ struct SessionState: Sendable, Equatable {
     /// backslash.
     private(set) var hidesQuotes = false
 
-    /// The value of `hidesQuotes` for the character set chosen at login. A connection reset restores it.
+    /// Whether the character set chosen at login has multibyte characters that can contain a quote or backslash byte. A
+    /// connection reset restores `hidesQuotes` to this value.
     private var hidesFromLogin = false
 
     init() {}
 
+    /// Creates the state of a new session, and notes whether its character set makes quotes ambiguous.
+    ///
     /// - Parameter collation: the collation ID from the login. The IDs listed here belong to big5, cp932, gbk and sjis.
     init(collation: UInt8) {
         hidesFromLogin = [1, 13, 28, 84, 87, 88, 95, 96].contains(collation)
@@ -50,7 +54,8 @@ struct SessionState: Sendable, Equatable {
     /// Enables `wsrep_sync_wait` as if the client had set it, so that it is replayed on every backend connection.
     mutating func waitForAll() { set("wsrep_sync_wait", "1") }
 
-    /// The statement that sets the session's `wsrep_sync_wait` on a connection, with or without the bit for reads.
+    /// Returns the `SET` statement that applies the session's `wsrep_sync_wait` to a server connection. With
+    /// `skippingReads`, it clears the bit that makes reads wait for replication.
     func syncWaitSetting(skippingReads: Bool) -> String {
         let bits = variables.last { $0.name == "wsrep_sync_wait" }.flatMap { Int($0.value) } ?? 0
         return "SET wsrep_sync_wait=\(skippingReads ? bits & ~1 : bits)"

@@ -9,18 +9,19 @@ import Escaping
 struct WriteMark: Sendable, Equatable {
     /// The database that contains the `trivet_writes` table.
     let database: String
-    /// The primary key of the marker row, which only this session writes.
+    /// The primary key of the `trivet_writes` row that records this write. No other session writes that row.
     let row: UInt64
     /// The serial number that identifies this write.
     let number: UInt64
 
-    /// The statement that inserts or updates the marker row.
+    /// The SQL that records this write's serial number in the session's row of the `trivet_writes` table.
     var put: String {
         "INSERT INTO \(Self.table(database)) (session,number) VALUES (\(row),\(number))"
             + " ON DUPLICATE KEY UPDATE number=\(number),asked=0"
     }
 
-    /// A statement that affects one row if the write was committed, and none otherwise. It is safe to repeat.
+    /// The SQL that checks whether an interrupted write was committed: it affects one row if so, and none otherwise. It
+    /// is safe to repeat.
     var ask: String {
         "UPDATE \(Self.table(database)) SET asked=asked+1 WHERE session=\(row) AND number=\(number)"
     }
@@ -40,8 +41,8 @@ struct WriteMark: Sendable, Equatable {
         "\(Quote.sqlName(database)).trivet_writes"
     }
 
-    /// Opens the transaction around a write. With `START TRANSACTION` instead, a rollback before the write would leave
-    /// the write to commit on its own, without its marker.
+    /// The SQL that opens a transaction around a client's write and its record in `trivet_writes`. `START TRANSACTION`
+    /// would be unsafe: after an early rollback, the write would autocommit without that record.
     static let open = "SET autocommit=0"
     static let close = "SET autocommit=1"
     static let commit = "COMMIT AND NO CHAIN NO RELEASE"

@@ -48,7 +48,7 @@ extension BackendConnection {
         }
     }
 
-    /// The connection could not be made at all.
+    /// Handles a failure to connect to the database member.
     func refused(_ error: any Error) {
         reason = ConnectionErrorMessage.of(error)
         lose()

@@ -44,7 +44,8 @@ final class BackendConnection: ChannelDuplexHandler {
     var status: StatusFlags = [.autocommit]
     /// Whether `COM_RESET_CONNECTION` was sent, after which MariaDB ignores `wsrep_sync_wait` (see ``SyncProbe``).
     var wasReset = false
-    /// The router has turned `wsrep_sync_wait` off for reads, because the member lags.
+    /// Whether the router has turned `wsrep_sync_wait` off for reads on this connection, so that they do not block on a
+    /// lagging database member.
     var skipsSyncWait = false
     /// The time when this connection last completed a request or entered the pool.
     var lastUse = NIODeadline.now()

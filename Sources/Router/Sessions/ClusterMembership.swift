@@ -162,6 +162,8 @@ final class ClusterMembership: Sendable {
 
     // MARK: Subscriptions
 
+    /// Subscribes to changes in the state of the database members, and returns the subscription's ID.
+    ///
     /// - Parameter hear: called with the current state and then with each change, in order. It must return quickly.
     func listen(_ hear: @escaping @Sendable (ClusterSnapshot) -> Void) -> Int {
         state.withLock { state in

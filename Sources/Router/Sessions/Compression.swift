@@ -22,8 +22,8 @@ final class Compression: ChannelDuplexHandler {
     func handlerAdded(context: ChannelHandlerContext) { self.context = context }
     func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }
 
-    /// Numbers the following output frames after those of the command that the session is starting. The session must
-    /// call this, because the client may already have sent a further command.
+    /// Sets the sequence number of the response's compressed frames to continue from the request's frames. The session
+    /// must call this when it starts a request, because the client may already have sent the next one.
     func beginAnswer() {
         if let context { flush(context: context) }
         sequence = unpacker.sequence

@@ -39,7 +39,8 @@ final class Job {
     var number: UInt32?
     /// The index of the member that is confirmed to have applied all writes before this request.
     var currentMember: Int?
-    /// The index of the member that failed to catch up with earlier writes during this request's last sync probe.
+    /// The index of the database member that was still missing earlier writes when it was last checked for this
+    /// request.
     var lateMember: Int?
     /// Whether the request failed on the read connection, and must therefore stay on the main connection.
     private(set) var hasFailedOnReader = false
@@ -49,7 +50,7 @@ final class Job {
     var connectionFailure: String?
     /// Whether the request is too large to buffer. Such a request is streamed and cannot be retried.
     var isLong = false
-    /// Whether the request is waiting for an available member, with the queue timeout running.
+    /// Whether the request is waiting for a database member to become available. It fails after `limits.queue` seconds.
     var isWaiting = false
     /// The progress of an `exactly_once` write, or nil for any other request.
     var marked: MarkedWrite?

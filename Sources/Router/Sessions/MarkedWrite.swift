@@ -25,7 +25,7 @@ struct MarkedWrite {
     let kind: Kind
     let mark: WriteMark
     var stage = Stage.running
-    /// Whether the marker row was written successfully in the transaction.
+    /// Whether the transaction has updated its row in `trivet_writes`, which later shows whether it committed.
     var isMarked = false
     /// Whether the router failed to open its transaction, so that the write runs with autocommit.
     var lacksTransaction = false
@@ -33,15 +33,16 @@ struct MarkedWrite {
     var isRefused = false
     /// The time when `COMMIT` was sent.
     var committedAt = NIODeadline.now()
-    /// Whether the member has acknowledged the commit. If so, the marker can be checked without waiting for an
-    /// eviction.
+    /// Whether the database member has acknowledged the commit. If so, the router can verify the commit in
+    /// `trivet_writes` without first waiting for the cluster to evict that member.
     var isAcknowledged = false
     /// The buffered response, which the client receives once the commit is confirmed.
     var answer = ByteBuffer()
     /// The index of the database member that ran the write.
     var member = 0
     var memberName = ""
-    /// The number of times that the cluster had evicted the member when `COMMIT` was sent.
+    /// How often the cluster had evicted this database member when `COMMIT` was sent. A higher count later shows that
+    /// the member has been evicted since.
     var departures = 0
 
     /// The largest response to buffer, in bytes. A write with a larger response loses the `exactly_once` guarantee.

@@ -5,7 +5,8 @@ struct PendingResponse {
     enum Purpose: Equatable {
         /// The request came from the client, which is waiting for the response.
         case client
-        /// The request replays the session's variables up to this version.
+        /// The request restores the client's session variables on this connection. The value is the version of the
+        /// session state that it restores.
         case state(Int)
         case schema(String)
         /// The request prepares the client's statement with this ID again on another connection.
@@ -16,12 +17,12 @@ struct PendingResponse {
         case probe
         /// The request opens the router's own transaction around an `exactly_once` write.
         case opened
-        /// The request writes the marker row of an `exactly_once` write.
+        /// The request records an `exactly_once` write in the `trivet_writes` table, in the write's own transaction.
         case marked
         case committed
         /// The request restores autocommit after an `exactly_once` write.
         case closed
-        /// The request looks for the marker row of a write whose outcome is in doubt.
+        /// The request checks the `trivet_writes` table to find out whether an interrupted write was committed.
         case told
         /// The response is ignored.
         case nothing

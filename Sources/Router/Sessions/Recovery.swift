@@ -46,7 +46,8 @@ enum Recovery: Equatable {
         return loss.wasOpen && !loss.statement.commits ? .rolledBack : .unknown
     }
 
-    /// Chooses the recovery for an `exactly_once` write. Returns nil if its transaction or marker row is missing.
+    /// Chooses how to recover an `exactly_once` write after its database member failed. Returns nil if the write ran
+    /// without a transaction or without the `trivet_writes` row that would show its outcome.
     private static func after(_ marked: Marked) -> Recovery? {
         switch marked.stage {
         case .running where marked.kind == .commit: .rolledBack
@@ -59,7 +60,7 @@ enum Recovery: Equatable {
 
     private static func hadNoEffect(_ loss: Loss) -> Bool {
         switch loss.statement {
-        // The failure has already discarded the transaction that `ROLLBACK` would have undone.
+        // Retry a `ROLLBACK` without an error, because the member's failure has already discarded the transaction.
         case .rollback: true
         case .commit: !loss.wasOpen
         // The first statement of a transaction is safe to retry, because nothing was committed.

@@ -14,7 +14,8 @@ final class RouterWorker {
     private(set) var view: ClusterSnapshot {
         didSet { settleTargets() }
     }
-    /// The writer's index. Routing targets are cached so that routing a statement does not copy `view`.
+    /// The index of the database member that receives writes. It is cached to avoid copying the cluster snapshot for
+    /// each statement.
     private var writer: Int?
     private var localMain: Int?
     private var localReader: Int?
@@ -52,7 +53,7 @@ final class RouterWorker {
     private(set) var backends: [Int: Int] = [:]
     var generator = SystemRandomNumberGenerator()
     private(set) var isDraining = false
-    /// The number of sessions that have left the connection queue and received the server greeting.
+    /// The number of client sessions that have been admitted under the connection limit and sent the MySQL handshake.
     var greeted = 0
 
     init(
@@ -124,7 +125,8 @@ final class RouterWorker {
     /// Records a write and returns its serial number, which a member must reach before it serves the session's reads.
     func wrote() -> UInt64 { watermark.wrote() }
 
-    /// Whether a member is known to have applied all writes up to number `mark`. If not, this starts a sync probe.
+    /// Whether a database member is known to have applied all writes up to the serial number `mark`. If not, this
+    /// starts a background query that checks the member's progress.
     func hasReached(_ member: Int, _ mark: UInt64) -> Bool {
         if watermark.hasReached(member, mark) { return true }
         if watermark.begin(member, now: .now()) {

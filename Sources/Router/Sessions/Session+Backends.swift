@@ -107,7 +107,8 @@ extension Session {
                 backend.renew()
                 return backend
             }
-            // The borrowed connection does not match this session, so replace it with a new one.
+            // Close the connection taken from an idle session and open a new one, because its login settings do not
+            // match this session.
             backend.quit()
         }
         return worker.connect(member, request, owner: self)
@@ -118,8 +119,8 @@ extension Session {
         if job?.isWaiting == true || job?.isSent == false { run() }
     }
 
-    /// Disconnects from members that were removed from the settings, unless the session is in a transaction or has
-    /// state that cannot be restored elsewhere.
+    /// Disconnects from database members that were removed from the settings. A connection stays open while it holds a
+    /// transaction, or session state that cannot be restored on another member.
     func leaveRemoved() {
         guard phase == .serving, job == nil else { return }
         if let reader, worker.view.members[reader.member].condition == .removed { leaveReader() }

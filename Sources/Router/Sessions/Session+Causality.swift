@@ -19,23 +19,24 @@ extension Session {
         switch job.statement.kind {
         case .begin, .beginReadOnly: return probe(job, backend)
         case .read: return !isInTransaction && probe(job, backend)
-        // A procedure or function call may read, so it waits once. It may also write, so it is then sent even if the
-        // member is still behind.
+        // Wait once for the member to catch up, because a procedure or function call may read. After that, send the
+        // call even if the member is still behind, because it may also write.
         case .other where bypassesWait && job.hasStatement && job.lateMember == nil:
             return !isInTransaction && probe(job, backend)
         default: return false
         }
     }
 
-    /// Starts a sync probe for the request. If the member is lagging, commit positions are compared as well, and the
-    /// request proceeds as soon as either check succeeds.
+    /// Starts a query that returns once the database member has applied all earlier writes. For a lagging member,
+    /// Galera's commit counters are compared as well. The request proceeds as soon as either check succeeds.
     private func probe(_ job: Job, _ backend: BackendConnection) -> Bool {
         if !job.isProbing(backend) {
             job.phase = .probing(ObjectIdentifier(backend))
             job.comparesPositions = false
             worker.probe(backend.member).ask { [worker, id] in worker.sessions[id]?.probed(job, backend, $0) }
         }
-        // Commit positions cover only acknowledged writes, so they cannot resolve an in-doubt write.
+        // Skip the comparison of Galera's commit counters for a write whose outcome is unknown, because that comparison
+        // covers only acknowledged writes.
         guard worker.isLagging(backend.member), !job.comparesPositions, job.marked == nil else { return true }
         job.comparesPositions = true
         worker.awaitAcknowledgedWrites(on: backend.member) { [id, started = job.started, member = backend.member] in
@@ -64,8 +65,8 @@ extension Session {
     /// - Returns: whether a statement was sent.
     func adjustSyncWait(of backend: BackendConnection, for job: Job) -> Bool {
         let skips = job.currentMember == backend.member && state.waits && worker.isLagging(backend.member)
-        // Inside a transaction MariaDB does not wait, and the `SET` could receive a deadlock error that is meant for
-        // the client.
+        // Leave `wsrep_sync_wait` unchanged inside a transaction. MariaDB does not wait there anyway, and the router's
+        // `SET` could receive a deadlock error that is meant for the client.
         guard skips != backend.skipsSyncWait, !backend.status.contains(.inTransaction), !asksForRowCount(job) else {
             return false
         }

@@ -1,4 +1,5 @@
-/// Determines the outcome of an interrupted `exactly_once` write by looking for its marker row on another member.
+/// Determines whether an interrupted `exactly_once` write committed, by querying another database member for the
+/// `trivet_writes` row that was written in the same transaction.
 extension Session {
     /// Whether the outcome of an in-doubt write can be determined yet. The cluster must first evict the failed member,
     /// so that the write cannot arrive after the check.
@@ -6,7 +7,8 @@ extension Session {
         if marked.stage == .resolvable { return true }
         guard worker.view.members[marked.member].departures > marked.departures else { return false }
         job?.marked?.stage = .resolvable
-        // Make the member apply all earlier writes before it is queried for the marker row.
+        // Count this as a new write, which forces the next member to catch up on replication before the router checks
+        // `trivet_writes` there.
         written = worker.wrote()
         home = nil
         main?.hasSessionWrites = false
@@ -43,7 +45,8 @@ extension Session {
 
     private func hadNoEffect(_ marked: MarkedWrite) {
         worker.counts.told[marked.isAcknowledged ? "it was lost by the member" : "it had none", default: 0] += 1
-        // If markers of acknowledged commits keep vanishing, something is deleting them, and they prove nothing.
+        // Report an unknown outcome if acknowledged commits are repeatedly missing from `trivet_writes`. Something is
+        // then deleting its rows, so a missing row does not prove that the write was lost.
         if marked.isAcknowledged, job?.attempts ?? 0 >= 4 { return inDoubt(marked.memberName) }
         job?.marked = nil
         if marked.kind == .commit { return rolledBack() }

@@ -29,7 +29,8 @@ extension Session {
         release(reader, isClean: wasServing && state.isMovable)
         main = nil
         reader = nil
-        // Do not reuse the marker row while a write to it may still commit.
+        // Release the session's `trivet_writes` row for reuse only if no write is in progress, because a late commit
+        // could still change the row.
         if let markRow, job?.marked == nil { worker.marks.giveBack(markRow) }
         job = nil
         context = nil

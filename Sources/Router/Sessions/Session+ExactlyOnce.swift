@@ -2,10 +2,11 @@ import Logging
 import NIOCore
 import RouterProtocol
 
-/// Implements `exactly_once` by committing a marker row (``WriteMark``) together with each write.
+/// Implements `exactly_once` by committing a row in `trivet_writes` together with each write. After a failure, that row
+/// (``WriteMark``) shows whether the write took effect or must be retried.
 extension Session {
-    /// Sends the statements that write the marker row, if the request needs one. Returns false if the request must wait
-    /// for their result.
+    /// Sends the statements that record an `exactly_once` write in the `trivet_writes` table, if the request is such a
+    /// write. Returns false if the request must wait for their result.
     func prepareMark(_ job: Job, _ backend: BackendConnection) -> Bool {
         guard let kind = markedKind(job, backend), let mark = nextMark() else { return true }
         var marked = MarkedWrite(kind: kind, mark: mark)
@@ -56,7 +57,8 @@ extension Session {
         if case .ok = outcome { job.marked?.isMarked = true } else { markFailed(outcome) }
         guard marked.kind == .commit else { return }
         if case .error(let error) = outcome, error.code == 1213 {
-            // Writing the marker hit a conflict that would also have failed the `COMMIT`, so report it to the client.
+            // Treat the transaction as ended and report the error to the client. The update of `trivet_writes` hit a
+            // conflict that would also have failed the client's `COMMIT`.
             state.status.remove(.inTransaction)
             job.marked = nil
             answer(error)
@@ -71,7 +73,8 @@ extension Session {
         guard case .error(let error) = outcome, let database = user?.exactlyOnce else { return }
         switch error.code {
         case 1146: worker.marks.isMissing(in: database)
-        // These errors are transient, so keep marking later writes.
+        // Keep `exactly_once` enabled for the session, because these errors, such as a deadlock or a lock timeout, are
+        // transient.
         case 1047, 1053, 1205, 1213, 1317: break
         default:
             cannotMark = true
@@ -149,7 +152,8 @@ extension Session {
             job.marked = nil
             return tryAgain(backend, outcome)
         }
-        // The member shut down or left the cluster during the commit, so only the other members know the outcome.
+        // Treat the connection as lost if the member shut down or left the cluster during the commit, because only the
+        // other members know whether the write took effect.
         if [1053, 1180].contains(error.code), !job.hasAnswered { return backend.abandon(error.message) }
         job.marked = nil
         if job.hasAnswered { return drop() }
@@ -174,7 +178,8 @@ extension Session {
     func completeMarkedWrite(_ backend: BackendConnection) {
         handOver()
         noteWrite(backend)
-        // Maintain the marker table now, while there is no open transaction that this could commit implicitly.
+        // Create or prune the `trivet_writes` table now, between transactions, because `CREATE TABLE` would implicitly
+        // commit an open one.
         if let dueMaintenance = user?.exactlyOnce.flatMap({ worker.marks.dueMaintenance(in: $0) }) {
             backend.send(Command.text(.query, dueMaintenance), form: .results, for: .nothing)
             backend.flush()

@@ -31,10 +31,10 @@ extension Session {
     func retrySoon() {
         let started = job?.started
         if job?.isWaiting == false {
-            // The queue timeout starts now.
+            // Fail the request if it is still waiting for a database member after `limits.queue` seconds.
             later(in: .milliseconds(Int64(worker.rules.settings.limits.queue * 1000))) { session in
-                // The timeout does not apply once the request is sent. It may then wait as long as needed, such as for
-                // a lock.
+                // Time out only a request that has not been sent. Once it runs on the server, it may take as long as it
+                // needs, for example to wait for a lock.
                 guard let job = session.job, job.isWaiting, !job.isSent, job.started == started else { return }
                 session.giveUpWaiting()
             }
@@ -54,7 +54,8 @@ extension Session {
         main = nil
         last = nil
         worker.counts.moves += 1
-        // The server's transaction flag is reliable even with autocommit off. It is clear after a rollback.
+        // Use the server's status flag to tell whether a transaction was open. The flag is reliable even with
+        // autocommit off, and is cleared by a rollback.
         let wasOpen = state.isInTransaction
         state.status.remove(.inTransaction)
         guard let job, job.backend === backend else { return idleIsLost(backend, wasOpen: wasOpen) }
@@ -179,8 +180,8 @@ extension Session {
         flush()
     }
 
-    /// Aborts a partly forwarded result. An error can only be sent at a packet boundary, so the session closes
-    /// otherwise.
+    /// Aborts a result that the client has partly received. At a packet boundary, the client gets an error. In the
+    /// middle of a packet no error can be sent, so the session is closed.
     private func cutShort(_ backend: BackendConnection, _ reason: String) {
         let error = ErrorPacket(
             2013,

@@ -6,7 +6,8 @@ extension Session {
     func kill(_ number: UInt64, isQuery: Bool, _ request: ByteBuffer) -> Bool {
         guard let id = UInt32(exactly: number), let target = worker.fleet.worker(of: id), let user else { return false }
         let job = Job(kind: .command(.query), request: request)
-        // Mark the request as sent so that it is not routed. It waits for the target session's worker instead.
+        // Mark the `KILL` as sent, so that it is not forwarded to a database member. The event loop that owns the
+        // target session handles it instead.
         job.phase = .sent
         self.job = job
         let name = user.name

@@ -98,7 +98,7 @@ extension Session {
         finish()
     }
 
-    /// The user with the passwords of the present settings, which may have changed since the login.
+    /// The session's user as the current settings define it. Its passwords may have changed since the client logged in.
     var currentUser: RouterSettings.User? { user.map { worker.rules.users[$0.name] ?? $0 } }
 
     /// Whether a login that a member refused is worth repeating with another of the user's passwords.

@@ -173,9 +173,11 @@ extension Session: BackendOwner {
             return !backend.status.contains(.inTransaction) && ![1064, 1317, 1969, 1149].contains(error.code)
         }
         switch error.code {
-        // The member is not ready for queries and did not execute the statement.
+        // Allow a retry outside a transaction: error 1047 means that the member was not ready and did not run the
+        // statement.
         case 1047: return isAlone && error.isNotReady && state.isMovable
-        // The member is shutting down and has rolled back the statement.
+        // Allow a retry outside a transaction: error 1053 means that the member is shutting down and rolled the
+        // statement back.
         case 1053: return isAlone && state.isMovable && (job.isSafeToRetry || job.statement.kind == .change)
         // A deadlock rolls back a single autocommit statement completely, so a retry is safe.
         case 1213: return isAlone && job.statement.kind == .change
@@ -296,7 +298,7 @@ extension Session: BackendOwner {
             backend.statements[number] = there
             if job?.isPreparing(on: backend) == true { job?.phase = .looking }
             run()
-        // The request has moved to another connection in the meantime.
+        // Ignore this result and carry on if the request has meanwhile been sent or moved to another connection.
         case _ where job?.backend !== backend || job?.isSent == true: run()
         case .error(let error) where timedOutBehindLag(error, on: backend):
             if job?.isPreparing(on: backend) == true { job?.phase = .looking }

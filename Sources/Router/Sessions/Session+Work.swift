@@ -48,7 +48,8 @@ extension Session {
         }
     }
 
-    /// Fails the current request after the queue timeout, with an error that explains what it was waiting for.
+    /// Fails a request that has waited `limits.queue` seconds without being sent to a database member. The error
+    /// explains what it was waiting for.
     func giveUpWaiting() {
         if !isAdmitted, case .enter(let sequence) = job?.kind, let user {
             let words =

@@ -49,13 +49,15 @@ final class Session: ChannelDuplexHandler {
     var job: Job?
     var prepared: [UInt32: Prepared] = [:]
     var lastPrepared: UInt32 = 0
-    /// The serial number that the worker assigned to the session's last write.
+    /// The serial number of the session's last write. A database member must have applied that write before it serves
+    /// the session's reads.
     var written: UInt64 = 0
-    /// The state version that failed to replay on the read connection. Reads use the main connection until it changes.
+    /// The version of the session's variables that could not be restored on the read connection. Reads use the main
+    /// connection until the variables change again.
     var failedReplayVersion: Int?
     /// The session's row in the `trivet_writes` table, allocated at its first `exactly_once` write.
     var markRow: UInt64?
-    /// Whether writing a marker row failed permanently, which disables `exactly_once` for this session.
+    /// Whether updating the `trivet_writes` table failed permanently, which disables `exactly_once` for this session.
     var cannotMark = false
     /// Whether a transaction was lost between statements. The client's next statement receives the error.
     var isTransactionBroken = false
@@ -153,7 +155,8 @@ final class Session: ChannelDuplexHandler {
             worker.fleet.registry.count <= limits.connections
                 || worker.greeted < limits.connections / worker.fleet.workerCount
         else { return queue(limits.queue) }
-        // Unauthenticated connections from this address can hold their slots until they time out, so retry slowly.
+        // Limit each client address to a quarter of the connections before authentication. Over that limit, retry
+        // slowly, because the other connections may stay open until their logins time out.
         guard worker.fleet.registry.reserveLoginSlot(client, most: max(1, limits.connections / 4)) else {
             return queue(limits.queue, pause: .milliseconds(250))
         }

@@ -23,6 +23,8 @@ final class SyncProbe: BackendOwner {
         self.member = member
     }
 
+    /// Checks that the database member has caught up on replication.
+    ///
     /// - Parameter told: called with true once the member has applied every change replicated before this call, or with
     ///   false if the probe fails.
     func ask(_ told: @escaping (Bool) -> Void) {

@@ -7,7 +7,7 @@ struct Classifier {
     /// The first keyword of the current statement. A request may contain several statements.
     private var verb = Words.Role.unknown
     private var verbs = 0
-    /// The role of the previous word.
+    /// The keyword category of the previous word in the SQL statement.
     private var last = Words.Role.unknown
     /// Whether the statement may have side effects even though it starts like a read.
     private var mayChange = false
@@ -114,7 +114,8 @@ struct Classifier {
     }
 
     private mutating func word(_ role: Words.Role, _ text: Span<UInt8>) {
-        // A stored function may have the same name as a keyword.
+        // Check whether a space separates the name from `(`. With a space, a name such as `COUNT` may call a stored
+        // function instead of the built-in one.
         let isApart = (role == .adjacent || role == .count) && !lexer.touches(UInt8(ascii: "("), in: text)
         if isApart || !role.takesParenthesis { qualified(text) }
         switch role {
@@ -201,7 +202,8 @@ struct Classifier {
         switch verb {
         case .select, .with, .values, .describe, .explain, .checksum, .help, .show:
             guard !lexer.hasExecutableComment else { break }
-            // Functions are also executed in `SHOW … WHERE` and in the `FROM` clause of an `EXPLAIN`.
+            // Count the statement as a read only if it calls nothing that may write, because even `SHOW … WHERE` and
+            // the `FROM` clause of an `EXPLAIN` execute functions.
             if !mayChange { result.kind = .read }
             result.place = asksPrevious ? .previous : mayChange || asksWriter ? .writer : .anywhere
         case .insert, .update, .delete, .replace: result.kind = .change

@@ -38,7 +38,7 @@ enum Words {
                 .insert,
                 .replace:
                 true
-            // ``Classifier/called(_:_:)`` handles these roles.
+            // Accept `(` after these words here, because ``Classifier/called(_:_:)`` classifies their calls separately.
             case .unknown, .previous, .getLock, .next: true
             default: false
             }

@@ -9,6 +9,8 @@ struct OKPacket: Sendable, Equatable {
     var message = ""
     var changes: [SessionChange] = []
 
+    /// Parses the payload of an OK packet, or returns nil if it is malformed.
+    ///
     /// - Parameter isTracked: whether the connection negotiated session state tracking.
     init?(payload: ByteBuffer, isTracked: Bool = true) {
         var fields = Fields(payload)
@@ -46,7 +48,9 @@ struct OKPacket: Sendable, Equatable {
         }
     }
 
-    /// - Parameter header: 0x00, or 0xFE when it ends a result.
+    /// Appends this OK packet to `buffer`.
+    ///
+    /// - Parameter header: the payload's first byte: 0x00, or 0xFE if the packet ends a result set.
     func write(to buffer: inout ByteBuffer, sequence: UInt8, header: UInt8 = 0x00) {
         buffer.writePacket(sequence) {
             $0.writeInteger(header)
@@ -123,6 +127,7 @@ struct EOFPacket: Sendable, Equatable {
 }
 
 extension ErrorPacket {
-    /// MariaDB gives the same error when a lock is not granted in time and when `wsrep_sync_wait` times out.
+    /// Whether this is error 1205, which MariaDB returns both for a lock wait timeout and when `wsrep_sync_wait` times
+    /// out.
     var isWaitTimeout: Bool { code == 1205 }
 }
