@@ -8,7 +8,7 @@ import ServiceLifecycle
 import Systems
 
 /// Restarts tasks that Swarm leaves pending, holds back needlessly, or does not replace after Docker stopped.
-/// ``StuckTasks``, ``HeldTasks`` and ``Ending`` detect these cases.
+/// ``StuckTasks``, ``HeldTasks`` and ``CompletedTask`` detect these cases.
 struct TaskWatchdog: Service {
     let docker: Docker.Client
     let peers: Peers
