@@ -11,7 +11,8 @@ extension BackupJob {
             return "`\(item.name)` is not a valid \(store.noun) name"
         }
         return switch self {
-        case .check(let part) where !(0..<30).contains(part): "the repository is checked in parts 0 to 29, not \(part)"
+        case .check(let part) where !(0..<30).contains(part):
+            "the backup repository is checked in parts 0 to 29, not \(part)"
         case .restore(let restore): restore.fault
         default: nil
         }

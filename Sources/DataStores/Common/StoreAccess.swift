@@ -4,7 +4,7 @@ package import Planning
 package import Platform
 package import Systems
 
-/// The host whose agent calls a ``DataStore``.
+/// The information about the local host that Trivet's agent passes to a ``DataStore``.
 package struct StoreHost: Sendable {
     let name: String
     /// Whether the estate has no other host.
@@ -57,7 +57,7 @@ package struct StoreAccess: Sendable {
         self.say = say
     }
 
-    /// Throws if the operator has pressed Ctrl-C before an exchange.
+    /// Throws if the operator has pressed Ctrl-C, so that the command stops before it replaces any data.
     package func checkInterruption(of replacement: Replacement) throws {
         guard isStopping() else { return }
         throw Failure(

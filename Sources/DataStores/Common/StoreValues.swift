@@ -26,19 +26,20 @@ package struct Replacement: Sendable, Equatable {
 package struct ItemRollback: Sendable, Equatable {
     package enum Source: Sendable, Equatable {
         case backup
-        /// The data comes from a snapshot. The command copies it, and can run on any host.
+        /// The old data is restored from a snapshot by this command, which can run on any host.
         case snapshot(Command)
-        /// An interrupted run has made the copy already.
+        /// The old data needs no restoring, because an earlier, interrupted rollback has already copied it.
         case copy
     }
 
     package var replacement: Replacement
     package var source: Source
-    /// False when an interrupted run has set the present data aside already.
+    /// Whether the current data still has its original name. It is false if an interrupted rollback has already renamed
+    /// it.
     package var isInPlace = true
 }
 
-/// The snapshot of a restore point no longer exists.
+/// Thrown when a rollback needs a volume snapshot that no longer exists.
 package struct SnapshotExpired: Error {}
 
 package struct StoreInventory: Sendable {
@@ -48,7 +49,8 @@ package struct StoreInventory: Sendable {
 }
 
 extension [String] {
-    /// Lists the first few of many names. They come from applications, so control characters are made visible.
+    /// The first few names, joined for display. Control characters are escaped, because applications choose these
+    /// names.
     var abridged: String {
         let shown = 8
         let rest = count > shown ? " and \(count > 10_000 ? "over " : "")\(count - shown) more" : ""

@@ -9,7 +9,8 @@ package struct DatabaseReplacer: Sendable {
     private let time: Stopwatch
     private let report: Reporter
 
-    /// - Parameter members: the database hosts. The first runs the replacement, and any of them can confirm the result.
+    /// Prepares a table swap. `members` lists the database hosts: the first runs the swap, and any of them can confirm
+    /// the result.
     package init(
         _ replacement: DatabaseReplacement,
         on members: [String],
@@ -29,6 +30,8 @@ package struct DatabaseReplacer: Sendable {
         return "`trivet db replace \(replacement.database) \(replacement.aside)\(table)` undoes it"
     }
 
+    /// Swaps in the replacement tables, and then requests a backup.
+    ///
     /// - Parameter save: requests a new backup. It is called whenever tables may have been swapped, because earlier
     ///   backups and binary logs of the database do not contain the new tables.
     /// - Returns: a message for the operator that describes the result.
@@ -64,7 +67,8 @@ package struct DatabaseReplacer: Sendable {
             where failure.isLostResponse
         {
             await report("\(failure.what): checking whether the tables were swapped")
-            // The swap can wait up to a minute for statements that use the tables.
+            // Poll for 75 seconds, because the swap may wait up to a minute for running statements to release the
+            // tables.
             return try await time.poll(within: .seconds(75), every: .seconds(1)) {
                 for member in members {
                     guard let seen = try? await hosts.run(replacement.look, on: member) else { continue }

@@ -3,7 +3,7 @@ import Planning
 package import Platform
 package import Systems
 
-/// Finds a member that can run statements.
+/// Finds a database host that is available to run SQL statements.
 extension MariaDBStore {
     package static func spec(of estate: Estate) throws -> DatabaseSpec {
         guard let spec = estate.database else {
@@ -23,7 +23,9 @@ extension MariaDBStore {
         return database
     }
 
-    /// - Parameter isReader: avoids the first member, to which the routers write by default.
+    /// Returns a host whose database server is available, or throws if there is none.
+    ///
+    /// - Parameter isReader: whether to avoid the first database host, which receives all writes by default.
     package static func server(_ status: DatabaseStatus, of estate: Estate, isReader: Bool = false) throws -> Host {
         let synced = status.members.filter { $0.state?.isSynced == true }
         guard let member = isReader ? synced.last : synced.first, let host = estate.host(named: member.host) else {

@@ -15,7 +15,7 @@ extension MariaDBStore {
         guard !known.contains(other) else {
             throw Failure(
                 .refused,
-                "\(other) is in the estate file, and would be left without its tables",
+                "the database \(other) is in the estate file, and would be left without its tables",
                 next: "trivet db dump \(other) | trivet db load \(name)"
             )
         }

@@ -6,7 +6,8 @@ import Hosts
 package import Planning
 package import Systems
 
-/// The data store for MariaDB. A backup is a dump, and replaying the binary log restores any later second.
+/// Backs up and restores MariaDB databases. A backup is an SQL dump, and replaying the binary log on top of it restores
+/// the state at any later time.
 package struct MariaDBStore: DataStore {
     private static let longestName = 64
 
@@ -62,8 +63,8 @@ package struct MariaDBStore: DataStore {
         !restore.into.isEmpty && !restore.into.hasBytePrefix("-")
     }
 
-    /// Requires a database member, which is a host that can back up the database accounts. A point-in-time restore also
-    /// requires the binary logs since the backup.
+    /// Whether the host can restore a database. It must run a database server, which is recognised by its ability to
+    /// back up the database accounts. For a point-in-time restore, it must also have the binary logs since the backup.
     package func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: Set<String>) -> Bool {
         host.offers.contains(BackupItem(.users))
             && (restore.until == nil || host.hasChanges(since: restore.snapshot.time))
@@ -78,8 +79,8 @@ package struct MariaDBStore: DataStore {
 extension MariaDBStore {
     package func snapshotItems(on host: StoreHost) -> [BackupItem] { [] }
 
-    /// Records the stack's databases. It waits for the restore point's second to begin, because binary log timestamps
-    /// are whole seconds.
+    /// Adds the stack's databases to the restore point, and waits until the clock reaches the point's timestamp. Binary
+    /// logs record only whole seconds, so the wait separates earlier writes from later ones.
     package func capture(
         _ stack: StackUpdates,
         services: [Docker.Service],

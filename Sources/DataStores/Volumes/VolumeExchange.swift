@@ -9,7 +9,8 @@ struct VolumeExchange: DataExchange {
     let users: [String]
     private let replacement: Replacement
     private let access: StoreAccess
-    /// The host that has both volumes, or nil on CephFS.
+    /// The host that stores both the current and the replacement volume, or nil if they are on CephFS, which all hosts
+    /// share.
     private let host: String?
     /// Whether the volume to replace existed when the exchange was prepared.
     private var existed = false
@@ -35,7 +36,8 @@ struct VolumeExchange: DataExchange {
         } else {
             host = try Self.checkedSource(of: replacement, among: all, services: services, access).host
         }
-        // Jobs are not restarted, because a migration would run again on the restored data.
+        // Find the services to stop and restart. Leave out jobs, because restarting one would rerun it (a schema
+        // migration, for example) on the restored data.
         users = services.filter { !$0.isJob && $0.mounts(volume: replacement.name) }.map(\.spec.name).sorted()
         continuesEarlierRun = !earlier.isEmpty
         isRenamed = renamed != nil
@@ -88,7 +90,9 @@ struct VolumeExchange: DataExchange {
     }
 
     func run() async throws -> String {
-        if isRenamed { return "\(name) is in place and \(replacement.other) is gone, so nothing was left to rename" }
+        if isRenamed {
+            return "the volume \(name) is in place and \(replacement.other) is gone, so nothing was left to rename"
+        }
         try access.checkInterruption(of: replacement)
         access.say("replacing \(name) with \(replacement.other)")
         try await rename()
@@ -96,14 +100,15 @@ struct VolumeExchange: DataExchange {
             + (existed ? "; `trivet volume replace \(name) \(replacement.aside)` undoes it" : "")
     }
 
-    /// Keeps the services stopped if the volume may be missing, because they would start with a new, empty one.
+    /// Returns an error if the failed swap may have left the volume missing. Its services must then stay stopped,
+    /// because they would start with a new, empty volume.
     func obstacleToRestart(after failure: Failure) async -> Failure? {
         let mayBeGone = existed ? failure.kind != .interrupted : continuesEarlierRun
         guard mayBeGone, !has(name, await listVolumesWithRetry()) else { return nil }
         return Failure(
             .failed,
             existed
-                ? "\(name) may have been renamed to \(replacement.aside)"
+                ? "the volume \(name) may have been renamed to \(replacement.aside)"
                 : "\(name) has been missing since an interrupted replacement",
             next: pending.map { "its services stay stopped until `\($0.command)` has finished" }
         )
@@ -119,7 +124,7 @@ struct VolumeExchange: DataExchange {
             aside: replacement.aside
         )
         var candidates = ArraySlice(host.map { [$0] } ?? access.hosts.reachable)
-        var last = Failure(.unreachable, "no host can replace \(name)", next: "trivet status")
+        var last = Failure(.unreachable, "no host can replace the volume \(name)", next: "trivet status")
         try await access.time.poll(within: .seconds(60), every: .seconds(1), telling: { access.say("waiting: \($0)") })
         {
             guard let host = candidates.first else { throw last }

@@ -12,7 +12,7 @@ package struct VolumeScripts: Sendable {
         case missing = 84
         case present = 85
         case tool = 86
-        /// An interrupted replacement has set the volume aside.
+        /// An interrupted `trivet volume replace` has left the volume's files under another name.
         case setAside = 87
     }
 

@@ -5,7 +5,8 @@ package import FoundationEssentials
 package import Planning
 package import Systems
 
-/// The data store for volumes. On CephFS a restore point is a snapshot. In plain directories it is the last backup.
+/// Backs up, restores and replaces volumes. Rolling back an update uses a snapshot on CephFS, and the last backup if
+/// volumes are local directories.
 package struct VolumeStore: DataStore {
     package let kind = BackupItem.Kind.volume
     package let noun = "volume"
@@ -17,7 +18,7 @@ package struct VolumeStore: DataStore {
 
     package func inventory(on host: StoreHost, settings: BackupSettings) async -> StoreInventory? {
         guard let names = try? await host.volumes.list(within: 5) else { return nil }
-        // Without CephFS, several hosts can each have a volume of the same name.
+        // Append `@HOST` to the names of local volumes, because several hosts can each have a volume of the same name.
         let suffix = host.isAlone || host.hasCeph ? "" : "@\(host.name)"
         return StoreInventory(
             items: names.filter { !settings.without.contains($0) }.map { BackupItem(kind, $0 + suffix) }
@@ -55,7 +56,8 @@ package struct VolumeStore: DataStore {
         restore.path == nil ? VolumeName.isValid(restore.into) : BackupRestore.components(of: restore.into)?.count == 1
     }
 
-    /// A host-local volume is restored on its own host, or on any host if that one no longer exists.
+    /// Whether the host can restore the volume. A local volume must be restored on the host that it came from, or on
+    /// any host if that one no longer exists.
     package func canRun(_ restore: BackupRestore, on host: HostBackups, among hosts: Set<String>) -> Bool {
         restore.item.host.map { $0 == host.host || !hosts.contains($0) } ?? true
     }
@@ -75,7 +77,8 @@ package struct VolumeStore: DataStore {
             + "services that use it are stopped meanwhile"
     }
 
-    /// Always false, because comparing two directory trees would take too long.
+    /// Always false: Trivet does not list the files that replacing a volume would lose, because comparing two directory
+    /// trees would take too long.
     package var reportsLosses: Bool { false }
 
     package func losses(of replacement: Replacement, via access: StoreAccess) -> String? { nil }
@@ -123,7 +126,8 @@ extension VolumeStore {
         )
         if present.contains(replacement.aside) {
             if rollback.isInPlace { return nil }
-            // An interrupted run has set the volume aside, and the agent refuses a name that is taken.
+            // Choose another name under which to keep the current volume, because an interrupted rollback has already
+            // used the first one.
             rollback.replacement.aside += "_2"
         }
         if point.hasSnapshots {
@@ -147,8 +151,8 @@ extension VolumeStore {
             let files = try await access.lines(of: point.changedFiles(of: name, since: time), on: host)
             return files.isEmpty ? "no file was written since then" : "written since: \(files.abridged)"
         } catch let failure as Failure where failure.kind == .timeout {
-            // The list only informs the operator, so a volume with very many files is rolled back without it.
-            return "files may have been written since, but listing them took too long"
+            // Continue the rollback if listing the changed files times out, because the list is only informational.
+            return "files may have been written since the restore point, but listing them took too long"
         }
     }
 }

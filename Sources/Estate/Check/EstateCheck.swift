@@ -71,7 +71,7 @@ package enum EstateCheck {
 
     private static func jobs(of estate: Estate, _ stacks: [Stack], places: KeyPositions) -> [Fault] {
         let known = stacks.flatMap { stack in stack.services.map { "\(stack.name)/\($0.name)" } }
-        // If a stack failed to parse, its services are unknown and cannot be reported as missing.
+        // Skip references into stacks that failed to parse, because their services are unknown rather than missing.
         let unread = Set(estate.stacks.map(\.name)).subtracting(stacks.map(\.name))
         return estate.jobs.compactMap { job in
             let name = "\(job.stack)/\(job.service)"

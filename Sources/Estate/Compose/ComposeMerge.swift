@@ -8,7 +8,7 @@ package enum ComposeMerge {
     static func merge(_ base: YAMLNode?, _ over: YAMLNode, at path: [String] = []) -> YAMLNode? {
         guard let base, !base.isNull, !isTagged(over) else { return untagged(over) }
         guard !over.isNull else { return base }
-        // The merge rule depends on the key path below `services.NAME`, `volumes.NAME` and so on.
+        // Choose the merge rule by the key path below `services.NAME` or `volumes.NAME`, such as `ports`.
         switch path.dropFirst(2).joined(separator: ".") {
         case "command", "entrypoint", "healthcheck.test": return untagged(over)
         case "logging" where Set([base, over].compactMap { $0["driver"]?.text }).count > 1: return untagged(over)

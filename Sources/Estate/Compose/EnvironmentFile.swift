@@ -20,7 +20,7 @@ package struct EnvironmentFile {
         variables: @escaping (String) -> String?
     ) {
         var file = EnvironmentFile(text, values, faults, variables)
-        // Drop this reference to the dictionary, to avoid a copy on the first write.
+        // Empty the caller's dictionary while the parser holds its contents, so that Swift does not copy them on write.
         values = [:]
         file.read()
         values = file.values
@@ -63,7 +63,7 @@ package struct EnvironmentFile {
             name = Self.trim(name[word...])
         }
         let hasValue = rest.first != nil && rest.first != "\n"
-        // `export` alone sets nothing.
+        // Ignore a line that consists only of the word `export`, because it sets no variable.
         if !hasValue, name.elementsEqual("export".unicodeScalars) { return }
         guard Self.isName(name) else {
             if followsClosingQuote {

@@ -12,8 +12,8 @@ package struct Interpolation {
 
     /// The maximum nesting depth of defaults such as `${A:-${B}}`. Real files stay far below it.
     private static let maximumDepth = 20
-    /// The bytes that each variable reference counts towards the input size limit, since even an empty variable takes
-    /// time to expand.
+    /// The number of bytes that each variable reference adds to the size counted against a stack's input limit. This
+    /// fixed cost stops files with huge numbers of empty variables, which still take time to expand.
     private static let costOfVariable = 32
 
     /// Counts inserted or scanned bytes towards the input size limit. Returns false when the expansion must stop.

@@ -1,6 +1,6 @@
 import Escaping
 
-/// An image in the estate's own registry.
+/// An image in the Docker registry that Trivet runs for the estate.
 package struct OwnImage: Sendable, Equatable {
     package struct InvalidName: Error, Equatable {
         package var problem: String
@@ -15,7 +15,8 @@ package struct OwnImage: Sendable, Equatable {
     /// The full image name as used in Compose files, such as `registry.internal:5000/site/web:1`.
     package let name: String
 
-    /// - Parameter text: the image name, with or without the registry prefix.
+    /// Parses an image name, with or without the registry prefix. Throws if it cannot be pushed to the estate's
+    /// registry.
     package init(_ text: String, in estate: Estate) throws(InvalidName) {
         guard let own = estate.registry else { throw .noRegistry }
         guard !text.contains("@") else {

@@ -1,8 +1,8 @@
 import Crypto
 import Escaping
 
-/// Holds secret values while a Compose file is converted. The document itself contains only markers that refer to this
-/// table.
+/// Keeps secret values out of a Compose document while it is converted. In the document, each secret is replaced by a
+/// marker: its index in this table between two delimiter characters.
 package final class SecretTable {
     private struct Entry {
         var name: String
@@ -11,12 +11,13 @@ package final class SecretTable {
 
     private var secrets: [Entry] = []
     private var indices: [[String]: Int] = [:]
-    /// Enforces the stack's size limit when markers are replaced with secret values.
+    /// Counts the inserted secret values towards the stack's size limit, and records an error if they exceed it.
     private let faults: FaultList
 
     init(faults: FaultList) { self.faults = faults }
 
-    /// The character that starts a secret marker. Both delimiters come from a Unicode private use plane.
+    /// The opening delimiter of the placeholder that stands in for a secret value. It is a Unicode private use
+    /// character, which ordinary text does not contain.
     static let open: Unicode.Scalar = "\u{F0000}"
     private static let close: Unicode.Scalar = "\u{F0001}"
 
@@ -31,15 +32,16 @@ package final class SecretTable {
         return String(mark)
     }
 
-    /// Replaces the secret markers in a string with their values, passing each value through `transform`.
+    /// Replaces each placeholder for a secret with the secret's value, passed through `transform`. The result hides
+    /// those values when it is printed.
     package func seal(_ text: String, transform: (String) -> String = { $0 }) -> SealedText {
         guard !secrets.isEmpty, text.containsBytes(String(Self.open)) else { return SealedText(text) }
         let pieces = text.splitBytes(at: String(Self.open), keepingEmpty: true)
         var parts: [SealedText.Part] = []
         var clear = pieces[0]
         for piece in pieces.dropFirst() {
-            // The input may contain the marker delimiter itself. Keep it, so that Docker gets exactly the text that was
-            // validated.
+            // If this delimiter does not start a valid secret placeholder, it came from the user's file. Keep it as
+            // plain text, so that Docker gets exactly the text that was validated.
             guard let index = Int(piece.bytes(before: String(Self.close))), secrets.indices.contains(index),
                 let rest = piece.bytes(after: String(Self.close))
             else {
@@ -66,7 +68,7 @@ package final class SecretTable {
         }.joined()
     }
 
-    /// Replaces secret markers with `[secret NAME]`, so that the string is safe to print.
+    /// Returns the string with `[secret NAME]` in place of each secret, so that it is safe to print.
     func shown(_ text: String) -> String { seal(text).shown }
 
     /// Hashes the string with its secret values filled in, so that the digest changes when a secret does.

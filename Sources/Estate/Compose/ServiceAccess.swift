@@ -58,7 +58,8 @@ package struct ServiceAccess: Sendable {
         }
         guard !mount.options.isEmpty else { return external }
         let device = mount.options["device"] ?? "no device"
-        // The options are never shown, because they may hold a password.
+        // Treat a volume with the `bind` option as a host path. Never show its mount options, which may hold a
+        // password.
         if mount.options["o"]?.containsBytes("bind") == true {
             return external + Self.privileges(ofHostPath: device, isReadOnly: mount.isReadOnly)
         }
@@ -69,7 +70,8 @@ package struct ServiceAccess: Sendable {
     private static func privileges(ofHostPath written: String, isReadOnly: Bool) -> [Privilege] {
         let path = "/" + Paths.components(of: Paths.join(written, "")).drop { $0 == ".." }.joined(separator: "/")
         if isReadOnly, ["/etc/localtime", "/etc/timezone", "/dev/null"].contains(written) { return [] }
-        // A read-only mount does not make a socket read-only.
+        // Report access to the Docker socket even for a read-only mount, because the container can still send commands
+        // through it.
         let socket = Privilege(.dockerSocket, written)
         if Paths.name(of: path) == "docker.sock" { return [socket] }
         return [Privilege(.hostPath, written, isReadOnly: isReadOnly)]
@@ -83,7 +85,8 @@ package struct ServiceAccess: Sendable {
         switch kind {
         case .network, .volume: return !name.hasBytePrefix("\(stack)_") || name.containsBytes("{{")
         case .config, .secret:
-            // The names of a stack's own configs and secrets end with a digest of their content.
+            // Extract the last part of the name, which is a content digest if the stack itself created this config or
+            // secret.
             let digest = name.splitBytes(at: "_").last ?? ""
             return digest.count != 12 || !digest.allSatisfy(\.isHexDigit)
         }

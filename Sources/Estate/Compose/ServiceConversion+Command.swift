@@ -11,7 +11,8 @@ extension ServiceConversion {
                 )
                 continue
             }
-            // A secret's value may also start with `#`.
+            // Escape each `#` that starts a word, also if it comes from a secret's value, because Docker would read it
+            // as a comment.
             let escaped = CommandString.escapingHashes(in: text) { [secrets = stack.secrets] in
                 $0.first == "#"
                     || !($0.first?.isASCII ?? true) && secrets.seal(String($0.prefix(12))).reveal().first == "#"

@@ -69,7 +69,8 @@ extension ServiceConversion {
                 )
                 continue
             }
-            // This is not an error, because nodes may have manually added labels, which only `trivet plan` can see.
+            // Only warn if no host in the estate file matches. A Swarm node may have a manually added label that
+            // satisfies the constraint, and only `trivet plan` can see such labels.
             if !hosts.contains(where: { constraint.isMet(hostname: $0.name, labels: $0.labels) }) {
                 item.warn(
                     "no host in the estate file satisfies this constraint; \(constraint.remedy(hosts: hosts.map(\.name)))"
@@ -78,7 +79,7 @@ extension ServiceConversion {
         }
     }
 
-    /// A key of a service that corresponds to `deploy.resources.PART.NAME`.
+    /// An older Compose resource key, such as `mem_limit`, and the key under `deploy.resources` that replaces it.
     private struct LegacyLimit {
         var key: String
         var shape: Shape
@@ -109,7 +110,8 @@ extension ServiceConversion {
         let conditions = [
             "always": "any", "unless-stopped": "any", "on-failure": "on-failure", "no": "none", "false": "none",
         ]
-        // Compose also accepts the values of `restart` in `restart_policy.condition`.
+        // Translate values such as `always` in `restart_policy.condition` to Swarm's names, because Compose accepts
+        // them there.
         if let condition = deploy["restart_policy"]?["condition"]?.text.flatMap({ conditions[$0] }) {
             deploy["restart_policy"]?["condition"] = .text(condition)
         }
@@ -153,8 +155,8 @@ extension ServiceConversion {
         deploy["update_config"] = update
         var rollback = deploy["rollback_config"] ?? .mapping([])
         rollback.setDefault("order", .text(order))
-        // By default, Swarm pauses a rollback when a task fails, for example because a host is lost. The remaining
-        // tasks would keep the broken version until an operator intervenes.
+        // Continue a rollback even if a task fails, for example because a host is lost. By default Swarm would pause
+        // it, and the remaining tasks would keep the broken version until an operator intervenes.
         rollback.setDefault("failure_action", .text("continue"))
         deploy["rollback_config"] = rollback
         applyRestartDefaults()
@@ -169,10 +171,12 @@ extension ServiceConversion {
         deploy["restart_policy"] = restart
     }
 
-    /// Enables fast failover by adding a constraint that moves tasks off a host as soon as it is marked as lost.
+    /// Adds a placement constraint that moves the service's tasks off a host as soon as the other hosts cannot reach
+    /// it.
     ///
-    /// After a false alarm, the old and new tasks overlap for a few seconds. A service therefore qualifies only if it
-    /// can run twice, or if it writes only to volumes that are protected by fencing.
+    /// If that host is in fact still running, the old and new tasks overlap for a few seconds. The constraint is
+    /// therefore added only if two copies can safely run at once, or if the old host can be cut off from every volume
+    /// that the service writes to.
     ///
     /// - Returns: whether the constraint was added.
     func enableFastFailover() -> Bool {

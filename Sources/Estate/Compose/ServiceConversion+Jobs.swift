@@ -70,7 +70,7 @@ extension Stack {
         reachable(from: needs[name] ?? [], by: needs)
     }
 
-    /// The services that wait for any of these jobs, directly or through others.
+    /// Returns the services that depend on any of the given jobs, directly or transitively.
     fileprivate static func waiting(for jobs: Set<String>, in needs: [String: [String]]) -> Set<String> {
         var dependents: [String: [String]] = [:]
         for (name, needed) in needs {

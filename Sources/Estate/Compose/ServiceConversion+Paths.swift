@@ -84,7 +84,7 @@ extension ServiceConversion {
     }
 
     func addConfig(_ content: String, named source: String, at target: String, isReadOnly: Bool, _ cursor: Cursor) {
-        // Swarm rejects empty configs.
+        // Replace an empty file's content with a newline, because Swarm rejects empty configs.
         let content = content.isEmpty && Self.looksLikeFile(source) ? "\n" : content
         let sealed = stack.secrets.seal(content)
         let bytes = FileText.bytes(of: sealed.reveal())
@@ -126,7 +126,8 @@ extension StackConversion {
         return slug.isEmpty ? "files" : slug
     }
 
-    /// Lets several hosts mount a volume at once if it replaces a bind-mounted directory that no service writes to.
+    /// Allows several hosts to mount a volume at once if the volume was created from a relative bind mount and all
+    /// services mount it read-only.
     func shareReadOnlyDirectories(_ parts: StackParts, _ services: [ServiceConversion]) {
         let written = Set(services.flatMap(\.volumeUses).filter { !$0.isReadOnly }.map(\.volume))
         for name in parts.directories.keys where !written.contains(name) { parts.volumes.own[name]?.exclusive = false }

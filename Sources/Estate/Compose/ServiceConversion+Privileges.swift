@@ -3,7 +3,8 @@ import Escaping
 extension ServiceConversion {
     func privileges(externals: Set<ExternalPart>) -> [Privilege] {
         var access = ServiceAccess(stack: stack.spec.name, externals: externals)
-        // An untrusted source can choose a secret's value, so evaluate mounts with their secrets filled in.
+        // Fill in secret values before checking mounts for host access, because an untrusted template could hide a host
+        // path in a secret.
         var revealed: [SealedText.Part] = []
         let sources = mounts.map { mount in YAMLValue.mapping(mount.entries.filter { $0.key != "target" }) }.unique
         access.mounts = sources.map { mount in

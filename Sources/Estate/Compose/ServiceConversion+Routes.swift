@@ -18,7 +18,8 @@ package struct ForeignRoute: Sendable, Hashable {
     }
 }
 
-/// Reads the labels of Traefik and Caddy, and the variables of nginx-proxy.
+/// Detects the sites that a service configures for another reverse proxy, through Traefik or Caddy labels or
+/// nginx-proxy variables.
 extension ServiceConversion {
     private static let sshPort = 22
 
@@ -116,7 +117,7 @@ extension ServiceConversion {
         }
         return rules.flatMap { key, rule -> [ForeignRoute] in
             let service = all["\(key.dropLast("rule".count))service"]?.lowercased() ?? ""
-            // Internal services are Traefik's own pages, such as its dashboard.
+            // Skip Traefik's `@internal` services, such as its dashboard, because they are not part of the application.
             guard !service.hasSuffix("@internal") else { return [] }
             let withoutProvider = service.prefix { $0 != "@" }
             let servicePort = all["traefik.http.services.\(withoutProvider).loadbalancer.server.port"]
@@ -134,7 +135,8 @@ extension ServiceConversion {
 
     /// Joins the host names of a rule such as ``Host(`a`) || Host(`b`, `c`)``, or `Host:a,b` in Traefik 1.
     private static func hostArguments(ofTraefikRule rule: String) -> String {
-        // The leading space ensures that the first piece is always the text before the first matcher.
+        // Split the rule at each `Host(` and drop the text before the first one. The added space ensures that this text
+        // is never empty.
         let matchers = " \(rule)".replacingBytes("Host:", with: "Host(").split(separator: "Host(").dropFirst()
         return matchers.map { matcher in matcher.prefix { $0 != ")" && $0 != ";" } }.joined(separator: ",")
     }

@@ -139,8 +139,8 @@ extension ServiceConversion {
             }
             usedVolumes.insert(source)
             volumeUses.append(VolumeUse(volume: source, isReadOnly: isReadOnly, cursor: cursor))
-            // A volume with `exclusive: false` allows concurrent writers, so old and new tasks may overlap in an
-            // update.
+            // Record that the service writes to a volume, so that an update stops the old task before it starts the new
+            // one. Volumes with `exclusive: false` are exempt, because they allow concurrent writers.
             if !isReadOnly, parts.volumes.own[source]?.exclusive != false { sharesData = true }
         }
         var mount = YAMLValue.mapping([.init(key: "type", value: .text(type))])

@@ -102,7 +102,8 @@ package final class ServiceConversion {
 
     private func checkImage(_ mapping: MappingCursor) {
         let build = mapping.entries.first { $0.key == "build" }
-        // An unresolved `extends` has already been reported, and the missing base service may define the image.
+        // Skip the image check if `extends` could not be resolved. That error is already reported, and the base service
+        // may define the image.
         guard mapping["extends"] == nil else { return }
         guard let cursor = mapping["image"] else {
             guard let build else { return entry.name.fault("the service has no image", "add `image: name:tag`") }

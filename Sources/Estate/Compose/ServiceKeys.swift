@@ -33,7 +33,7 @@ enum ServiceKeys {
         "storage_opt": notInSwarm,
     ]
 
-    /// The ignored keys that a service normally works without. Ignoring any other key causes a warning.
+    /// The Compose keys that are dropped without a warning, because a service normally works without them.
     static let harmless: Set<String> = [
         "annotations", "attach", "container_name", "develop", "exclude_from_hc", "expose", "isolation", "links",
         "platform", "pull_policy",

@@ -22,7 +22,8 @@ package struct Stack: Codable, Sendable, Equatable {
     package var remarks: [String] = []
     /// The paths on the operator's machine that the stack reads outside the estate's directory.
     package var outsidePaths: [String] = []
-    /// Whether new services are created paused, because the stack still has to be migrated from an old server.
+    /// Whether new services are created with zero replicas, because the stack's data still has to be migrated from an
+    /// old server.
     package var beginsPaused = false
     /// How long a deployment waits for each job, in seconds.
     package var timeout = 300
@@ -71,7 +72,8 @@ extension Stack {
         package var image: String
         /// The number of replicas, or nil for a global service.
         package var replicas: Int?
-        /// Digest of the service as rendered, with the networks, volumes, configs and secrets it uses.
+        /// A hash of the service's generated YAML and of the networks, volumes, configs and secrets that it uses. It
+        /// shows whether the service has changed.
         package var configuration: String
         package var routes: [Route]
         /// The container ports, such as `80/tcp`, that are published on a host port chosen by Docker.
@@ -83,8 +85,8 @@ extension Stack {
         package var privileges: [Privilege] = []
         /// The Swarm placement constraints, such as `node.labels.disk == ssd`.
         package var constraints: [String] = []
-        /// The shared volumes that pin the service to one node through a ``VolumeLabel`` constraint, or nil if there
-        /// are none.
+        /// The volumes that several tasks share but only one host can mount, or nil if there are none. A placement
+        /// constraint for each (see ``VolumeLabel``) keeps those tasks on the same node.
         package var groupVolumes: [String]?
         /// Whether the service has the constraint ``Labels/notLost``, which moves its tasks off a lost host
         /// immediately.
@@ -95,8 +97,8 @@ extension Stack {
         package var needs: [String] = []
         /// The range of image tags that automatic updates may switch the service to.
         package var tags: TagRange?
-        /// Whether every plan resolves the image's tag at the registry. Otherwise, the tag is resolved only when the
-        /// stack is deployed for another reason.
+        /// Whether every plan queries the registry for the digest that the image's tag points to. If false, the
+        /// registry is queried only when another change causes the stack to be deployed.
         package var isFollowed: Bool
         /// The digest-pinned image that the service last ran. Disaster recovery deploys this image, because the tag may
         /// have moved since.

@@ -22,7 +22,8 @@ extension ServiceConversion {
 }
 
 extension StackConversion {
-    /// Refuses a service that would need an exclusive volume on two hosts at once.
+    /// Reports an error for a service whose tasks would run on several hosts, but use a volume that only one host can
+    /// mount at a time.
     func checkExclusive(_ services: [ServiceConversion]) {
         for service in services {
             checkOrder(service)
@@ -31,13 +32,14 @@ extension StackConversion {
     }
 
     private func checkSpread(_ service: ServiceConversion) {
-        // With plain directories, each task of a global service has its own host's volume.
+        // Allow a global service if volumes are local directories, because each task then uses a separate volume on its
+        // own host.
         let hasVolumePerHost = service.replicas == nil && estate.storage.engine == .directory
         guard let reason = service.reasonToSpread, !hasVolumePerHost else { return }
         var seen: Set<String> = []
         for use in service.exclusiveMounts where seen.insert(use.volume).inserted {
             use.cursor.fault(
-                "`\(use.volume)` is exclusive, so only one host can mount it, but \(reason)",
+                "the volume `\(use.volume)` is exclusive, so only one host can mount it, but \(reason)",
                 "run one replica, or set \(service.sharingAdvice(use.volume))"
             )
         }

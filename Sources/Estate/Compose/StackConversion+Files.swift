@@ -105,7 +105,7 @@ extension StackConversion {
         guard let other = (cursor.isMapping ? mapping?.require("service", "add \(example)") : cursor)?.text(example)
         else { return service }
         guard !through.contains(node.position), through.count < 30 else {
-            cursor.fault("`\(name)` extends itself", "remove one `extends` to break the cycle")
+            cursor.fault("the service `\(name)` extends itself", "remove one `extends` to break the cycle")
             return service
         }
         var source = file
@@ -147,7 +147,7 @@ extension StackConversion {
             let named = paths(item.isMapping ? mapping?.require("path", "add `path: other.yaml`") : item)
             guard let first = named.first else { continue }
             guard !named.contains(where: within.contains), within.count < 30 else {
-                item.fault("`\(first)` includes itself", "remove one `include` to break the cycle")
+                item.fault("the file `\(first)` includes itself", "remove one `include` to break the cycle")
                 continue
             }
             let directory = paths(mapping?["project_directory"]).first ?? Paths.directory(of: first)

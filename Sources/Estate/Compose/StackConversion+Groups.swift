@@ -6,8 +6,8 @@ extension StackConversion {
         let shared = sharedVolumes(of: services)
         for group in VolumeLabel.groups(of: services, volumes: { $0.usedVolumes.intersection(shared) }) {
             if estate.storage.engine == .directory, isSpreadOnPurpose(group) { continue }
-            // A stack with jobs is deployed in batches, so the first service must already satisfy the whole group's
-            // constraints.
+            // Give all services that share a volume each other's placement constraints. They may be deployed one after
+            // another, and the first must pick a host that suits the rest.
             let common = group.filter { !$0.isJob }.flatMap(\.placementConstraints).unique
             let addedBytes = group.count * common.reduce(0) { $0 + $1.utf8.count + 32 }
             guard faults.spend(addedBytes, of: .bytes, at: nil) else { return }
@@ -15,8 +15,8 @@ extension StackConversion {
         }
     }
 
-    /// Returns the exclusive volumes that several tasks mount. Jobs are not counted, because they start on the host of
-    /// the volume's service.
+    /// Returns the volumes that several tasks use but only one host can mount at a time. Jobs are not counted, because
+    /// a job starts on the host where a service already uses the volume.
     private func sharedVolumes(of services: [ServiceConversion]) -> Set<String> {
         var tasks: [String: Int] = [:]
         for service in services where !service.isJob {
@@ -25,8 +25,8 @@ extension StackConversion {
         return Set(services.flatMap(\.exclusiveMounts).map(\.volume)).filter { tasks[$0, default: 0] > 1 }
     }
 
-    /// Whether the Compose file deliberately places these services on different hosts. Without CephFS, it may rely on
-    /// each host having a separate volume.
+    /// Whether the Compose file deliberately places these services on different hosts. Without CephFS that is valid
+    /// even if they name the same volume, because each host has a separate copy.
     private func isSpreadOnPurpose(_ group: [ServiceConversion]) -> Bool {
         let placements = Set(group.map { Set($0.placementConstraints) }.filter { !$0.isEmpty })
         return placements.count > 1 || group.contains { $0.reasonToSpread != nil }

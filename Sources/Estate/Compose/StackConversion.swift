@@ -79,7 +79,8 @@ package final class StackConversion {
         (projects[cursor.position.file ?? ""]?.variables ?? environment)[name]
     }
 
-    /// Looks up a variable that is used without interpolation, and counts its value towards the input size limit.
+    /// Looks up a variable that the Compose file uses by name instead of through `${…}`, and counts its value towards
+    /// the stack's size limit.
     func copy(of name: String, at cursor: Cursor) -> String? {
         variable(name, at: cursor).map { faults.spend($0.utf8.count, of: .bytes, at: cursor.position) ? $0 : "" }
     }
@@ -160,7 +161,8 @@ extension StackConversion {
             node.content = .mapping(
                 entries.filter { !path.isEmpty || !$0.key.hasPrefix("x-") }.map { entry in
                     var entry = entry
-                    // File content that is embedded in a mount is not expanded, just like a file on disk.
+                    // Do not expand variables in a mount's inline `content`, because they would not be expanded in a
+                    // mounted file either.
                     if entry.key == "content", node["target"] != nil { return entry }
                     entry.value = interpolate(entry.value, path: path.isEmpty ? entry.key : "\(path).\(entry.key)")
                     return entry

@@ -68,15 +68,17 @@ package struct StackDocument: Sendable {
         root["services"]?[job] = service
     }
 
-    /// Preserves the `trivet.ended` label and the restart condition of an existing service that is allowed to exit.
+    /// Carries two settings of a deployed service that is allowed to exit into this stack file: its restart condition,
+    /// and the `trivet.ended` label, which identifies its last successfully exited task.
     ///
-    /// - Parameter condition: the current restart condition, if the service is otherwise unchanged. Changing the
-    ///   condition would replace its tasks.
+    /// - Parameter condition: the deployed restart condition, if the service is otherwise unchanged. Changing it would
+    ///   replace the tasks.
     package mutating func preserveExitState(of service: String, label: String?, condition: String?, isIdle: Bool) {
         guard var deploy = root["services"]?[service]?["deploy"], deploy["labels"]?[Labels.ended] != nil else { return }
         if label != nil || condition != nil { deploy["labels"]?[Labels.ended] = label.map(YAMLValue.text) }
         if let condition { deploy["restart_policy"]?["condition"] = .text(condition) }
-        // Swarm treats a new task that exits as a failed update, and would roll the service back.
+        // Let the update continue when the new task exits. Swarm would otherwise count this expected exit as a failure
+        // and roll the service back.
         if isIdle { deploy["update_config"]?["failure_action"] = .text("continue") }
         root["services"]?[service]?["deploy"] = deploy
     }

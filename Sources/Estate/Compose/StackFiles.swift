@@ -6,8 +6,8 @@ package final class StackFiles {
     private(set) var outside: Set<String> = []
     /// The paths of the Compose and env files that were read.
     package private(set) var parsed: Set<String> = []
-    /// The values for `${trivet:NAME}` placeholders. They come from the stack's `env`, with markers in place of
-    /// secrets.
+    /// The values for `${trivet:NAME}` placeholders, from the stack's `env`. A secret appears here as a reference into
+    /// ``SecretTable`` instead of its value.
     var variables: [String: String] = [:]
     private let source: FileSource
     private let spec: StackSpec
@@ -25,7 +25,7 @@ package final class StackFiles {
     func read(_ path: String) throws(FileRefusal) -> String? {
         guard count(path) else { return nil }
         do {
-            // `.env` may be a link to the directory of a virtual environment.
+            // Treat a directory as a missing file, because `.env` is sometimes a link to a Python virtual environment.
             if source.realPath(path) != nil, source.isDirectory(path) { return nil }
             try admit(path)
             return try source.read(path).map { text in try SecretPlaceholder.fill(text) { try value(of: $0, in: path) }
@@ -43,12 +43,13 @@ package final class StackFiles {
         do { return try FileSource.decoded(content) } catch { throw FileRefusal(error, reading: path) }
     }
 
-    /// Whether a file exists. Also returns true if access is denied, so that the following read reports the reason.
+    /// Whether a file exists. Also returns true if access is denied, so that the caller tries to read it and gets the
+    /// real error.
     func hasFile(_ path: String) -> Bool {
         do { return try read(path) != nil } catch { return true }
     }
 
-    /// - Throws: if the path is a directory that the stack is not allowed to read.
+    /// Whether the path is a directory. Throws if it is one that the stack is not allowed to read.
     func isDirectory(_ path: String) throws(FileRefusal) -> Bool {
         guard count(path), source.isDirectory(path) else { return false }
         try admit(path)
@@ -87,8 +88,8 @@ package final class StackFiles {
         do { try source.check(path) } catch { throw FileRefusal(error, reading: path) }
         guard path != "/dev/null", let real = source.realPath(path) else { return }
         let looksGranted = granted.contains { Paths.isWithin(Paths.join("", path), Paths.join("", $0)) }
-        // If `reads` is not set, a stack may name outside paths explicitly, but must not reach them through a symbolic
-        // link.
+        // Allow a path that resolves into a permitted directory. If the stack has no `reads` list, also allow a path
+        // that openly points elsewhere, but refuse one that escapes through a symbolic link.
         guard realGranted.contains(where: { Paths.isWithin(real, $0) }) || spec.reads == nil && !looksGranted else {
             let isInEstate = Paths.isWithin(real, realEstate)
             let list = (granted + [isInEstate ? Paths.rest(of: real, behind: realEstate) : real]).map {

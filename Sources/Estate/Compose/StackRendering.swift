@@ -54,8 +54,9 @@ struct StackRendering {
         return deployable
     }
 
-    /// Returns the volumes or networks with a custom `name`. They count as external, because the stack `app` could use
-    /// a name that belongs to the stack `app_db`.
+    /// Returns the volumes or networks with a custom `name`. They are treated as external, because a custom name can
+    /// refer to another stack's resource even if it has this stack's prefix (`app_db_data` fits both `app` and
+    /// `app_db`).
     private func renamed(_ kind: ExternalPart.Kind, _ parts: [String: YAMLValue]) -> [ExternalPart] {
         parts.compactMap { key, part in
             guard let name = part["name"]?.text, name != "\(stack.spec.name)_\(key)" else { return nil }
@@ -71,8 +72,8 @@ struct StackRendering {
             .compactMap { $1["name"]?.text }.sorted().map { ExternalPart(kind, $0) }
     }
 
-    /// Returns the top-level declarations that one service uses. They count towards the size limit once per service,
-    /// because they are hashed into its digest.
+    /// Returns the top-level networks, volumes, configs or secrets that one service uses. Each call counts them towards
+    /// the stack's size limit, because they are hashed again for every service.
     private func section(_ parts: [String: YAMLValue], only used: Set<String>) -> YAMLValue? {
         guard !stack.faults.budget.isExhausted,
             let section = section(used.reduce(into: [:]) { own, name in own[name] = parts[name] })
@@ -102,7 +103,8 @@ struct StackRendering {
             of: YAMLWriter.write(digestInput(service), doublingDollars: false),
             length: 16
         )
-        // These defaults are applied after the digest is computed, so changing them does not trigger a deployment.
+        // Apply Trivet's defaults only after the service's configuration has been hashed, so that a changed default
+        // does not redeploy the service.
         service.raiseHealthTimeout()
         let constraints = service.placementConstraints.filter { Constraint($0)?.volume == nil }
         let leavesLostHost = service.enableFastFailover()

@@ -50,7 +50,7 @@ enum CloudReader {
 
     private static func account(_ cursor: Cursor, _ example: String, _ keys: [String]) -> Account? {
         guard let all = cursor.mapping(example, known: CloudSpec.Provider.allCases.map(\.rawValue)) else { return nil }
-        if all.entries.isEmpty { cursor.fault("no provider is named", "use \(example)") }
+        if all.entries.isEmpty { cursor.fault("no provider is named in the cloud settings", "use \(example)") }
         guard let entry = all.entries.first, let provider = CloudSpec.Provider(rawValue: entry.key) else { return nil }
         return entry.value.mapping(example, known: keys).map { Account(provider: provider, mapping: $0) }
     }
@@ -77,7 +77,7 @@ extension EstateValidator {
         }
         if estate.network.admin.isEmpty {
             (root["network"] ?? first.ssh).fault(
-                "the firewall of new servers would lock you out",
+                "the firewall of new servers would lock you out, because `network.admin` allows no IPv4 address to use SSH",
                 "add your own IPv4 address: `network: { admin: [198.51.100.7] }`"
             )
         }

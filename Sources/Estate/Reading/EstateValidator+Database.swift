@@ -53,8 +53,8 @@ extension EstateValidator {
         }
     }
 
-    /// Validates `exactly_once`. It needs a user with write access, and another Galera member that can confirm whether
-    /// an interrupted write committed.
+    /// Validates a database user's `exactly_once` setting. The user must have write access, and the engine must be
+    /// Galera, so that another server can confirm whether an interrupted write committed.
     private func checkExactlyOnce(_ spec: DatabaseSpec, _ written: Cursor) {
         let places =
             spec.databases.map { ($0.owner, written.mappingValue("databases")?.mappingValue($0.name)) }
@@ -68,7 +68,7 @@ extension EstateValidator {
                 )
             } else if user.writes.isEmpty {
                 key.fault(
-                    "`\(user.name)` has no write access",
+                    "`\(user.name)` has no write access, so `exactly_once` has no effect for this user",
                     "remove `exactly_once`, or add a database under `writes`"
                 )
             }

@@ -24,7 +24,7 @@ extension EstateValidator {
         }
         if spec.network, estate.network.privateRange == nil {
             cursor.mappingValue("network")?.fault(
-                "there is no private network to reach",
+                "there is no private network to reach through Cloudflare, because `network.private` is not set",
                 "add `network: { private: 10.0.0.0/24 }`, or remove it here"
             )
         }

@@ -1,7 +1,8 @@
 import Escaping
 
 extension EstateValidator {
-    /// Validates the Grafana settings, and checks that watches refer to existing stacks and databases.
+    /// Validates the Grafana settings, and checks that the monitoring checks under `watch:` refer to existing stacks
+    /// and databases.
     func monitoring() {
         dashboards()
         let stacks = Set(estate.stacks.map(\.name))
@@ -24,8 +25,9 @@ extension EstateValidator {
         }
     }
 
-    /// Checks that Grafana's stack name is free, and that its host name is internal or protected by Cloudflare. The
-    /// console's login does not cover Grafana.
+    /// Checks that no other stack uses Grafana's stack name, and that Grafana's host name is internal or behind a
+    /// Cloudflare login. Otherwise anyone could reach Grafana, since the login of Trivet's web console does not protect
+    /// it.
     private func dashboards() {
         guard let name = estate.monitoring?.grafana, let cursor = root["monitoring"]?.mappingValue("grafana") else {
             return

@@ -36,7 +36,8 @@ package struct FileSource: Sendable {
         return both
     }
 
-    /// Whether a file exists. Also returns true if access is denied, so that the following read reports the reason.
+    /// Whether a file exists. Also returns true if access is denied, so that the caller tries to read it and gets the
+    /// real error.
     package func hasFile(_ path: String) -> Bool {
         do { return try read(path) != nil } catch { return true }
     }

@@ -34,7 +34,7 @@ enum WatchReader {
         guard given.count == 1, let (kind, own) = given.first else {
             let meant = kinds.map { "`\($0.key)`" }.joined(separator: ", ")
             cursor.fault(
-                given.isEmpty ? "the watch has no check" : "the watch has several checks",
+                given.isEmpty ? "the watch has no check, such as `http` or `tcp`" : "the watch has several checks",
                 "set exactly one of \(meant)"
             )
             return nil

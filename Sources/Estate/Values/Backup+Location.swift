@@ -1,7 +1,8 @@
 import Escaping
 
 extension BackupTarget {
-    /// The warning about a repository that is stored in the estate that it protects.
+    /// Returns the warning that backups are stored on the estate's own disks, and would be lost along with the original
+    /// data.
     package static func insideWarning(_ target: String) -> String {
         "the backups at \(target) are on the estate's own disks and would not survive the loss of the estate; "
             + "set `backup:` to an off-site location, then run `trivet backup init`"

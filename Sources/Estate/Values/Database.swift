@@ -78,8 +78,8 @@ package struct DatabaseUser: Sendable, Equatable {
     package var causality: Causality?
     /// The user's maximum number of concurrent connections per SQL router, or nil for no limit.
     package var connections: Int?
-    /// Whether each write also stores a marker. If a database member is lost during the write, the marker shows on the
-    /// other members whether it committed.
+    /// Whether each of the user's writes also stores a record of itself. If a database server fails during a write,
+    /// that record shows on the other servers whether the write committed.
     package var isExactlyOnce: Bool
 
     package init(

@@ -100,7 +100,8 @@ extension Route {
 }
 
 extension Estate {
-    /// The hosts' public IPv4 addresses, as far as their SSH targets reveal them.
+    /// The hosts' public IPv4 addresses, taken from their `ssh:` settings. A host without such an address there is
+    /// omitted.
     package var publicAddresses: [String] {
         hosts.compactMap { host in
             guard case .remote(_, let place, _) = host.ssh, AddressRange.address(place) != nil,

@@ -1,7 +1,7 @@
 /// The validated contents of one `trivet.yaml`: a set of servers and the applications that run on them.
 package struct Estate: Sendable, Equatable {
-    /// The estate's name, in lower-case letters, digits and dashes. It is used in Swarm labels and in the names of the
-    /// lab and the certificate authority.
+    /// The estate's name, in lower-case letters, digits and dashes. It appears in Swarm labels, and in the names of the
+    /// estate's certificate authority and test environment (`trivet lab`).
     package var name: String
     /// The hosts in file order. Without shared storage, the first host runs the registry.
     package var hosts: [Host]

@@ -21,8 +21,8 @@ package struct Schedule: Sendable, Equatable, Codable {
     package var text: String
     /// The interval between runs, in seconds.
     package var period: Int
-    /// The time of the first run in seconds since 1970, in the hosts' time zone. It is nil for plain intervals such as
-    /// `every 15m`.
+    /// The offset in seconds that aligns runs to the configured weekday and time, counted from the start of 1970 in the
+    /// hosts' time zone. It is nil for plain intervals such as `every 15m`.
     private var offset: Int?
 
     /// Parses a schedule such as `daily 03:00`, `sunday 03:00`, `hourly` or `every 15m`.
@@ -30,7 +30,7 @@ package struct Schedule: Sendable, Equatable, Codable {
         self.text = text
         if let time = UpgradeWindow(text.lowercased()) {
             period = (time.weekday == nil ? 1 : 7) * Periods.day
-            // 1 January 1970 was a Thursday.
+            // Count the weekday from Thursday, because Unix time starts on Thursday, 1 January 1970.
             offset = (time.weekday.map { ($0 + 3) % 7 } ?? 0) * Periods.day + time.minute * 60
         } else if let seconds = text == "hourly"
             ? 3600 : text.hasPrefix("every ") ? Periods.seconds(String(text.dropFirst(6))) : nil, seconds >= 60

@@ -6,7 +6,8 @@ package enum Labels {
     package static let stack = "com.docker.stack.namespace"
     /// Holds the estate's name. Trivet may remove a stack with this label once it is no longer in the estate file.
     package static let estate = "trivet.estate"
-    /// Digest of the service as Trivet rendered it.
+    /// The label that holds a hash of the service's generated configuration, which shows whether the service has
+    /// changed.
     package static let configuration = "trivet.configuration"
     /// Lists the service's routes as space-separated `hostname:containerPort` pairs.
     package static let routes = "trivet.routes"
@@ -16,7 +17,7 @@ package enum Labels {
     package static let lost = "trivet.lost"
     /// The placement constraint that moves a service's tasks off a node as soon as it is marked as lost.
     package static let notLost = "node.labels.\(lost)!=yes"
-    /// A service label that is changed briefly in order to restart a rollback.
+    /// A service label that Trivet changes briefly, because a change to the service makes Swarm restart a rollback.
     package static let rolledBack = "trivet.rolled-back"
     /// Marks a paused service, and holds the number of replicas to restore when it is resumed.
     package static let paused = "trivet.paused"
@@ -24,22 +25,23 @@ package enum Labels {
     package static let run = "trivet.run"
     /// Marks a run of a scheduled job, and holds the job's name.
     package static let job = "trivet.job"
-    /// Marks a service that is not restarted after a successful exit, and identifies the last task that exited that
-    /// way.
+    /// The label of a service that stays stopped after it exits successfully. Its value identifies the last task that
+    /// exited successfully.
     package static let ended = "trivet.ended"
     /// Lists the node labels that came from the estate file, separated by commas.
     package static let given = "trivet.labels"
     /// Marks the Swarm config that stores the state of automatic image updates.
     package static let updates = "trivet.updates"
-    /// Marks a service while one of its tasks is being rebalanced. It holds the temporary constraint or the original
-    /// number of replicas.
+    /// The label of a service while one of its tasks is moved to even out the hosts. Its value records what to undo
+    /// afterwards: the temporary placement constraint, or the original number of replicas.
     package static let balancing = "trivet.moving"
     /// Marks a service that is paused while its data is being replaced. The value is a ``HoldReason``.
     package static let held = "trivet.undoing"
-    /// Lists, as JSON, the data swaps that a paused service is waiting for. It is set together with ``held``.
+    /// The label that lists, as JSON, the data replacements that must finish before a paused service can start again.
+    /// It is set together with ``held``.
     package static let swaps = "trivet.swaps"
-    /// Holds a keyed digest of the registry credentials that Swarm stored with the service, since Docker does not
-    /// reveal them.
+    /// The label that holds a keyed hash of the service's registry credentials. Docker does not reveal stored
+    /// credentials, so the hash is how Trivet detects that they changed.
     package static let login = "trivet.login"
     /// Holds the service's image update policy: `auto`, `notify` or `off`.
     package static let update = "trivet.update"
@@ -50,6 +52,7 @@ package enum HoldReason: String, Sendable {
     /// An update is being rolled back. The data may be only partly restored, so only that rollback or the operator may
     /// resume the service.
     case rollback = ""
-    /// A volume is being replaced. Once it is in place, `trivet apply` may also resume the service.
+    /// One of the service's volumes is being replaced. Once the new volume is in place, `trivet apply` may resume the
+    /// service.
     case replacement
 }

@@ -40,7 +40,7 @@ package struct MonitoringSpec: Sendable, Equatable {
 /// An override for a built-in alert.
 package enum AlertTuning: Sendable, Equatable {
     case off
-    /// Replaces the alert's threshold with this fraction.
+    /// Makes the alert fire above this usage fraction, such as 0.95, instead of its default threshold.
     case above(Double)
 }
 

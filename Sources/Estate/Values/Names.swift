@@ -81,8 +81,8 @@ package enum Names {
         return text.utf8.count <= 64 && !own.contains(text.lowercased()) && text.utf8.allSatisfy(isNameByte)
     }
 
-    /// Whether a file at this path would turn its directory into a Git repository or an estate. Both have settings that
-    /// can run commands.
+    /// Whether a file at this path would make its directory a Git repository or a Trivet estate. Such a file is
+    /// dangerous if untrusted, because Git and Trivet settings can run commands.
     package static func isProjectMarkerFile(_ path: String) -> Bool {
         Paths.components(of: path).contains(".git") || ["HEAD", "trivet.yaml"].contains(Paths.name(of: path))
     }

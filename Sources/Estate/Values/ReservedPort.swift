@@ -39,8 +39,8 @@ extension Estate {
         return all
     }
 
-    /// The port range of Ceph's daemons, which take the lowest free ports, four per disk. It is narrowed where
-    /// possible, because Ceph's default range up to 7568 includes ports that applications use.
+    /// The port range reserved for Ceph's daemons, which take the lowest free ports, four per disk. With at most eight
+    /// disks per host it ends at 6879, because Ceph's default range up to 7568 includes ports that applications use.
     package var cephPorts: ClosedRange<Int> { 6800...(hosts.allSatisfy { $0.disks.count <= 8 } ? 6879 : 7568) }
 
     func engine(on port: Int) -> String? {

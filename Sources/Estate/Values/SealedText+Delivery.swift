@@ -1,4 +1,4 @@
-/// Restricts the encoding of secrets to the connection to a host. All other encoders throw when they meet a secret.
+/// Ensures that secret values are encoded only when they are sent to a host. Every other encoder throws on a secret.
 extension CodingUserInfoKey {
     /// Allows an encoder to write secret values. Only the encoder for host connections sets it.
     package static let deliversSecrets = CodingUserInfoKey(rawValue: "trivet.delivers-secrets")

@@ -17,7 +17,8 @@ package enum StorageEngine: String, Sendable, Codable, CaseIterable {
 
 /// The program with which hosts mount CephFS.
 package enum CephFSClient: String, Sendable, Codable, CaseIterable {
-    /// The kernel's client where the kernel supports the fsync guard, and `ceph-fuse` elsewhere.
+    /// Uses the kernel's CephFS client if the kernel supports the fsync guard (Trivet's protection against silently
+    /// lost writes), and `ceph-fuse` otherwise.
     case auto
     case kernel
     case fuse

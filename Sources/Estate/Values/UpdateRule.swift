@@ -2,7 +2,8 @@
 package struct UpdateRule: Sendable, Equatable, Codable {
     /// The allowed tag range of each service. The empty key holds the default for all other services.
     package var tags: [String: TagRange] = [:]
-    /// The delay in seconds between discovering a new image and deploying it, or nil for the registry's default.
+    /// The delay in seconds between discovering a new image and deploying it. If nil, a default applies that depends on
+    /// the image's registry.
     package var wait: Int?
     /// The time of day in which updates may run, or nil for each service's default.
     package var window: DaySpan?

@@ -1,4 +1,5 @@
-/// The node label that keeps the services of a shared exclusive volume on one host.
+/// The value of a Swarm node label that says where a volume's services run. It keeps them together when only one host
+/// can mount the volume at a time.
 package enum VolumeLabel: String, Sendable {
     /// The volume's services run on this node.
     case current = "yes"

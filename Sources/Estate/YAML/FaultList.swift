@@ -7,7 +7,8 @@ package final class FaultList {
     let file: String
     package let budget: ReadingBudget
 
-    /// - Parameter budget: tracks the input size limits, which all files of one stack share.
+    /// Creates an empty error list for a file. `budget` tracks the input size limits, which all files of one stack
+    /// share.
     package init(file: String, budget: ReadingBudget = ReadingBudget()) {
         self.file = file
         self.budget = budget

@@ -2,8 +2,8 @@
 /// files.
 package final class ReadingBudget {
     fileprivate var spent: [Limit: Int] = [:]
-    /// Whether a limit has been exceeded. Parsing then stops and records no more errors, since they would be mere
-    /// consequences.
+    /// Whether a size limit has been exceeded. Parsing then stops, and later errors are dropped because they would only
+    /// result from the incomplete parse.
     fileprivate(set) package var isExhausted = false
 }
 

@@ -3,7 +3,7 @@ import Escaping
 extension FaultList {
     /// Records a YAML syntax error with libyaml's message and a likely fix.
     func add(syntaxError error: YAMLEvents.Failure, in text: String) {
-        // For an unclosed quote, the opening position is more useful than the end of the file.
+        // Report an unclosed quote where it opens, which is more useful than the end of the file.
         let position = error.problem.contains("end of stream") ? error.begin ?? error.position : error.position
         let remedy = Self.remedy(for: error.problem, line: TextPositions.line(position.line, of: text))
         add("the file is not valid YAML: \(error.problem)", remedy, at: position)

@@ -24,11 +24,11 @@ package indirect enum YAMLValue: Sendable, Hashable {
     case inline(YAMLValue)
 
     package enum Tag: String, Sendable {
-        /// Compose removes what earlier files have set.
+        /// The `!reset` tag, which makes Compose remove the value that earlier files have set.
         case reset
-        /// Compose replaces what earlier files have set, instead of merging it.
+        /// The `!override` tag, which makes Compose replace the value from earlier files instead of merging with it.
         case override
-        /// The estate file refers to a secret by its name.
+        /// The `!secret` tag, with which the estate file refers to a secret by name.
         case secret
     }
 

@@ -33,7 +33,8 @@ struct DokployTemplate {
 
     private mutating func value(of name: String, depth: Int) -> VariableValue? {
         if known[name] == nil, let own = variables[name]?.text {
-            // Remove the variable before expanding it, because it may call a helper with the same name.
+            // Remove the variable before expanding its value, so that `password = "${password}"` calls Dokploy's
+            // built-in generator instead of referring to itself.
             variables[name] = nil
             known[name] = fill(own, depth: depth + 1)
         }

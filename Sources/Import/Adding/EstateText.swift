@@ -51,7 +51,8 @@ package enum EstateText {
 
     private static func value(of spec: StackSpec) -> YAMLValue {
         var stack = YAMLValue.mapping([])
-        // An explicit list prevents a `compose.override.yaml` that appears later from being merged automatically.
+        // Write the Compose files as a list if `overrides` is set, so that a `compose.override.yaml` that appears later
+        // is not merged automatically.
         stack["compose"] = spec.overrides.map { .texts([spec.compose] + $0) } ?? .text(spec.compose)
         stack["reads"] = spec.reads.map(YAMLValue.texts)
         stack["from"] = spec.from.map(YAMLValue.text)

@@ -9,9 +9,9 @@ package struct KnownSecrets {
     /// One escaped or literal form in which a secret can appear in a file.
     package struct Spelling {
         package var written: String
-        /// The value that results when this form is parsed as part of a Compose file.
+        /// The text that Compose gets when it unescapes this spelling of the secret.
         package var inCompose: String
-        /// The value that results when a shell parses this form.
+        /// The text that a shell gets when it unescapes this spelling of the secret.
         package var inShell: String
         fileprivate var isDistinctive: Bool
     }
@@ -28,10 +28,12 @@ package struct KnownSecrets {
     /// all matches.
     private var spellings = [[Spelling]](repeating: [], count: 1 << 16)
 
-    /// - Parameter publicNames: the names of images, services, users and paths. They are not redacted even if a
-    ///   password has the same value.
+    /// Prepares a search for the given secrets.
+    ///
+    /// - Parameter publicNames: the names of images, services, users and paths, which stay visible even if a password
+    ///   equals one.
     package init(_ secrets: some Sequence<Secret>, publicNames: [String]) {
-        // A secret that came from a file ends with a line break.
+        // Strip a trailing line break, which a secret has if it was read from a file.
         let values = secrets.map { $0.reveal() }.map { $0.last?.isNewline == true ? String($0.dropLast()) : $0 }
             .filter { $0.utf8.count > 2 && !["true", "false", "yes", "off"].contains($0) }
         let names = publicNames.unique.joined(separator: "\n")

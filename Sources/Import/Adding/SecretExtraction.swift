@@ -30,7 +30,7 @@ package struct SecretExtraction {
         }
     }
 
-    /// Turns each plain variable that contains a secret, such as a database URL, into a secret as a whole.
+    /// Stores a variable's entire value as a secret if it contains a known password, as a database URL may.
     package mutating func extractFromEnvironment(_ known: KnownSecrets) {
         for (index, variable) in spec.environment.enumerated() {
             guard case .text(let text) = variable.value, !known.matches(in: "\(variable.name)=\(text)").isEmpty else {

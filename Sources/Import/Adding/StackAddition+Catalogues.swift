@@ -46,7 +46,7 @@ extension StackAddition {
         return true
     }
 
-    /// The variables that `exports.sh` sets without running a command.
+    /// Returns the variables in an Umbrel app's `exports.sh`, except those whose value comes from running a command.
     private func umbrelExports() -> [String: String] {
         var exports: [String: String] = [:]
         let lines = (catalogueFile("exports.sh") ?? "").split(separator: "\n").filter {
@@ -58,7 +58,7 @@ extension StackAddition {
         return exports
     }
 
-    /// Offers a route to the service that the settings of `app_proxy` point to.
+    /// Offers the operator a route to the service that Umbrel's reverse proxy, `app_proxy`, would forward requests to.
     private func routeUmbrelProxy(_ settings: YAMLNode, to services: [YAMLNode.Entry], exports: [String: String]) {
         func setting(_ key: String) -> String {
             Interpolation(
@@ -106,7 +106,8 @@ extension StackAddition {
                 )
             }
             let words = variable.split(separator: "_").map(String.init)
-            // In Coolify templates, the text in `${NAME:?text}` is a suggested value.
+            // For a variable outside Coolify's `SERVICE_…` convention, use the text in `${NAME:?text}`, which Coolify
+            // treats as a suggested value.
             guard words.count > 2, words[0] == "SERVICE" else {
                 return message.flatMap {
                     $0.isEmpty || $0.contains(" ")

@@ -4,7 +4,8 @@ import Estate
 extension StackAddition {
     func declareVolumes(_ services: [ServiceConversion]) {
         for name in services.flatMap(\.undeclaredVolumes) { changes.set(["volumes", name], to: .mapping([])) }
-        // A new stack has no data on any host yet, so its local volumes can use Trivet's driver.
+        // Switch local volumes to Trivet's volume driver. That is safe, because a new stack has no data on any host
+        // yet.
         let declared = services.first?.parts.volumes.rendered ?? [:]
         for (name, volume) in declared.sorted(by: { $0.key < $1.key })
         where volume["driver"]?.text == "local" && volume["driver_opts"] == nil {
@@ -17,7 +18,7 @@ extension StackAddition {
         let allowsEmpty = variables.contains { name in name.contains("ALLOW_EMPTY") || name.hasSuffix("AUTH_METHOD") }
         for service in services {
             dropPorts(of: service)
-            // Debian 13 has no /etc/timezone to mount.
+            // Mount /dev/null in place of /etc/timezone, which Debian 13 lacks, so that the service can start.
             if let target = service.mounts.first(where: { $0["source"]?.text == "/etc/timezone" })?["target"]?.text {
                 addMount("/dev/null:\(target):ro", to: service)
             }

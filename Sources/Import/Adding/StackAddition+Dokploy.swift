@@ -81,7 +81,7 @@ extension StackAddition {
             where catalogueFaults.spend(1, of: .values, at: nil) && Paths.isWithin(resolvePath(file), directory) {
                 let place = Paths.join(target, Paths.rest(of: resolvePath(file), behind: directory))
                 addMount(Escape.dollars("\(file):\(place):ro"), to: service)
-                remarks.append("\(service.name): \(place) holds a secret, so it is a read-only config")
+                remarks.append("\(service.name): the file \(place) holds a secret, so it is a read-only config")
             }
         }
     }

@@ -31,7 +31,8 @@ extension StackAddition {
         if let existing, site.hostName == nil { return existing.hostName }
         let port = site.port ?? Self.defaultPort
         let target = "\(site.service):\(port)"
-        // A site that another proxy protects has no default, so that pressing Enter cannot make it public.
+        // Suggest no default host name for a site that its original proxy restricts, so that pressing Enter cannot make
+        // the site public.
         let usual = site.caution == nil ? site.hostName : nil
         let warning = site.caution.map { "Careful: \($0). " } ?? ""
         let question = "\(warning)Host name for \(target) (Enter for \(usual ?? "none")):"
@@ -54,7 +55,7 @@ extension StackAddition {
     func hostName(_ own: String? = nil) -> String {
         if let name = own ?? spec.routes.first?.hostName ?? answers.routes.first { return name }
         fault(
-            "the application must know its host name",
+            "the application must know its host name, but the stack has no route",
             "add `--route NAME`, such as `--route \(spec.name).example.org`"
         )
         return "example.org"
@@ -82,7 +83,8 @@ extension StackAddition {
             guard let port = service.likelyPort, !nonHTTPPorts.contains(port) else { return nil }
             return ForeignRoute(service: service.name, port: port)
         }
-        // Services that others depend on are rarely the application itself, so they come last.
+        // When guessing which service is the web application, try dependencies of other services last, because they
+        // rarely are.
         let needed = Set(all.flatMap(\.needs).map(\.service))
         return sites.filter { !needed.contains($0.service) } + sites.filter { needed.contains($0.service) }
     }

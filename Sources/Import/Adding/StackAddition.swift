@@ -50,7 +50,8 @@ package final class StackAddition {
     var answers: Answers
     /// Collects errors and enforces size limits for template files such as `template.toml`.
     lazy var catalogueFaults = FaultList(file: spec.compose)
-    /// The most recent conversion. Once a size limit is exceeded, it is reused instead of converting again.
+    /// The latest conversion of the Compose file to Swarm format. If the files exceed a size limit, this result is
+    /// reused instead of converting them again.
     private var lastConversion: StackConversion?
     /// The template files that contain secret placeholders, as paths relative to the Compose file.
     var filesWithSecrets: [String] = []

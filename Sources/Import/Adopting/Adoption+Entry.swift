@@ -7,11 +7,11 @@ extension Adoption {
         package var origin: String
         package var routes: [String]
         package var bytes: Int
-        /// The estimated outage of the move, in seconds.
+        /// The application's estimated downtime during its migration, in seconds.
         package var outage: Int
         package var moves: [String]
         package var decisions: [String]
-        /// The reasons why the application was not added.
+        /// The reasons why the application could not be added to the estate.
         package var obstacles: [String]
 
         func redacted(by known: KnownSecrets) -> Entry {
@@ -26,7 +26,7 @@ extension Adoption {
 }
 
 extension Adoption.Entry {
-    /// The figures from which the outage of a move is estimated.
+    /// The constants used to estimate an application's downtime during its migration.
     private enum Estimate {
         static let siteSeconds = 6
         static let containerSeconds = 15

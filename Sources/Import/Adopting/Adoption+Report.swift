@@ -26,7 +26,8 @@ extension Adoption {
     /// Escapes markup and control characters, because report lines contain untrusted text from the old server.
     private static func markdown(_ line: String) -> String { Escape.markdown(line.visible) }
 
-    /// Everything on the old server that belongs to no application.
+    /// Describes the databases, cron jobs and other items on the old server that belong to no application, and so are
+    /// not migrated.
     func remains(of old: OldServer, besides all: [Application]) -> [String] {
         let engines = ["sshd", "apache2", "nginx", "mariadbd", "mysqld", "docker", "containerd", "systemd"]
         var rest = old.databases.sizes.keys.sorted().filter { name in

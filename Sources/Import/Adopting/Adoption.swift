@@ -83,8 +83,8 @@ package struct Adoption: Sendable {
         return containers + sites
     }
 
-    /// Returns an obstacle if two applications share files or a database. After one of them has moved, the other
-    /// would keep writing to the old copy.
+    /// Returns an error message if two applications share files or a database. They cannot be migrated separately,
+    /// because the one that stays behind would keep writing to the old copy.
     private static func sharedData(_ one: Application, _ other: Application) -> String? {
         let path = one.plan.folders.map(\.path).first { path in
             other.plan.folders.contains { folder in
@@ -143,7 +143,7 @@ package struct Adoption: Sendable {
             self.files = files
             self.secrets = secrets
         }
-        return taken.sorted().map { "\($0) already exists with different content" }
+        return taken.sorted().map { "\($0) already exists with different content, and is not overwritten" }
             + faults.map { fault in "\(fault.path): \(fault.problem); \(fault.remedy)" }
     }
 

@@ -72,7 +72,9 @@ extension Application {
                 if !logins.isEmpty, isDatabaseSetting {
                     value = value.replacingBytes(address, with: estate.network.service)
                 } else {
-                    plan.decisions.append("\(service.name): \(key) refers to the old server; for mail, use a relay")
+                    plan.decisions.append(
+                        "\(service.name): the variable \(key) refers to the old server; for mail, use a relay"
+                    )
                 }
             }
             let hasPassword = logins.contains { login in login.password != login.user && words.contains(login.password)
@@ -100,7 +102,8 @@ extension Application {
     }
 
     private struct SecretVariable {
-        /// A password of up to this length may also be an ordinary word.
+        /// The length up to which a password could also be an ordinary word, so that not every occurrence of it may be
+        /// replaced.
         private static let ambiguousLength = 8
 
         var name: String
@@ -112,7 +115,8 @@ extension Application {
             guard value.count > Self.ambiguousLength || line.contains(name) || line == value else { return line }
             var line = line
             for spelling in [Escape.dollars(value), value].unique {
-                // Inside a YAML flow collection, a reference with braces would need quotes.
+                // Before a comma or closing bracket, write `$NAME` instead of `${NAME}`, because braces would need
+                // quotes inside an inline YAML list or mapping.
                 for delimiter in [",", "}", " }", "]", " ]"] {
                     line = line.replacingBytes(spelling + delimiter, with: "$\(name)\(delimiter)")
                 }

@@ -66,7 +66,8 @@ extension Application {
         }
     }
 
-    /// Swarm's API does not reveal secrets, so their values were read from a running task.
+    /// Returns a Swarm secret's value as it was read from a running task on the old server, since Swarm's API does not
+    /// reveal secrets.
     private static func secretValue(in file: JSONValue, of service: OldService, _ old: OldServer) -> String? {
         let fileName = (file["Name"].text ?? "").trimmingBytePrefix("/run/secrets/")
         return old.found["secret"]?["\(service.swarm["Name"].text ?? "")/\(fileName)"]

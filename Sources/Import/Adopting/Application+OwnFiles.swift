@@ -14,7 +14,8 @@ extension Application {
             [$0]
         }
         guard let wanted = normalisedServices(in: estate, running: services) else { return nil }
-        // A password that is quoted or embedded in a longer value may escape replacement. Such files are not reused.
+        // Collect the passwords, to check that none remains in the copied Compose files. One that is quoted or part of
+        // a longer value may have been missed, and the files are then not reused.
         let passwords = services.flatMap { $0.environment.filter(Self.isSecret).values }.filter { $0.count > 8 }
         let overrides = "# Overrides for this estate.\n" + Self.overrides(services, generated, wanted).block
         for paths in [services[0].composeFiles] + ofPortainer {

@@ -45,8 +45,8 @@ extension Application {
                 return Quote.shellVariable("JOB_\(variable)", after: job.script.utf8.prefix(match.range.lowerBound))
             }
         }
-        // Store a cron line with a password as a secret. The migration must match it exactly, and a digest would allow
-        // password guessing.
+        // Store each crontab line that contains a password as a secret. The migration needs the exact line to find it
+        // on the old server, and storing a hash instead would allow password guessing.
         for line in plan.cron where !known.matches(in: line).isEmpty {
             plan.cron.removeAll { $0 == line }
             plan.secretCron = (plan.secretCron ?? []) + [extraction.variable(holding: line)]

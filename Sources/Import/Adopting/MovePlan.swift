@@ -7,8 +7,8 @@ package struct MovePlan: Sendable, Equatable, Codable {
     package struct Folder: Sendable, Equatable, Codable {
         package var path: String
         package var volume: String
-        /// Whether the folder holds database files, which the final copy compares by checksum instead of modification
-        /// time.
+        /// Whether the folder holds database files. If so, the migration's last sync detects changed files by checksum
+        /// instead of modification time.
         var isDatabase = false
     }
 

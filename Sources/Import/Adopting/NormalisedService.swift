@@ -3,8 +3,8 @@ import Estate
 
 /// A service's configuration in normalised form, used to test whether a Compose file matches a running container.
 struct NormalisedService: Equatable {
-    /// The keys that the generic comparison skips. They are either compared separately, or grant no privileges and are
-    /// not read from `docker inspect`.
+    /// The Compose keys to skip when a service is compared key by key with a running container. Some have their own
+    /// comparison. The others grant no privileges, and are not read from `docker inspect`.
     private static let leftOut: Set = [
         "cap_add", "deploy", "environment", "hostname", "labels", "logging", "networks", "stdin_open",
     ]

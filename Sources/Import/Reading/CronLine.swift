@@ -42,7 +42,8 @@ struct CronLine: Equatable {
     var passwords: [String] {
         let marks = ["--password=", "PASSWORD=", "PASSPHRASE=", "_PWD=", "TOKEN=", "SECRET="]
         let named = marks.flatMap { command.splitBytes(at: $0, keepingEmpty: true).dropFirst() }
-        // `-p` introduces a password only for MySQL and MariaDB clients.
+        // Look for `-pPASSWORD` only after a MySQL or MariaDB client, because `-p` means something else to other
+        // programs.
         let pieces = command.splitBytes(at: " -p", keepingEmpty: true)
         let ofClients = zip(pieces, pieces.dropFirst()).compactMap { before, rest in
             let program = before.splitBytes(atAnyOf: ";|&").last ?? ""

@@ -5,7 +5,8 @@ import Planning
 
 /// The databases, accounts and settings that were found in an old server's MariaDB or MySQL.
 package struct OldDatabases: Sendable {
-    /// One fact about the server. The meaning of `object` and `detail` depends on its kind.
+    /// One row of the query that inspects the old database server. The meaning of `object` and `detail` depends on the
+    /// row's `kind`.
     private struct Row {
         enum Kind: String {
             case server, size, user, engine, key, sequence, collation, definer, event, setting
@@ -85,7 +86,8 @@ package struct OldDatabases: Sendable {
         }
     }
 
-    /// Splits the texts in several ways, because a password may be quoted, assigned or part of a URL.
+    /// Returns the candidate passwords in configuration texts. It splits them at several sets of delimiters, because a
+    /// password may be quoted, follow `=` or be part of a URL.
     private static func words(in texts: [String]) -> Set<String> {
         var words = Set(texts)
         for separators in ["'", "\"", " \t=", ":@/;&="] {
@@ -109,7 +111,7 @@ package struct OldDatabases: Sendable {
 
     package func findings(of databases: [String]) -> [Finding] {
         guard !databases.isEmpty else { return [] }
-        // A row without a database is about the whole server.
+        // Keep the rows about the given databases, and those without a database name, which apply to the whole server.
         let relevant = rows.filter { row in row.database.isEmpty || databases.contains(row.database) }
         return relevant.compactMap { row in
             let name = [row.database, row.object].map(Quote.sqlName).joined(separator: ".")
@@ -119,7 +121,7 @@ package struct OldDatabases: Sendable {
             switch row.kind {
             case .engine:
                 return finding(
-                    "\(row.detail) has no transactions, so it cannot be dumped while it is written to",
+                    "the storage engine \(row.detail) has no transactions, so it cannot be dumped while it is written to",
                     "ALTER TABLE \(name) ENGINE=InnoDB;"
                 )
             case .key:

@@ -14,7 +14,7 @@ struct OldService {
 
     struct Port {
         var published: Int
-        /// The port in the container, followed by its protocol unless that is TCP.
+        /// The container port, with a suffix for protocols other than TCP, such as `80` or `53/udp`.
         var target: String
         /// False if the port is published only on 127.0.0.1.
         var isPublic: Bool

@@ -3,8 +3,8 @@ import Planning
 import Systems
 
 extension AllSystems {
-    /// Returns every package that Trivet may install on a Debian release. The list comes from the blueprint of a sample
-    /// estate.
+    /// Returns every package that Trivet may install on a Debian release, found by computing the desired state of a
+    /// sample estate.
     package static func packages(for release: String) -> [String] {
         let hosts = (1...3).map { number in
             Host(name: "h\(number)", ssh: .local, address: "10.0.0.\(number)", disks: ["/dev/vdb"])

@@ -8,7 +8,8 @@ package enum AllSystems {
     /// cluster-wide steps.
     private static let stages: [[any System.Type]] = [
         [BaseSystem.self, FirewallSystem.self, StorageSystem.self],
-        // The routers must have their certificates before the databases require them.
+        // The SQL routers are set up in the same stage as the database, so that they have their client certificates
+        // before the database starts to require them.
         [VolumesSystem.self, SwarmSystem.self, LabelsSystem.self, DatabaseSystem.self, RouterSystem.self],
         [
             RegistrySystem.self, EdgeSystem.self, ConsoleSystem.self, ImageUpdatesSystem.self, AgentsSystem.self,
@@ -16,8 +17,9 @@ package enum AllSystems {
             MonitoringSystem.self, BackupsSystem.self, JobsSystem.self,
         ],
     ]
-    /// The systems whose cluster-wide steps run after the stacks are deployed. A DNS name must not point to a missing
-    /// service, and old tasks still need their old database passwords.
+    /// The systems whose cluster-wide steps must wait until the stacks are deployed: the Cloudflare Tunnel, so that DNS
+    /// never points to a missing service, and the SQL router, because tasks use their old database passwords until they
+    /// are replaced.
     private static let last: [any System.Type] = [TunnelSystem.self, RouterSystem.self]
 
     package static let all: [any System.Type] = [ServersSystem.self] + stages.flatMap(\.self) + [StacksSystem.self]

@@ -5,7 +5,7 @@ extension HostDrain {
     /// Returns the reason why draining the host is unsafe now, or nil if it is safe.
     package static func refusal(of host: String, status: EstateStatus, volumes: EstateVolumes?) -> Failure? {
         let drained = Quorum(hosts: status.hosts).drained
-        // A drain that has already started may always finish.
+        // Skip the safety checks if the host is already marked as drained, so that an interrupted drain can finish.
         guard !drained.contains(host) else { return nil }
         if let other = drained.first {
             return Failure(

@@ -49,7 +49,7 @@ package enum HostReboot {
         case begin(Note)
         /// Query APT for pending updates.
         case look
-        /// Fetch the packages while the host still serves.
+        /// Download the package updates before the drain, while the host still runs its services.
         case download
         /// Set Ceph's `noout` flag for the host, so that its data is not replicated elsewhere.
         case hold
@@ -99,6 +99,8 @@ package enum HostReboot {
         }
     }
 
+    /// Returns the next step of a host's reboot or upgrade, given its observed state.
+    ///
     /// - Parameters:
     ///   - hasCeph: whether the estate stores its volumes on Ceph.
     ///   - followsServices: whether the host's tasks must run elsewhere before it reboots.
@@ -120,15 +122,16 @@ package enum HostReboot {
         guard note.upgrades else { return stepAfterReboot(seen, note) }
         guard let updates = seen.updates else { return .look }
         guard updates.isInstalled else {
-            // The host restarted during the installation, for example after a power failure.
+            // Record the new boot ID, because the host restarted before its packages were installed (for example after
+            // a power failure), and that must not count as the planned reboot.
             note.boot = boot
             return .begin(note)
         }
         return stepAfterReboot(seen, note)
     }
 
-    /// Returns the next upgrade step that can run before the drain. A single host is drained only for packages that
-    /// disturb its services, and for a reboot.
+    /// Returns the next upgrade step that can run before the host is drained. In a single-host estate a drain stops all
+    /// services, so it happens only for a reboot or for packages that restart Docker or the database.
     private static func beforeDrain(_ seen: ObservedState) -> Step? {
         if seen.needsDownload { return .download }
         guard seen.isAlone else { return nil }
@@ -195,7 +198,8 @@ package struct HostCephState: Sendable, Equatable {
     package var missing: [String]
     /// Descriptions of the recovery work that Ceph has not finished.
     package var recovering: [String]
-    /// Whether the host's daemons are back and the recovery advances, so that it may take as long as it needs.
+    /// Whether the host's Ceph daemons are up and Ceph's recovery is making progress. While that is true, the wait for
+    /// recovery does not time out.
     package var isProgressing = false
 
     package init(hasDisks: Bool, isHeld: Bool = false, missing: [String] = [], recovering: [String] = []) {

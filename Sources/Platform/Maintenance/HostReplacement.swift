@@ -75,7 +75,8 @@ package struct HostReplacement: Sendable {
         return refusalIfAlive(seen, cluster) ?? refusalIfDataAtRisk(seen, cluster)
     }
 
-    /// Returns the Swarm nodes that belong to no current host. Unresponsive hosts can be matched only by name.
+    /// Returns the Swarm nodes that belong to no current host. A node with the name of an unresponsive host counts as
+    /// current, because that host cannot report its node ID.
     private func former(_ seen: ObservedState) -> [SwarmNode] {
         (seen.nodes ?? []).filter { !seen.known.contains($0.id) && !seen.unseen.contains($0.name) }
     }

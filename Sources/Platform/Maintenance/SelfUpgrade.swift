@@ -1,7 +1,7 @@
 /// The rules for a host that upgrades its own packages during the maintenance window.
 ///
-/// The upgrade does not set Ceph's `noout` flag, which needs a host with a monitor. Ceph waits ten minutes anyway
-/// before it marks disks as out.
+/// Such an upgrade does not set Ceph's `noout` flag, because only hosts with a Ceph monitor can set it. Even without
+/// the flag, Ceph waits ten minutes before it re-replicates a missing host's data.
 package enum SelfUpgrade {
     /// A host's request to the Swarm leader about its own node, because a worker can neither inspect nor change nodes.
     package struct NodeRequest: Sendable, Equatable, Codable {

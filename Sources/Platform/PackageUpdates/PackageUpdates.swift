@@ -102,7 +102,8 @@ extension PackageUpdates {
 
 /// The shell commands that list, download and install updates.
 extension PackageUpdates {
-    /// The packages that Trivet holds with `apt-mark`. An upgrade overrides these holds, but not the operator's.
+    /// The packages that Trivet pins with `apt-mark hold`. `trivet host upgrade` upgrades them anyway, but leaves
+    /// packages that the operator has pinned.
     static let held = AllSystems.all.flatMap { $0.held }
 
     /// Lists the pending updates. It changes nothing, takes no lock and runs at the lowest priority.
@@ -135,7 +136,7 @@ extension PackageUpdates {
         return command
     }
 
-    /// Parses the output of ``look``.
+    /// Parses the output of ``look``, the command that lists a host's pending package updates.
     package init(_ result: CommandResult) {
         self.init()
         for line in result.lines {

@@ -20,21 +20,23 @@ package struct HostRenames {
         design.estate.hosts.compactMap { host in
             guard let facts = design.facts[host.name] else { return obstacle(toUnseen: host) }
             guard let identity = identities[host.name], identity.host != host.name else { return nil }
-            // Allow the name that the host's Ceph monitor already has. An agent can be renamed, but a monitor cannot.
+            // Accept the new name if the host's Ceph monitor already has it, since a monitor cannot be renamed, or if
+            // no other host knows the old name.
             guard !facts.cephMonitors.contains(host.name), isKnownToOthers(identity) else { return nil }
             return .renamed(host: host.name, from: identity.host)
         }
     }
 
-    /// Whether other hosts know this host by its old name. A host that was alone or has left may take any name.
+    /// Whether other hosts know this host by its old name. If it was the only host or has left the estate, they do not,
+    /// and it can be renamed safely.
     private func isKnownToOthers(_ identity: Facts.Identity) -> Bool {
         let others = identities.values.filter { $0.host != identity.host }
         guard !others.isEmpty else { return !identity.peers.isEmpty }
         return others.contains { other in other.peers.contains { $0.name == identity.host } }
     }
 
-    /// Detects the rename of an unreachable host by its address. The rename would remove the host's OSDs from Ceph, as
-    /// if it had left the estate.
+    /// Returns an error if an unreachable host has an address that the estate knows under another name. Applying that
+    /// rename would remove the host's OSDs from Ceph, as if it had left the estate.
     private func obstacle(toUnseen host: Host) -> Failure? {
         let names = identities.values.flatMap(\.peers).filter { $0.address == host.address }.map(\.name)
         guard let former = names.min(), !names.contains(host.name) else { return nil }

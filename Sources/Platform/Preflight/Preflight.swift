@@ -18,7 +18,7 @@ package struct Preflight: Sendable {
     private let items: [Item]
     private let allowsLowMemory: Bool
 
-    /// - Parameter items: all resources that the host should have.
+    /// Prepares the requirement checks for one host. `items` lists all resources that the host should have.
     package init?(_ host: Host, plan: Plan, items: [Item], design: Design) {
         guard let facts = design.facts[host.name] else { return nil }
         self.host = host
@@ -29,12 +29,13 @@ package struct Preflight: Sendable {
         steps = plan.steps.filter { $0.host == host.name && $0.change.action != .remove }
     }
 
-    /// Whether the host must be inspected at all. Most plans for a working estate need no inspection.
+    /// Whether the plan installs anything on the host that requires checking the server first. For a working estate it
+    /// usually does not.
     package var isNeeded: Bool {
         isNewHost || !packages.isEmpty || bringsFirewall || bringsDatabase || !newPorts.isEmpty
     }
 
-    /// The packages of every installation in the plan.
+    /// The Debian packages that the plan installs on this host.
     package var packages: [String] {
         items.flatMap { item -> [String] in
             guard case .packages(let set) = item.resource else { return [] }
@@ -52,7 +53,8 @@ package struct Preflight: Sendable {
 
 /// The parts of the plan that are new on the host.
 extension Preflight {
-    /// A port that a unit is about to listen on, and the programs that Trivet takes over when it finds them there.
+    /// A port that a new systemd service needs, and the programs that may already listen on it because Trivet will
+    /// manage them.
     private struct NewPort {
         var number: Int
         var purpose: String
@@ -70,7 +72,8 @@ extension Preflight {
         steps.contains { $0.resource.name == name } && !facts.manifest.contains { $0.resource.name == name }
     }
 
-    /// Returns `program` if Trivet already manages files of its system. An interrupted apply may have left it running.
+    /// Returns `program` as an allowed user of a port if Trivet has already written files for `system` on this host. In
+    /// that case an interrupted apply may have started the program.
     private func ownProgram(_ program: String, of system: SystemName) -> Set<String> {
         facts.manifest.contains { $0.system == system } ? [program] : []
     }
@@ -97,7 +100,8 @@ extension Preflight {
             )
         }
         if brings("trivet-router.socket") {
-            // A member's MariaDB may still use the router's port, since the apply moves it to another one.
+            // On a database host, allow MariaDB to occupy the SQL router's port, because the apply moves MariaDB to
+            // another port.
             let members = estate.database.map { DatabaseSystem.members(of: estate, $0) } ?? []
             let own: Set<String> = members.contains(host) ? ["mariadbd"] : []
             ports.append(NewPort(number: RouterSystem.port, purpose: "the database router", takesOver: own))
@@ -108,7 +112,7 @@ extension Preflight {
 
 /// The individual checks. Each returns a failure if the server does not pass.
 extension Preflight {
-    /// A second remedy, for a server whose applications are still needed.
+    /// The advice to migrate with `trivet adopt`, appended to errors about software that already runs on the server.
     private var adopt: String {
         "To keep its applications, apply to a fresh server and bring them over with `trivet adopt`"
     }
@@ -125,7 +129,8 @@ extension Preflight {
 
     private var memory: Failure? {
         let needed = StorageSystem.memoryNeeded(by: host, of: estate)
-        // The kernel keeps up to a fifth of a small server's memory to itself.
+        // Accept 80 % of the required memory, because the reported total excludes what the kernel reserves, which is up
+        // to a fifth on a small server.
         let isShort = facts.memoryBytes > 0 && facts.memoryBytes < needed * Self.gigabyte * 4 / 5
         guard isNewHost, isShort, !allowsLowMemory else { return nil }
         return Failure(
@@ -140,7 +145,8 @@ extension Preflight {
         return Failure(
             .refused,
             "the server has \(ByteCount.text(free)) of free disk space, and needs \(Self.freeSpace / Self.gigabyte) GB",
-            next: "free some space or enlarge the disk. `df -h /usr /var/lib` on the host shows where it is short"
+            next:
+                "free some space or enlarge the disk. `df -h /usr /var/lib` on the host shows which file system is too full"
         )
     }
 
@@ -150,7 +156,7 @@ extension Preflight {
             .refused,
             "the server has another Docker (\(server.otherDocker.joined(separator: ", "))), which installing Debian's would remove",
             next:
-                "if its containers can go, run `apt-get remove \(server.otherDocker.joined(separator: " "))` on the host. \(adopt)"
+                "if you no longer need that Docker's containers, run `apt-get remove \(server.otherDocker.joined(separator: " "))` on the host. \(adopt)"
         )
     }
 
@@ -166,7 +172,7 @@ extension Preflight {
             .refused,
             "the host has a database server with data that Trivet would take over: \(server.databases.joined(separator: ", "))",
             next:
-                "dump the data for `trivet db load`, purge the server and move \(DatabaseNames.data) away. \(adopt)"
+                "dump the data for `trivet db load`, purge the database server's packages and move \(DatabaseNames.data) away. \(adopt)"
         )
     }
 
@@ -177,11 +183,11 @@ extension Preflight {
             case "ufw": "run `ufw disable` on the host"
             case "firewalld": "run `systemctl disable --now firewalld` on the host"
             default:
-                "remove those rules, also from what loads them at boot, such as /etc/nftables.conf or /etc/iptables"
+                "remove that firewall's rules, and delete them from the files that load them at boot, such as /etc/nftables.conf or /etc/iptables"
             }
         return Failure(
             .refused,
-            "the server has another firewall (\(firewall)), which would block what Trivet opens",
+            "the server has another firewall (\(firewall)), which would block the ports that Trivet opens",
             next: "\(remedy). Trivet's firewall replaces it, with `network.admin` and `network.open`"
         )
     }

@@ -2,7 +2,8 @@ import Escaping
 package import Planning
 import Systems
 
-/// The software, data and free space of a server, as far as they may conflict with Trivet.
+/// The facts about a server that could prevent installing Trivet: its existing software and data, and its free disk
+/// space.
 package struct ServerInventory: Sendable, Equatable {
     /// A program that listens on a TCP port.
     package struct Listener: Sendable, Equatable {
@@ -19,12 +20,13 @@ package struct ServerInventory: Sendable, Equatable {
     /// The free space of `/usr` or `/var/lib`, whichever is smaller.
     package var freeBytes: Int?
     package var listeners: [Listener] = []
-    /// The databases of a MariaDB or MySQL that Trivet did not set up, without those that come with the server.
+    /// The user databases of an existing MariaDB or MySQL server that Trivet did not set up. System databases are
+    /// excluded.
     package var databases: [String] = []
     /// Another firewall that drops incoming connections by default: `ufw`, `firewalld`, `iptables` or an nftables
     /// table.
     package var firewall: String?
-    /// The packages that APT would remove for the plan's installations.
+    /// The installed packages that APT would remove in order to install the ones that Trivet needs.
     package var removals: [String] = []
 
     /// Docker packages that conflict with Debian's. They are checked by name, because APT's simulation finds conflicts
@@ -39,6 +41,8 @@ package struct ServerInventory: Sendable, Equatable {
         shell: ["sh"]
     )
 
+    /// Parses the output of the commands that inspect a server.
+    ///
     /// - Parameters:
     ///   - listing: the result of ``command``.
     ///   - simulation: the result of ``Apt/simulate(_:)``, or nil if the plan installs nothing.

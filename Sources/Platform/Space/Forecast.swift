@@ -15,13 +15,16 @@ package struct FillSample: Sendable, Equatable, Codable {
 /// Predicts when a disk will be full. The growth rate is the median slope between all pairs of samples (the Theil-Sen
 /// estimator), so one large temporary file or one cleanup does not distort it.
 package enum Forecast {
-    /// The number of seconds to look ahead. Later dates are not reported.
+    /// How far ahead the forecast looks, in seconds. A disk that would fill up later gets no forecast.
     package static let horizon: Double = 60 * 86400
     private static let day: Double = 86400
-    /// The maximum number of samples to use. Comparing all pairs stays fast, and one sample every few hours is enough.
+    /// The maximum number of disk usage samples in a forecast. The limit keeps the comparison of all pairs fast, and
+    /// still leaves one sample every few hours.
     private static let maxSamples = 120
     private static let minSamples = 12
 
+    /// Predicts when a disk will be full, from the growth of its usage.
+    ///
     /// - Parameter limit: the usage in bytes at which the disk counts as full.
     /// - Returns: the predicted time, or nil if the disk will not be full soon or there are too few samples.
     package static func full(_ samples: [FillSample], used: Int, limit: Int, now: Date) -> Date? {

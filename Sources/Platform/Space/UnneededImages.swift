@@ -38,8 +38,8 @@ package struct HostImage: Sendable, Equatable {
 package struct UnneededImages: Sendable, Equatable {
     /// Ids of the images of all containers, stopped ones too.
     package var used: Set<String>
-    /// The image references that containers were created with. An image loses its tag when the tag moves to a newer
-    /// one.
+    /// The image references that containers were created with. They are tracked besides image IDs, because a tag may
+    /// since have moved to a newer image.
     package var named: [String]
     /// The image references in the services' current and previous specs.
     package var wanted: [String]
@@ -57,7 +57,8 @@ package struct UnneededImages: Sendable, Equatable {
         let digests = Set(references.compactMap(\.digest))
         return images.filter { image in
             !used.contains(image.id) && !isNamed(image, tags, digests)
-                // If a wrong clock recorded a future time, the image stays until that time has passed.
+                // Require the image to have been unused for `grace` seconds. If a wrong clock recorded a future time,
+                // the image is simply kept longer.
                 && now.timeIntervalSince(image.unusedSince) >= Double(grace)
         }.sorted { ($0.unusedSince, $0.created, $0.id) < ($1.unusedSince, $1.created, $1.id) }
     }

@@ -51,8 +51,8 @@ package struct EstateStatus: Sendable, Equatable, Codable {
 }
 
 extension EstateStatus {
-    /// Picks the most complete of several hosts' reports. An isolated host also responds, but sees little of the
-    /// estate.
+    /// Picks the most complete of several hosts' status reports, because a host that is cut off from the others reports
+    /// only part of the estate.
     package static func best(of views: [EstateStatus]) -> EstateStatus? {
         func sight(_ view: EstateStatus) -> (Int, Int) {
             (Quorum(hosts: view.hosts).isLost ? 0 : 1, view.hosts.count(where: \.answered))

@@ -109,7 +109,7 @@ package struct HostStatus: Sendable, Equatable, Codable {
     package var files: CephMountStatus?
     /// The state of the host's database member, or nil if it has none.
     package var database: HostDatabase?
-    /// The database router's view of the current writer, or nil if no router responds.
+    /// The SQL router's report of which database server receives writes, or nil if the router does not respond.
     package var router: RouterReport?
     /// The pending package updates, or nil if the agent has not checked yet.
     package var updates: PackageUpdates?

@@ -14,6 +14,8 @@ package struct Verdict: Sendable, Equatable, Codable {
     /// The verdict followed by one line per problem, for use in error messages.
     package var lineWithProblems: String { ([line] + problems).joined(separator: "\n") }
 
+    /// Evaluates the estate's health and fault tolerance from the status of its parts.
+    ///
     /// - Parameter servicesProblem: the reason why no Swarm manager could list the services.
     package static func judge(
         hosts: [HostStatus],
@@ -27,7 +29,8 @@ package struct Verdict: Sendable, Equatable, Codable {
         var found = ProblemList()
         found.add(quorum.problems, as: severity(of: quorum))
         for host in hosts { addProblems(of: host, to: &found) }
-        // Without a quorum, the failure to list the services is the same problem again.
+        // Report a failure to list the services only if the Swarm has a quorum. A lost quorum causes that failure and
+        // is already reported.
         if let servicesProblem, !quorum.isLost {
             found.add(["no Swarm manager can list the services: \(servicesProblem)"], as: .hostFailure)
         }
@@ -61,7 +64,8 @@ package struct Verdict: Sendable, Equatable, Codable {
 
     private static func severity(of quorum: Quorum) -> ProblemList.Severity {
         guard quorum.isLost else { return quorum.down.isEmpty ? .degraded : .outage }
-        // An election, or a single host without a Swarm, results from a host failure, which should come first.
+        // Use a lower severity during a leader election or with a single host, so that the host failure that caused the
+        // problem is listed first.
         return quorum.isElecting || quorum.hosts == 1 ? .outage : .quorumLost
     }
 
@@ -92,7 +96,8 @@ package struct Verdict: Sendable, Equatable, Codable {
         }
         switch service.update {
         case .paused: return "the update of \(service.name) is stuck"
-        // A completed rollback is not a problem, since the previous version serves again. The service table shows it.
+        // Report only unfinished rollbacks. After a completed one the previous version runs again, and the service
+        // table mentions the rollback.
         case .rollbackStarted: return "the last update of \(service.name) is being rolled back"
         case .rollbackPaused: return "the rollback of \(service.name) is stuck"
         default: return nil
