@@ -18,7 +18,8 @@ func instrumented(_ name: String, _ dependencies: [Target.Dependency] = []) -> T
 
 let crypto = Target.Dependency.product(name: "Crypto", package: "swift-crypto")
 
-// Links to the sources that read foreign bytes, and no others, so that the fuzzers build in little time. `fuzz/run` links them.
+// To keep the build short, this package has symlinks to only the sources that parse untrusted input.
+// `fuzz/run` links each library with libFuzzer.
 let package = Package(
     name: "fuzz",
     products: [

@@ -1,4 +1,5 @@
-# What the scripts of this directory share; sourced, never run. shellcheck shell=bash
+# Shared functions and variables for the scripts in bench/, which source this file.
+# shellcheck shell=bash
 set -euo pipefail
 
 bench=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -8,12 +9,12 @@ cache=${TRIVET_CACHE:-/var/cache/trivet}
 export TRIVET_ESTATE=${TRIVET_ESTATE:-/var/lib/trivet/lab/weather-watch/estate/trivet.yaml}
 estate=$(dirname "$TRIVET_ESTATE")
 lab=$(basename "$(dirname "$estate")")
-# Temporary files of a run; jobs in the background end with it.
+# The directory for temporary files. On exit, `leave` removes it and kills the background jobs.
 work=$(mktemp -d)
 leave() {
   local jobs
   jobs=$(jobs -p)
-  # shellcheck disable=SC2086 # one word a process
+  # shellcheck disable=SC2086 # each process ID must be a separate argument
   [ -z "$jobs" ] || kill $jobs 2> /dev/null || true
   rm -rf "$work"
 }
@@ -26,62 +27,63 @@ quietly() { "$@" > "$work/log" 2>&1 || { cat "$work/log" >&2; die "failed: $*"; 
 now() { date +%s%N; }                       # nanoseconds
 since() { awk -v n=$(($(now) - $1)) 'BEGIN { printf "%.2f", n / 1e9 }'; }
 
-# median FILE: of one number a line; then the least and the greatest.
+# median FILE: prints the median, minimum, maximum and count of the numbers in FILE, which has one per line.
 median() { sort -n "$1" | awk '{ v[NR] = $1 } END { m = NR % 2 ? v[(NR + 1) / 2] : (v[NR / 2] + v[NR / 2 + 1]) / 2
   printf "%.2f (%.2f to %.2f, n=%d)\n", m, v[1], v[NR], NR }'; }
 ratio() { awk -v a="$1" -v b="$2" 'BEGIN { printf "%.1f", a / b }'; }
 
 need_lab() {
-  [ -f "$TRIVET_ESTATE" ] || die "no lab is up at $TRIVET_ESTATE; scripts/lab --optimised brings one up, or set TRIVET_ESTATE"
+  [ -f "$TRIVET_ESTATE" ] || die "there is no lab at $TRIVET_ESTATE. Run scripts/lab --optimised, or set TRIVET_ESTATE"
   [ -x "$trivet" ] || die "$trivet is missing; scripts/lab installs it, or set TRIVET_BINARY"
 }
-# The secrets that examples/weather wants.
+# Sets the secrets that examples/weather needs.
 secrets() { for name in station-key blog-db blog-admin; do echo bench | "$trivet" secret set $name > /dev/null; done; }
-# keep_backups DIRECTORY: a server for the estate's backups, $server; as a machine of its own it takes nothing of the hosts' time.
+# keep_backups DIRECTORY: starts an SFTP server for backups and sets $server to its address. It runs at idle priority,
+# because a real backup server would take no CPU time from the hosts.
 keep_backups() {
   server=$(sed -nE 's/.*root@([0-9.]+)\.[0-9]+.*/\1/p' "$TRIVET_ESTATE" | head -n 1).254
   "$project/Tests/Doubles/process" start "${1##*/}" \
     chrt --idle 0 "$project/Tests/Doubles/vault/vault" "$server" 2022 "$1" "$estate/../id_ed25519.pub" > /dev/null 2>&1
   until ssh-keyscan -p 2022 "$server" 2> /dev/null | grep -q ed25519; do sleep 0.2; done
 }
-# hosts: a line "NAME ADDRESS" for each host of the estate, in its order.
+# hosts: prints "NAME ADDRESS" for each host, in the order of trivet.yaml.
 hosts() { sed -nE 's/^ +([a-z0-9-]+): \{.*address: *([0-9.]+).*/\1 \2/p' "$TRIVET_ESTATE"; }
 address_of() { hosts | awk -v name="$1" '$1 == name { print $2 }'; }
 first_host() { hosts | head -n 1 | cut -d' ' -f1; }
 on() { local host=$1; shift; "$trivet" host shell "$host" -- "$@" < /dev/null; }
-# inside HOST COMMAND…: a program of this machine on the network of a lab host, so that it is no load on that host's system
-# and may ask where the firewall lets only hosts ask.
+# inside HOST COMMAND…: runs a local program in a lab host's network namespace. The program does not count as that
+# host's load, and can reach ports that the firewall opens only to hosts.
 inside() { (inside_instead "$@"); }
-# In place of this shell, so that a job can be ended.
+# inside_instead HOST COMMAND…: like `inside`, but uses exec, so that killing a background job kills the program.
 inside_instead() {
   local host=$1 number
   shift
   number=$(sed -nE 's/.*"number" *: *([0-9]+).*/\1/p' "$(dirname "$estate")/lab.json")
   exec ip netns exec "tl$number-$host" "$@"
 }
-# others HOST…: the estate's hosts without these.
+# others HOST…: prints all hosts except the given ones.
 others() { hosts | cut -d' ' -f1 | grep -vxF "$(printf '%s\n' "$@")"; }
-# leader ASKED: the Swarm's leader.
+# leader MANAGER: prints the Swarm leader, as MANAGER reports it.
 leader() { on "$1" docker node ls --format '{{.Hostname}} {{.ManagerStatus}}' | awk '/Leader/ { print $1 }'; }
-# active_server ASKED: the host of Ceph's active metadata server; nothing without Ceph.
+# active_server HOST: queries Ceph from HOST and prints the host of the active metadata server, if there is one.
 active_server() { on "$1" ceph mds stat 2> /dev/null | sed -nE 's/.*0=([a-z0-9-]+)=up:active.*/\1/p'; }
-# host_of SERVICE ASKED: where its one running task is.
+# host_of SERVICE MANAGER: prints the host that runs the service's only task, as MANAGER reports it.
 host_of() {
   on "$2" docker service ps "$1" --filter desired-state=running --format '{{.Node}} {{.CurrentState}}' \
     | awk '$2 == "Running" { print $1; exit }'
 }
-# Waits until the estate says that all is well.
+# Waits up to 180 s until `trivet status` reports a healthy estate.
 all_well() {
   local deadline=$((SECONDS + 180))
   until "$trivet" status --format json 2> /dev/null | python3 -c '
 import json, sys
 status = json.load(sys.stdin)
 sys.exit(0 if status.get("verdict", {}).get("well") else 1)' 2> /dev/null; do
-    [ "$SECONDS" -lt "$deadline" ] || { "$trivet" status >&2 || true; die "not well after 180 s"; }
+    [ "$SECONDS" -lt "$deadline" ] || { "$trivet" status >&2 || true; die "the estate is still unhealthy after 180 s"; }
     sleep 1
   done
 }
-# tell_stand_in: the estate's alerts go to Telegram's stand-in at $address:8081 until the script ends.
+# Sends the estate's alerts to a mock Telegram server at $address:8081 until the script exits.
 tell_stand_in() {
   address=198.18.$(sed -nE 's/.*"number" *: *([0-9]+).*/\1/p' "$(dirname "$estate")/lab.json").254
   cp -a "$estate/trivet.yaml" "$work/trivet.yaml"
@@ -96,16 +98,17 @@ notify:
 TXT
   "$trivet" apply --yes > "$work/apply" 2>&1 || { cat "$work/apply" >&2; exit 1; }
 }
+# Restores and applies the saved trivet.yaml, then cleans up.
 as_before() {
   cp -a "$work/trivet.yaml" "$estate/trivet.yaml"
   "$trivet" apply --yes > "$work/back" 2>&1 || cat "$work/back" >&2
   leave
 }
-# messages WORDS: how many got through that say so.
+# messages TEXT: counts the notifications at the mock Telegram server that contain TEXT.
 messages() {
   curl -s "http://$address:8081/control" | python3 -c 'import json, sys; print(sum(sys.argv[1] in m["text"] for m in json.load(sys.stdin)))' "$1"
 }
-# How often a host was marked as lost.
+# Counts the events in which a host was marked as lost.
 marks() { "$trivet" events --limit 10000 | grep -c 'host lost' || true; }
 machine() {
   printf '%s, %s cores, %s GB, kernel %s, %s\n' "$(sed -n 's/^model name[^:]*: //p' /proc/cpuinfo | head -n 1)" \

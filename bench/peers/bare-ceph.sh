@@ -1,7 +1,8 @@
-# CephFS by hand on the hosts of bench/peers/bare-swarm, as Ceph's manual says, all its settings at their defaults; mounted at
-# /srv/vol by ceph-fuse. Sourced, never run. shellcheck shell=bash
+# Sets up CephFS without Trivet for bench/peers/bare-swarm, which sources this file. It follows Ceph's manual, keeps
+# the default settings, and mounts the file system at /srv/vol with ceph-fuse.
+# shellcheck shell=bash
 
-# hand FILE FROM TO: a file of one host to another.
+# hand FILE FROM TO: copies a file from one host to another.
 hand() { on "$2" cat "$1" | on "$3" sh -c "mkdir -p $(dirname "$1"); cat > $1"; }
 
 form_ceph() {
@@ -44,7 +45,7 @@ CONF
   for host in ${names//,/ }; do mount_ceph "$host"; done
 }
 
-# The manager, the OSD and the metadata server of a host.
+# serve_ceph HOST: creates and starts the Ceph manager, OSD and metadata server on HOST.
 serve_ceph() {
   on "$1" sh -ec "
     mkdir -p /var/lib/ceph/mgr/ceph-$1 /var/lib/ceph/mds/ceph-$1
@@ -57,7 +58,7 @@ serve_ceph() {
     ceph-authtool --create-keyring \$dir/keyring --name osd.\$osd --add-key \$key
     chown ceph /dev/vdb; chown -R ceph:ceph /var/lib/ceph
     ceph-osd -i \$osd --mkfs --osd-uuid \$id --setuser ceph --setgroup ceph
-    # A device belongs to root again after a start of the host.
+    # A reboot resets the owner of the device to root, so change it before every start of the OSD.
     mkdir -p /etc/systemd/system/ceph-osd@.service.d
     printf '[Service]\nExecStartPre=+/usr/bin/chown ceph /dev/vdb\n' > /etc/systemd/system/ceph-osd@.service.d/owner.conf
     systemctl daemon-reload

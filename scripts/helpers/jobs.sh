@@ -1,4 +1,4 @@
-# Logged steps and background jobs for scripts/lab and scripts/test, which source this file in the project's directory.
+# Runs logged steps and background jobs. scripts/lab and scripts/test source this file from the project's root.
 # shellcheck shell=bash
 logs=$PWD/.build/test-logs
 mkdir -p "$logs"
@@ -15,16 +15,17 @@ start() {
   set +m
 }
 
-# start_idle NAME COMMAND…: like start, but the command gets only the processor time that nothing else uses.
-# Linux shares time between sessions and cgroups before it considers a process's nice value. With nice alone, the command would get as
-# much time as a whole lab host. It therefore runs in a session of its own, and lowers the priority of that session too.
+# start_idle NAME COMMAND…: like start, but the command gets only spare CPU time.
+# Linux divides CPU time among sessions and cgroups before it considers a process's nice value. With nice alone, the
+# command would get as much time as a whole lab host. It therefore runs in its own session, and lowers the priority of
+# that session too.
 start_idle() {
   setsid sh -c '[ ! -w /proc/self/autogroup ] || echo 19 > /proc/self/autogroup; exec nice -n 19 "$@"' sh "${@:2}" \
     > "$logs/$1.log" 2>&1 < /dev/null &
   job_ids[$1]=$!
 }
 
-# finish NAME: waits for the job. Prints its summary, or what failed.
+# finish NAME: waits for a background job, and prints its summary or its errors.
 finish() {
   local log=$logs/$1.log status=0
   wait "${job_ids[$1]}" || status=$?
@@ -39,7 +40,7 @@ finish() {
   return 1
 }
 
-# run NAME COMMAND…
+# run NAME COMMAND…: runs the command as a logged job and waits for it.
 run() {
   start "$@"
   finish "$1"

@@ -1,7 +1,7 @@
 # Numbered steps that show their progress on one line and write their output to a log. Source jobs.sh first.
 # shellcheck shell=bash
 
-# begin_steps COUNT LOG
+# begin_steps COUNT LOG: sets the total number of steps and empties the log.
 begin_steps() {
   step_count=$1 step_number=0 step_log=$2
   : > "$step_log"

@@ -5,8 +5,8 @@ import Planning
 import Platform
 import Systems
 
-/// Plans and judges a simulated estate of 100 hosts and 5,000 containers, and prints how long that takes.
-/// Everything but the network is the real code: reading, rendering, comparing, encoding.
+/// Measures plan and status for a simulated estate of 100 hosts and 5,000 containers.
+/// Only the network is simulated. Parsing, rendering, comparing and encoding use the real code.
 @main
 enum Growth {
     static let hosts = 100
@@ -18,12 +18,12 @@ enum Growth {
         let clock = ContinuousClock()
         var steps = 0
         let planning = try clock.measure { steps = try plan() }
-        guard steps == 0 else { throw Failure(.failed, "a converged estate has \(steps) changes") }
+        guard steps == 0 else { throw Failure(.failed, "the plan for an up-to-date estate has \(steps) changes") }
         var containers = 0
         let status = try clock.measure { containers = try judge() }
         print("hosts \(hosts), services \(stacks * servicesPerStack), containers \(containers)")
-        print("plan \(milliseconds(planning)) ms (goal 2000)")
-        print("status \(milliseconds(status)) ms (goal 2000)")
+        print("plan \(milliseconds(planning)) ms (target 2000)")
+        print("status \(milliseconds(status)) ms (target 2000)")
         for (hosts, services) in [(3, 12), (9, 1000)] {
             let all = Simulated.containers(hosts: hosts, stacks: 1, services: services, replicas: replicas)
             let status = Simulated.status(hosts, all, replicas: replicas)
@@ -40,7 +40,7 @@ enum Growth {
         duration.components.seconds * 1000 + duration.components.attoseconds / 1_000_000_000_000_000
     }
 
-    /// From the text of the files to the finished plan.
+    /// Parses the estate and Compose files, computes the plan, and returns the number of changes.
     private static func plan() throws -> Int {
         let compose = (0..<servicesPerStack).map { index in
             "  s\(index):\n    image: registry.internal:5000/app:1\n    deploy: { replicas: \(replicas) }\n"
@@ -71,7 +71,7 @@ enum Growth {
         return planned.steps.count
     }
 
-    /// From what agents send to the finished table and verdict.
+    /// Encodes and decodes the agents' responses, checks that the estate is healthy, and returns the container count.
     private static func judge() throws -> Int {
         let containers = Simulated.containers(
             hosts: hosts,

@@ -5,7 +5,7 @@ import Planning
 import Platform
 import Systems
 
-/// A large estate that is exactly as it should be.
+/// Generates the configuration and state of a large estate that is healthy and up to date.
 enum Simulated {
     static func estate(hosts: Int, stacks: Int) -> String {
         let lines = (1...hosts).map { "  h\($0): { ssh: root@h\($0), address: 10.0.0.\($0) }\n" }
@@ -35,7 +35,7 @@ enum Simulated {
         )
     }
 
-    /// What a host would report of a resource that needs nothing.
+    /// Returns the state that a host would report for a resource that needs no change.
     static func converged(_ resource: Resource) throws -> Observation {
         switch resource {
         case .address: try json(ServiceAddress.Observed(present: true, saved: true))

@@ -1,6 +1,6 @@
 import NIOCore
 
-/// What libFuzzer calls: the first byte says which parser gets the rest.
+/// The libFuzzer entry point. The first byte selects the parser that receives the rest of the input.
 @_cdecl("LLVMFuzzerTestOneInput")
 public func fuzz(_ start: UnsafePointer<UInt8>, _ count: Int) -> CInt {
     let bytes = UnsafeBufferPointer(start: start, count: count)
@@ -19,13 +19,14 @@ public func fuzz(_ start: UnsafePointer<UInt8>, _ count: Int) -> CInt {
 
 private func statement(_ text: ByteBuffer, _ mode: Lexer.Mode) {
     let whole = Classifier.classify(text, mode: mode)
-    // The same text is the same statement.
+    // Classification must be deterministic.
     precondition(whole == Classifier.classify(text, mode: mode))
-    // The last name may begin just below the limit; a byte that is no text takes three.
+    // The digest may exceed its limit, because the last identifier can start just below it, and each invalid UTF-8 byte
+    // becomes a three-byte replacement character.
     precondition(Digest.of(text, mode: mode).utf8.count < 3 * (2 * Digest.upperLimit + 16))
 }
 
-/// Bytes that come in pieces have the same end as bytes that come at once.
+/// Checks that `ReplyTracker` finds the same end of a response whether the bytes arrive at once or in chunks.
 private func track(_ bytes: ByteBuffer, _ choice: UInt8) {
     let forms: [ReplyTracker.Form] = [.results, .prepared, .rows, .line, .opening]
     let form = forms[Int(choice >> 3) % forms.count]
@@ -58,7 +59,7 @@ private func consumed(_ bytes: ByteBuffer, _ form: ReplyTracker.Form, isDeprecat
     return total
 }
 
-/// What comes out of compressed frames, up to the first that is broken.
+/// Decompresses frames that arrive in chunks of `piece` bytes. Returns nil if a frame is malformed.
 private func unpacked(_ bytes: ByteBuffer, piece: Int) -> ByteBuffer? {
     var unpacker = Unpacker()
     var left = bytes

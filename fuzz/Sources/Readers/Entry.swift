@@ -2,7 +2,7 @@ import Escaping
 import Estate
 import FoundationEssentials
 
-/// Called by libFuzzer. The first letter chooses the reader, and each line `== NAME` starts a file.
+/// The libFuzzer entry point. The input's first letter selects the parser, and each `== NAME` line starts a file.
 @_cdecl("LLVMFuzzerTestOneInput")
 public func fuzz(_ start: UnsafePointer<UInt8>, _ count: Int) -> CInt {
     let text = String(decoding: UnsafeBufferPointer(start: start, count: count), as: UTF8.self)
@@ -20,7 +20,7 @@ public func fuzz(_ start: UnsafePointer<UInt8>, _ count: Int) -> CInt {
 
 private let smallEstate = "estate: tern\nhosts: { box: local }\n"
 
-/// An estate file with its Compose and env files. The host must be able to read every stack that comes of them.
+/// Parses an estate file with its Compose and env files, and checks that a host could parse every resulting stack.
 private func readEstate(_ files: [String: String]) {
     let text =
         files["trivet.yaml"] ?? smallEstate + "stacks: { a: { compose: compose.yaml, env: { WORD: !secret a } } }"
@@ -32,7 +32,7 @@ private func readEstate(_ files: [String: String]) {
     }
 }
 
-/// An env file. Its values must survive being written and read again.
+/// Parses an env file, and checks that each value is unchanged after it is quoted and parsed again.
 private func readVariables(_ text: String) {
     for value in FileText.variables(in: text).values where value.utf8.count < 10_000 {
         precondition(FileText.variables(in: "A=\(Quote.environmentValue(value))")["A"] == value)
@@ -51,7 +51,8 @@ private func add(_ files: [String: String]) {
     precondition(addition.written.keys.allSatisfy { Paths.isWithin($0, "app") || Paths.isWithin($0, "files") })
 }
 
-/// An old server's inventory, in which a file's name is a kind and a name with a tab between them.
+/// Runs the logic of `trivet adopt` on an old server's inventory. Each key of `files` is an inventory entry's kind and
+/// name, separated by a tab.
 private func adopt(_ files: [String: String], raw: String) {
     let lines = files.map { "\($0.key)\t\(Data($0.value.utf8).base64EncodedString())\n" }
     guard let estate = EstateReader.draft(of: smallEstate),
