@@ -19,9 +19,9 @@ package struct RecoveryKey: Sendable {
             let isMistyped = line.hasPrefix("AGE-SECRET-KEY-1")
             throw Failure(
                 .invalid,
-                "this is not a valid key from a recovery sheet",
+                "this is not a valid recovery line",
                 next: isMistyped
-                    ? "compare the key with the recovery sheet, because at least one character is wrong"
+                    ? "compare the line with the recovery sheet, because at least one character is wrong"
                     : "enter the line that begins with AGE-SECRET-KEY-1"
             )
         }

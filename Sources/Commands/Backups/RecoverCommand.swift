@@ -13,7 +13,7 @@ struct RecoverCommand: AsyncParsableCommand {
         discussion: """
             The command restores the estate's directory and your key, and explains how to continue with new servers.
 
-            It asks whether to retire the old hosts. A retired host loses its access to the backups at once, even if it
+            It asks whether to retire the old hosts. A retired host loses its backup password at once, even if it
             is still running, and receives none of the recovered estate's visitors. --yes retires the old hosts without
             asking, so leave it out if you are only testing the recovery sheet.
 
@@ -34,7 +34,7 @@ struct RecoverCommand: AsyncParsableCommand {
     ) var user: String?
     @Flag(
         name: [.customShort("y"), .long],
-        help: "Skip the confirmation prompts, and revoke the old hosts' access to the backups, even if they still run."
+        help: "Skip the confirmation prompts, and revoke the old hosts' backup passwords, even if they still run."
     ) var yes = false
 
     func run() async throws {

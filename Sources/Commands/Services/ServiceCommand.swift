@@ -86,7 +86,7 @@ struct ServiceCommand: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Move a service's tasks to another host.",
             discussion: """
-                The tasks stay on the new host until it fails. To pin a service permanently, set
+                An update, a rebalance or a host failure can move the tasks again. To pin a service, set
                 `deploy.placement.constraints` in its Compose file. If you interrupt the command, tasks that have not
                 moved yet stay where they can run.
 

@@ -121,7 +121,7 @@ package struct OldDatabases: Sendable {
             switch row.kind {
             case .engine:
                 return finding(
-                    "the storage engine \(row.detail) has no transactions, so it cannot be dumped while it is written to",
+                    "the storage engine \(row.detail) has no transactions, so the table cannot be dumped while it is written to",
                     "ALTER TABLE \(name) ENGINE=InnoDB;"
                 )
             case .key:

@@ -34,7 +34,7 @@ package struct HostAvailability: Workflow {
             }
             try await drainer.resume(hasCeph: hasCeph)
             return
-                "\(name) accepts services again. Services that moved to other hosts stay there until their next update."
+                "\(name) accepts services again. Services that moved to other hosts stay there until they are updated or rebalanced."
         }
     }
 

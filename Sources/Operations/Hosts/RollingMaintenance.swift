@@ -67,7 +67,8 @@ package struct RollingMaintenance: Workflow {
             }
             try await awaitServices(after: host, before: before)
             let done = "\(name) \(upgrades ? "is upgraded" : "was rebooted") and accepts services again."
-            return isAlone ? done : "\(done) Services that moved to other hosts stay there until their next update."
+            return isAlone
+                ? done : "\(done) Services that moved to other hosts stay there until they are updated or rebalanced."
         }
     }
 

@@ -173,11 +173,11 @@ final class Session: ChannelDuplexHandler {
         readOn()
     }
 
-    private func queue(_ maxBufferedBytes: Double, pause: TimeAmount = .milliseconds(25)) {
+    private func queue(_ timeout: Double, pause: TimeAmount = .milliseconds(25)) {
         if !isWaiting {
             isWaiting = worker.fleet.registry.waits(client, most: max(100, worker.rules.settings.limits.connections))
         }
-        guard isWaiting, (NIODeadline.now() - arrived).nanoseconds < Int64(maxBufferedBytes * 1e9) else {
+        guard isWaiting, (NIODeadline.now() - arrived).nanoseconds < Int64(timeout * 1e9) else {
             worker.counts.refused += 1
             return fail(ErrorPacket(1040, "08004", "Too many connections"), sequence: 0)
         }

@@ -66,7 +66,7 @@ package struct UpdateStatus: Sendable, Equatable, Codable {
                 isAsked: offer.isAsked
             )
             state = choice.memory.refusal(of: offer.image, in: stack) == nil ? .waiting : .refused
-            reason = choice.reason(unit, offer) ?? problem ?? "this update is the next to run"
+            reason = choice.reason(unit, offer) ?? problem ?? "this update is ready to run"
             if let failed = offer.problem, failed != reason { reason = "\(failed); \(reason ?? "")" }
         }
         if active != nil || progress != nil {

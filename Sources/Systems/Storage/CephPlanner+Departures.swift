@@ -152,7 +152,8 @@ extension CephPlanner {
             host: host,
             words: (idle > 0 ? "\(idle) of \(cluster.groups) placement groups are inactive\n" : "")
                 + (cluster.lost > 0 ? "\(cluster.lost) objects have no available replica" : ""),
-            next: "wait until `trivet storage` shows that all data is available, then run `trivet apply` again"
+            next:
+                "wait until `trivet storage` shows that shared storage is available and nothing is lost, then run `trivet apply` again"
         )
     }
 

@@ -131,7 +131,6 @@ package enum GrafanaFiles {
     private static func text(_ value: JSONValue) -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        // Encoding strings, numbers and lists cannot fail.
         return encoder.text(value)
     }
 

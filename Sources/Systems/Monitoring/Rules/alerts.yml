@@ -186,7 +186,7 @@ groups:
     for: 15m
     labels: { severity: warning }
     annotations:
-      summary: "the shared storage is {{ $value | humanizePercentage }} full; writes stop at 95 %"
+      summary: "the shared storage is {{ $value | humanizePercentage }} full; writes stop at 92 %"
       next: "trivet volume list"
   - alert: VolumeFull
     expr: max by (volume) (trivet_volume_used_bytes / trivet_volume_quota_bytes) > SHARE
