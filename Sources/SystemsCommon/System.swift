@@ -7,7 +7,8 @@ package import Planning
 package protocol System: Sendable {
     /// The name by which `--only` and `--skip` select the system.
     static var name: SystemName { get }
-    /// The system's packages that are pinned with `apt-mark hold`. Only `trivet host upgrade` upgrades them.
+    /// The system's packages that are pinned with `apt-mark hold`. Only `trivet host upgrade` and the agent's automatic
+    /// upgrades override the pin.
     static var held: [String] { get }
     /// Returns the system's resources for a host, in the order in which they are applied. It must be a pure function.
     static func resources(for host: Host, in design: Design) -> [Resource]

@@ -11,8 +11,8 @@ struct PeerWatch: Service {
         case responsive
         /// One connection attempt has failed, which also happens while an agent restarts.
         case missedOnce
-        /// The peer's agent is unresponsive, so no requests are routed to its host. `failedChecks` counts the checks
-        /// since then.
+        /// The peer's agent is unresponsive, so routes avoid its host unless they have no tasks elsewhere.
+        /// `failedChecks` counts the checks since it became unresponsive.
         case suspect(failedChecks: Int)
 
         static let newSuspect = PeerState.suspect(failedChecks: 0)

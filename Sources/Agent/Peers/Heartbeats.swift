@@ -13,8 +13,8 @@ import Timeouts
 ///
 /// A stream is much cheaper than polling. Unlike UDP, it needs no signatures, because the connection is authenticated.
 enum Heartbeats {
-    /// How long a peer may go without a heartbeat before it counts as unresponsive: twice a 1 s pause plus a 700 ms
-    /// timeout.
+    /// How long a peer may go without a heartbeat before it counts as unresponsive. This equals two polls, each with a
+    /// 1 s pause and a 700 ms timeout.
     static let patience = Duration.milliseconds(3400)
 
     /// Writes heartbeats until the reader disconnects or the agent stops.

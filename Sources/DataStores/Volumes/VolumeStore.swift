@@ -126,8 +126,8 @@ extension VolumeStore {
         )
         if present.contains(replacement.aside) {
             if rollback.isInPlace { return nil }
-            // Choose another name under which to keep the current volume, because an interrupted rollback has already
-            // used the first one.
+            // An interrupted rollback has already renamed the volume to `aside`. Pass an unused name instead, because
+            // the agent refuses one that is taken.
             rollback.replacement.aside += "_2"
         }
         if point.hasSnapshots {

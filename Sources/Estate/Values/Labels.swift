@@ -17,7 +17,8 @@ package enum Labels {
     package static let lost = "trivet.lost"
     /// The placement constraint that moves a service's tasks off a node as soon as it is marked as lost.
     package static let notLost = "node.labels.\(lost)!=yes"
-    /// A service label that Trivet changes briefly, because a change to the service makes Swarm restart a rollback.
+    /// A service label that Trivet sets and immediately rolls back. This restores the service's rollback status, which
+    /// a forced update clears.
     package static let rolledBack = "trivet.rolled-back"
     /// Marks a paused service, and holds the number of replicas to restore when it is resumed.
     package static let paused = "trivet.paused"

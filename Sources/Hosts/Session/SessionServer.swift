@@ -19,7 +19,7 @@ package struct SessionServer: Sendable {
 
     /// Handles requests until the input ends. If the connection is lost, changes in progress still run to completion.
     package func run() async throws {
-        // Ignore SIGPIPE, so that a lost SSH connection does not kill this process in the middle of a change.
+        // Ignore SIGPIPE and SIGHUP, so that a lost SSH connection does not kill this process during a change.
         _ = signal(SIGPIPE, SIG_IGN)
         _ = signal(SIGHUP, SIG_IGN)
         let lock = ApplyLock()

@@ -80,7 +80,7 @@ package struct HostDrainer: Sendable {
     }
 
     /// Makes the host active again, without moving tasks back. It also cancels an unfinished reboot, and clears the
-    /// flag that kept Ceph from rebalancing during that reboot.
+    /// `noout` flag that kept Ceph from replicating the host's data elsewhere.
     ///
     /// - Parameter hasCeph: whether the estate stores its volumes on Ceph.
     package func resume(hasCeph: Bool) async throws {

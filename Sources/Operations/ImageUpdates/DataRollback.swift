@@ -187,8 +187,8 @@ struct DataRollback: Workflow {
         guard failures.isEmpty else { throw Failures(all: failures) }
     }
 
-    /// Whether a failed step has left all data unchanged. It checks the actual volumes or databases, because a
-    /// replacement can report an error although it succeeded.
+    /// Whether a failed step is known to have left all data unchanged. Only the first step qualifies, and only if its
+    /// swap is atomic. The database is queried, because a swap can report an error although it succeeded.
     private func isAllUntouched(before step: Step, _ access: StoreAccess) async -> Bool {
         guard step.store.exchangesAtomically, step.name == allNames.first else { return false }
         return (try? await step.store.remainingRollback(step.work.replacement, to: point, via: access)) != nil

@@ -82,8 +82,8 @@ package struct SpaceStatus: Sendable, Equatable, Codable {
         }
     }
 
-    /// Returns early warnings for disks that are filling up. For a disk that is already reported as nearly full, it
-    /// adds only the date on which it will be full.
+    /// Returns early warnings for disks that are filling up. A disk that is already reported as nearly full gets one
+    /// only if there is a forecast of when it will be full.
     private func notes(of host: String) -> [String] {
         disks.filter { ($0.fullness >= rules.tidyAt && !isNearlyFull($0)) || $0.fullAt != nil }.map { disk in
             let left = disk.fullAt.map { "; at the current rate it will be full on \(DayFormat.day($0))" } ?? ""

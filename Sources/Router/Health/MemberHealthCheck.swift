@@ -53,8 +53,8 @@ struct MemberHealthCheck: Sendable {
         var received: ContinuousClock.Instant
     }
 
-    /// The minimum time between two health checks. Reads that wait for a lagging database member trigger extra checks,
-    /// and this pause limits the resulting load.
+    /// The minimum time between two health checks while reads wait for a lagging database member. Those reads trigger
+    /// extra checks, and this pause limits the resulting load.
     private static let shortestPause = Duration.milliseconds(5)
 
     func run() async {

@@ -107,8 +107,8 @@ extension Session {
                 backend.renew()
                 return backend
             }
-            // Close the connection taken from an idle session and open a new one, because its login settings do not
-            // match this session.
+            // Close the connection taken from an idle session and open a new one, because its login settings or its
+            // default database do not suit this session.
             backend.quit()
         }
         return worker.connect(member, request, owner: self)

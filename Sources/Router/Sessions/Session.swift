@@ -49,8 +49,8 @@ final class Session: ChannelDuplexHandler {
     var job: Job?
     var prepared: [UInt32: Prepared] = [:]
     var lastPrepared: UInt32 = 0
-    /// The serial number of the session's last write. A database member must have applied that write before it serves
-    /// the session's reads.
+    /// The serial number of the session's last write. The router uses it to check whether a database member has applied
+    /// that write.
     var written: UInt64 = 0
     /// The version of the session's variables that could not be restored on the read connection. Reads use the main
     /// connection until the variables change again.

@@ -14,7 +14,7 @@ blocking_lock() {
     ids=$("$restic" list locks --no-lock --quiet) || return
     [ -n "$ids" ] || return 0
     "$restic" unlock --quiet > /dev/null
-    # List the current locks first, because restic 0.14 retries for a long time when it reads a lock that is gone.
+    # List the locks again after `unlock`, because restic 0.14 retries for a long time to read a lock that is gone.
     ids=$("$restic" list locks --no-lock --quiet) || return
     for id in $ids; do
         lock=$("$restic" cat lock --no-lock "$id" 2> /dev/null) || continue

@@ -73,8 +73,8 @@ package struct Balance: Sendable {
     }
 
     private static let maximumMoves = 5
-    /// The number of least loaded hosts to consider as targets of a move. In larger estates, tasks move only from the
-    /// fullest host to these.
+    /// The number of least loaded hosts that larger estates consider as targets of a move. Tasks then move only from
+    /// the fullest host, unless their service has replicas that should be spread out.
     private static let maximumTargets = 3
     private static let stopFirstOutageSeconds = 4
     private static let restartOutageSeconds = 1

@@ -48,8 +48,8 @@ package enum DatabaseNames {
     static let copy = "trivet restored it beside the one that is there"
     /// The subject of the client certificate that a password login requires.
     static let loginSubject = "/CN=\(RouterSystem.name)"
-    /// The built-in accounts of MariaDB, Debian and the metrics exporter. Trivet does not report them as missing from
-    /// the estate file.
+    /// The accounts that Trivet does not report as missing from the estate file: those built into MariaDB and Debian,
+    /// and the one that Trivet creates for the metrics exporter.
     static let foreign: Set<String> = [
         "root", "mariadb.sys", "mysql", "debian-sys-maint", "PUBLIC", "", metricsUser,
     ]

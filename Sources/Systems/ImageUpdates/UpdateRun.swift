@@ -16,8 +16,8 @@ package struct UpdateRun: Sendable, Equatable, Codable {
     private static let endedTasksLimit = 3
     /// Fewer server errors than this never count against an update.
     private static let minimumErrors = 3
-    /// The interval for the error allowance. In each such interval after an update, the routes may return as many
-    /// server errors as in the ten minutes before it.
+    /// Scales the total number of server errors allowed after an update. The count from the ten minutes before the
+    /// update is multiplied by the monitoring time divided by this value, and at least by one.
     private static let errorAllowanceSeconds = 120.0
 
     package enum Phase: String, Sendable, Codable { case updating, goingBack, over }

@@ -42,8 +42,8 @@ extension ServerPlan {
         let own = servers.filter { $0.isOwn && $0.host != nil }
         guard !own.contains(where: { $0.host == host.name }) else { return nil }
         return own.first { server in
-            // Match by private address. A server without one matches only in a single-host estate, which has no private
-            // network.
+            // Match by private address. A server without one matches only in a single-host estate, which needs no
+            // private network.
             server.privateAddress.map { $0 == host.address } ?? (estate.hosts.count == 1 && host.server != nil)
         }
     }

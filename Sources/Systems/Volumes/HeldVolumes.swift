@@ -112,7 +112,7 @@ package struct HeldVolumes: Sendable, Equatable, Codable {
         for (id, _) in oldest.prefix(holds.count - users) { volumes[volume]?[id] = nil }
     }
 
-    /// Drops unused volume reservations, and adds one for each container that uses a volume without it.
+    /// Drops unused volume reservations. If a volume is in use but has none, adds one for each of its containers.
     ///
     /// - Parameter before: the previous observation. A container must appear in both to get a reservation, which
     ///   excludes one that was just exiting.
