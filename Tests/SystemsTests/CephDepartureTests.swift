@@ -256,7 +256,7 @@ import Testing
         let table = #"{"nodes":[{"id":0,"kb_used":8,"pgs":33},{"id":1,"kb_used":4,"pgs":0}],"stray":[]}"#
         let answers = [
             CephResponse(output: table), CephResponse(status: -16, words: "OSD(s) 0 have 33 pgs"),
-            CephResponse(output: "{}"),
+            CephResponse(output: #"{"safe_to_destroy":[1]}"#),
         ]
         let usage = try #require(CephUsage(answers, of: [0, 1]))
         #expect(usage.spare == [1])

@@ -29,7 +29,16 @@ package struct CephUsage: Sendable, Equatable {
             let table = try? JSONDecoder().decode(Table.self, from: Data(first.output.utf8))
         else { return nil }
         loads = table.nodes.reduce(into: [:]) { $0[$1.id] = Load(bytes: $1.kb_used * 1024, groups: $1.pgs) }
-        spare = Set(zip(osds, answers.dropFirst()).filter { $1.succeeded }.map(\.0))
+        spare = Set(zip(osds, answers.dropFirst()).filter { Self.safeOSDs(in: $1).contains($0) }.map(\.0))
+    }
+
+    /// Reads a response to `osd safe-to-destroy`. In JSON format, Ceph returns status 0 even if the OSD still has data.
+    private static func safeOSDs(in response: CephResponse) -> [Int] {
+        (try? JSONDecoder().decode(Safety.self, from: Data(response.output.utf8)))?.safe_to_destroy ?? []
+    }
+
+    private struct Safety: Decodable {
+        var safe_to_destroy: [Int]
     }
 
     private struct Table: Decodable {
