@@ -271,7 +271,8 @@ struct ReplyTracker: Sendable {
     }
 
     private mutating func endOfDefinitions(_ payload: ByteBuffer, _ parameters: Int, _ columns: Int) -> Meaning? {
-        guard payload.firstByte == 0xFE, EOFPacket(payload: payload) != nil else { return nil }
+        guard payload.firstByte == 0xFE, let packet = EOFPacket(payload: payload) else { return nil }
+        status = packet.status
         if parameters == Self.end { settle(Self.none, columns) } else { settle(parameters, Self.none) }
         return .end
     }
