@@ -109,7 +109,8 @@ prove() {
     trap 'rm -rf "$place"' EXIT
     rm -rf "$place" && mkdir -m 700 "$place" || exit 1
     "$restic" cat config > /dev/null || exit 97
-    "$restic" ls --long --tag "$tag" latest | grep '^-' | shuf -n 200 > "$place/files" || exit 1
+    "$restic" ls --long --tag "$tag" latest > "$place/listing" || exit
+    grep '^-' "$place/listing" | shuf -n 200 > "$place/files" || exit 1
     [ -s "$place/files" ] || { echo 'the backup has no files'; exit 0; }
     # The path follows the time in each line. Escape its wildcard characters for --include.
     set --
