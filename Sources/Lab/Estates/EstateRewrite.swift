@@ -1,8 +1,12 @@
 import Estate
 import Planning
 
-/// Rewrites `trivet.yaml` to use a lab's hosts, network and certificate authority, and preserves all other lines.
+/// Rewrites `trivet.yaml` to use a lab's hosts, network and certificate authority, and preserves most other lines.
 package enum EstateRewrite {
+    /// The keys that the lab's copy comments out. The copy has the estate's name and secrets, so it would otherwise
+    /// write to the real backups and change the real cloud account.
+    private static let disabledKeys: Set<String?> = ["backup", "cloud"]
+
     /// - Throws: ``Failure`` if the text is not a YAML mapping or has no `hosts` key.
     package static func rewrite(_ text: String, for lab: Lab) throws -> String {
         guard let root = YAMLNode.read(text), !root.entries.isEmpty else {
@@ -23,6 +27,7 @@ package enum EstateRewrite {
         if let place = blocks.firstIndex(where: { $0.key == "edge" }), let edge = edge(lab, as: root["edge"]) {
             blocks[place].replace(with: edge)
         }
+        for index in blocks.indices where disabledKeys.contains(blocks[index].key) { blocks[index].commentOut() }
         let network = self.network(lab, service: service)
         if let place = blocks.firstIndex(where: { $0.key == "network" }) {
             blocks[hosts].replace(with: self.hosts(lab, as: root["hosts"]))
@@ -80,6 +85,11 @@ package enum EstateRewrite {
     private struct Block {
         var key: String?
         var lines: [String]
+
+        mutating func commentOut() {
+            let notice = "# Disabled in the lab, because it would affect the real estate:"
+            lines = [notice] + lines.map { $0.isEmpty || $0.hasPrefix("#") ? $0 : "# \($0)" }
+        }
 
         /// Replaces the block's lines but keeps trailing blank lines and comments, which belong to the next key.
         mutating func replace(with new: [String]) {
