@@ -12,7 +12,8 @@ struct HostsPage: Page {
 
     func body(_ snapshot: Snapshot, _ now: Date) -> HTML {
         let rows = snapshot.status.hosts.map { host -> HTML in
-            let state = host.answered ? PageText.good(host.problem ?? "online") : PageText.bad("does not respond")
+            let condition = host.problem.map(PageText.warning) ?? PageText.good("online")
+            let state = host.answered ? condition : PageText.bad("does not respond")
             let up = host.uptime.map(PageText.age) ?? ""
             let load = host.load.first.map { "\(Double(Int($0 * 10)) / 10)" } ?? ""
             return """

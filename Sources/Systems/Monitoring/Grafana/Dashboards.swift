@@ -92,7 +92,7 @@ package enum Dashboards {
         ),
         Panel(
             "Disk throughput: read (+) and written (-)",
-            #"rate(node_disk_read_bytes_total{instance="$host"}[$__rate_interval]) or -rate(node_disk_written_bytes_total{instance="$host"}[$__rate_interval])"#,
+            #"rate(node_disk_read_bytes_total{instance="$host"}[$__rate_interval]) or label_replace(-rate(node_disk_written_bytes_total{instance="$host"}[$__rate_interval]), "direction", "out", "", "")"#,
             "Bps"
         ),
         Panel(
@@ -102,7 +102,7 @@ package enum Dashboards {
         ),
         Panel(
             "Network traffic: received (+) and sent (-)",
-            #"rate(node_network_receive_bytes_total{instance="$host"}[$__rate_interval]) or -rate(node_network_transmit_bytes_total{instance="$host"}[$__rate_interval])"#,
+            #"rate(node_network_receive_bytes_total{instance="$host"}[$__rate_interval]) or label_replace(-rate(node_network_transmit_bytes_total{instance="$host"}[$__rate_interval]), "direction", "out", "", "")"#,
             "Bps"
         ),
         Panel("Free space", #"node_filesystem_avail_bytes{instance="$host",fstype!~"tmpfs|ramfs"}"#, "bytes"),
