@@ -9,7 +9,8 @@ struct OperatorMachine {
     static let key = "home/.config/trivet/age.key"
     static let estateText = "estate: tern\nhosts: { box: local }\n"
     private static let binary =
-        ProcessInfo.processInfo.environment["TRIVET_BINARY"] ?? "\(Project.root)/.build/debug/trivet"
+        ProcessInfo.processInfo.environment["TRIVET_BINARY"] ?? HostFile.parent(of: HostFile.followed("/proc/self/exe"))
+        + "/trivet"
 
     let files: ScratchDirectory
 
