@@ -1,4 +1,4 @@
-# The files that Trivet's systems look at on every host.
+# The files that `trivet plan` checks on every host.
 files:
   - path: /etc/hosts
   - path: /etc/chrony/conf.d/trivet.conf

@@ -1,4 +1,4 @@
-# What Trivet's systems look at, as an Ansible playbook: run with --check, it says what it would change.
+# An Ansible playbook that checks the same things as `trivet plan`. With --check, it reports what it would change.
 - name: Three hosts
   hosts: all
   vars_files: [files.yaml]

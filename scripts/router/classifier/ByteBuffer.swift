@@ -1,4 +1,4 @@
-/// As much of NIOCore as the classifier needs, so that it is compiled without the rest of the house.
+/// A minimal replacement for NIOCore's buffer, so that the classifier compiles without SwiftNIO.
 public struct ByteBuffer {
     public var bytes: [UInt8]
     public init(bytes: [UInt8]) { self.bytes = bytes }
