@@ -34,6 +34,8 @@ package struct Wire: Sendable {
 
         package func header(_ name: String) -> String? { headers.first(name: name) }
 
+        package var cookies: [String] { headers["Set-Cookie"] }
+
         package var text: String { String(decoding: body, as: UTF8.self) }
     }
 

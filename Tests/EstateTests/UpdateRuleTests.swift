@@ -37,6 +37,45 @@ struct UpdateRuleTests {
         #expect(TagRange(range)?.highest(of: tags, from: floor) == highest)
     }
 
+    @Test func `the settings of a service must fit its image and the services that share it`() {
+        let files = ["compose.yaml": "services: { web: { image: a }, cron: { image: a }, db: { image: 'b:1.2' } }"]
+        let cases: [String: [String]] = [
+            "cron: off, db: { tags: 1.x }": [], "web: notify, cron: notify": [], "wbe: off": ["wbe"],
+            "web: { wait: 1h }": ["web"], "db: { tags: 2.x }": ["db.tags"], "db: never": ["db"],
+        ]
+        for (services, paths) in cases {
+            let result = checked(
+                files,
+                stack: "compose: compose.yaml, update: { when: auto, services: { \(services) } }"
+            )
+            let expected: [String] = paths.map { "stacks.site.update.services.\($0)" }
+            #expect(result.faults.map(\.path) == expected)
+        }
+    }
+
+    @Test func `an image is own by its namespace, and check warns where a push would not go live`() {
+        let digest = "@sha256:" + String(repeating: "a", count: 64)
+        let cases: [(server: String, path: String, login: String, isOwn: Bool, warning: String?)] = [
+            ("ghcr.io", "weather/a", "Weather", true, nil), ("quay.io", "weather/a", "weather+ci", true, nil),
+            ("ghcr.io", "weather2/a", "weather", false, "registries.ghcr.io"),
+            ("registry.gitlab.com", "weather/a/b", "ci, namespaces: [weather/a]", true, nil),
+            ("docker.io", "nginx", "weather", false, nil), ("git.example", "any/a", "ci", true, nil),
+            ("git.example", "any/a", "ci, namespaces: []", false, nil),
+            ("git.example", "a:1\(digest)", "ci", true, "stacks.site.update"),
+        ]
+        for (server, path, login, isOwn, warning) in cases {
+            let image = "\(server)/\(path)"
+            let result = checked(
+                ["compose.yaml": "services: { web: { image: '\(image)' } }"],
+                stack: "compose: compose.yaml, update: auto",
+                more: "registries: { \(server): { password: !secret token, user: \(login) } }"
+            )
+            let note = result.notes.first { $0.level == .warning && $0.text.contains("updated") }
+            #expect(result.estate?.owns(image: image) == isOwn, "\(image)")
+            #expect(note?.path == warning, "\(image)")
+        }
+    }
+
     @Test(arguments: ["nginx:1", "ada/my__app:1", "images.example:5050/a/b:v1"])
     func `a copy tells its origin`(name: String) {
         let image = "\(name)@sha256:ab"

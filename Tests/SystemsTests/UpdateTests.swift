@@ -99,6 +99,50 @@ struct UpdateTests {
         #expect(try Self.reason(unit, memory, hours: 0) == "")
     }
 
+    @Test(arguments: [("latest", "latest"), ("41", "42")])
+    func `an own image with a volume needs only a restore point, unless its database changes`(from: String, to: String)
+        throws
+    {
+        let service = try Self.service("web", "app:\(from)@sha256:old") {
+            $0["Spec"]["UpdateConfig"]["Order"] = "stop-first"
+            $0["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"] = [["Type": "volume", "Source": "data"]]
+        }
+        var (unit, memory) = try Self.offered([service])
+        unit.isOwn = true
+        memory.see("app:\(to)@sha256:newer", for: unit, now: Self.now)
+        memory.offers["site_web"]?.new = ImageFacts(try Self.decoded(["Env": ["TZ=UTC"]]))
+        #expect(try Self.reason(unit, memory, hours: 0).contains("neither snapshots nor a backup"))
+        #expect(try Self.reason(unit, memory, hours: 0) { $0.restorable = [BackupItem(.volume, "data")] } == "")
+        memory.offers["site_web"]?.old = ImageFacts(version: "16")
+        memory.offers["site_web"]?.new = ImageFacts(try Self.decoded(["Env": ["PG_MAJOR=17"]]))
+        #expect(try Self.reason(unit, memory, hours: 0).contains("app 16 → 17"))
+    }
+
+    @Test func `a unit gets the settings of its service and the watches of its stack`() throws {
+        let text = """
+            estate: tern
+            hosts: { one: { ssh: one } }
+            watch: [{ name: a, http: 'https://a.example/now' }, { name: b, http: 'https://b.example/' }]
+            stacks:
+              site:
+                compose: c.yaml
+                routes: { a.example: 'web:80' }
+                update: { when: off, trial: 9s, services: { web: { when: auto, wait: 1h } } }
+            """
+        let files = FileSource(["c.yaml": "services: { web: { image: 'registry.internal:5000/a' }, db: { image: b } }"])
+        let result = EstateCheck.check(estateText: text, file: "trivet.yaml", files: files, secretNames: nil)
+        let estate = try #require(result.estate, "\(result.faults)")
+        let settings = result.stacks.compactMap { StackUpdates($0, in: estate) }
+        let services = try [Self.service("db"), Self.service()]
+        let units = UpdateUnit.all(settings, among: services, registry: nil, logins: [:])
+        #expect(units.map(\.name) == ["site_web"])
+        let unit = try #require(units.first)
+        #expect(unit.isOwn && unit.settings.policy == .auto)
+        #expect(unit.settings.rule.wait == 3600)
+        #expect(unit.settings.rule.trial == 9)
+        #expect(unit.pages.map(\.address) == ["https://a.example/now"])
+    }
+
     @Test(arguments: [9000.0, -9000]) func `a clock that jumps leaves the waiting time as it is`(hours: Double) throws {
         var (unit, memory) = try Self.offered([Self.service()])
         unit.settings.rule.wait = 7200

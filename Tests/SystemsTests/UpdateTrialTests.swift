@@ -44,6 +44,19 @@ import Testing
         )
     }
 
+    @Test func `a broken page prolongs the trial until it recovers or has failed for 30 seconds`() throws {
+        var trial = UpdateTrial(run, now: .zero)
+        let serving = try seen(UpdateTests.new, "running")
+        _ = trial.next(run, serving, now: .zero)
+        let first = trial.counted(errors: 0, regression: "blank", run, serving, now: .seconds(120))
+        #expect(first == .wait("the new image is running; monitoring it for 2 min"))
+        var recovering = trial
+        let good = recovering.counted(errors: 0, run, serving, now: .seconds(150))
+        #expect(good == .conclude(.passed(errors: 0, hasHealthCheck: false)))
+        let bad = trial.counted(errors: 0, regression: "blank", run, serving, now: .seconds(150))
+        #expect(bad == .conclude(.rollBack(reason: "blank", isSure: true)))
+    }
+
     @Test func `tasks that never start roll it back after the timeout`() throws {
         var trial = UpdateTrial(run, now: .zero)
         let pending = try seen(UpdateTests.new, "pending")

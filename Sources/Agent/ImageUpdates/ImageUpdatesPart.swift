@@ -29,18 +29,13 @@ struct ImageUpdatesPart: AgentPart {
             shelf: ImagePruner(docker: context.docker, peers: context.peers, journal: context.journal),
             registry: registry
         )
-        let edge = Wire(
-            http: context.http,
-            base: "http://127.0.0.1:\(context.settings.edgePort)",
-            deadline: .seconds(16)
-        )
         keeper = UpdateController(
             starter: UpdateStarter(
                 context: context,
                 store: store,
                 watch: RegistryPoller(store: store, own: registry) { await fetcher.facts(of: $0) },
                 fetcher: fetcher,
-                errors: RouteErrors(peers: context.peers, edge: edge),
+                errors: RouteErrors(peers: context.peers),
                 volumes: volumes,
                 agent: AgentClient(socket: context.paths.socket, http: context.http)
             )

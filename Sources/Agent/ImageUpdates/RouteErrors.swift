@@ -10,8 +10,6 @@ import Systems
 /// Counts the HTTP 5xx responses that Caddy has sent for given routes, across all hosts.
 struct RouteErrors: Sendable {
     let peers: Peers
-    /// An HTTP client for Caddy on this host.
-    let edge: Wire
 
     func add(to router: Router<BasicRequestContext>) {
         router.serve(EdgeAPI.serverErrors) { call in
@@ -27,19 +25,6 @@ struct RouteErrors: Sendable {
             EdgeAPI.serverErrors.query("routes", routes.joined(separator: ",")).query("seconds", seconds)
         )
         return await own(routes, within: seconds) + others.reduce(0) { $0 + Int($1.value ?? 0) }
-    }
-
-    /// Requests the front pages of up to three routes, so that a broken update shows errors even without real traffic.
-    ///
-    /// - Returns: the routes that responded without a server error.
-    @discardableResult
-    func visit(_ routes: [String]) async -> [String] {
-        var well: [String] = []
-        for route in routes.prefix(3) {
-            let answer = try? await edge.send(.get, "/", headers: [("Host", route), ("User-Agent", "trivet-update")])
-            if let answer, answer.status < 500 { well.append(route) }
-        }
-        return well
     }
 
     private func own(_ routes: [String], within seconds: Double) async -> Int {

@@ -62,9 +62,10 @@ struct UpdateRunner: Sendable {
             await store.note("\(name) \(run.phase == .updating ? "is starting" : "is rolling back")", of: unit)
         case .countErrors(let period):
             let start = time.now() - period
-            await errors.visit(run.probed)
+            let regression = try await PageProbe(context: context).regression(among: run.checks)
             let count = await errors.count(run.routes, within: (time.now() - start) / .seconds(1))
-            try await perform(trial.counted(errors: count, run, seen, now: time.now()), &trial, run, of: unit, seen)
+            let next = trial.counted(errors: count, regression: regression, run, seen, now: time.now())
+            try await perform(next, &trial, run, of: unit, seen)
         case .conclude(let verdict):
             try await store.change { $0.record(verdict, on: run, of: unit, tasks: seen.tasks.map(\.id), now: Date()) }
         }

@@ -56,6 +56,7 @@ package enum EstateCheck {
         }
         let made = Set(result.stacks.flatMap(\.networks))
         for index in result.stacks.indices { result.stacks[index].proxyNetworks.removeAll(where: made.contains) }
+        result.notes += unmatchedNamespaces(of: estate, result.stacks, places: reading.places)
         result.faults += duplicateVolumes(result.stacks, places: reading.places)
         result.faults += jobs(of: estate, result.stacks, places: reading.places)
         result.faults += unusedOpenPorts(of: estate, result.stacks, places: reading.places)

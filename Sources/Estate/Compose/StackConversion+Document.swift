@@ -37,6 +37,7 @@ extension StackConversion {
         checkNamed(services: converted.map(\.name), written: services.entries.map(\.key))
         checkPorts(of: converted)
         checkTags(of: converted)
+        checkUpdates(of: converted, written: services.entries.map(\.key))
         checkExclusive(converted)
         groupServices(converted)
         guard !faults.budget.isExhausted else { return nil }

@@ -92,7 +92,7 @@ struct StackRendering {
         var labels: [String: String] = [:]
         for label in service.deploy["labels"]?.entries ?? [] { labels[label.key] = label.value.text }
         labels[Labels.estate] = stack.estate.name
-        labels[Labels.update] = stack.spec.update.rawValue
+        labels[Labels.update] = stack.spec.updatePolicy(of: service.name).rawValue
         if !service.routes.isEmpty {
             labels[Labels.routes] = service.routes.map { "\($0.hostName):\($0.port)" }.joined(separator: " ")
         }

@@ -13,20 +13,32 @@ enum RegistriesReader {
             guard
                 let mapping = entry.value.mapping(
                     "`{ user: deploy, password: !secret registry }`",
-                    known: ["user", "password"]
+                    known: ["user", "password", "namespaces"]
                 )
             else { return nil }
             let user = mapping.require("user", "add `user: deploy`")?.text("the user's name, such as `user: deploy`")
             let password = mapping.require("password", "add `password: !secret registry`").flatMap {
                 $0.password(secret: "registry")
             }
+            let listed = mapping["namespaces"]?.list("a list, such as `namespaces: [weather]`")
+            let namespaces: [String]? = listed?.compactMap { namespace($0) }
             guard let user, let password else { return nil }
             guard seen.insert(server).inserted else {
                 entry.name.warn("ignored: `\(entry.key)` is Docker Hub, which has a login already")
                 return nil
             }
-            return RegistryLogin(server: server, user: user, password: password)
+            var login = RegistryLogin(server: server, user: user, password: password)
+            login.namespaces = namespaces
+            return login
         }
+    }
+
+    private static func namespace(_ cursor: Cursor) -> String? {
+        cursor.text(
+            "a user, group or project in lower case, such as `weather` or `weather/site`",
+            where: { ImageReference.parts(of: "registry.example/\($0)")?.path == $0 },
+            { "`\($0)` is not a valid namespace" }
+        )
     }
 
     /// Parses the settings of the estate's built-in registry. Returns nil for `registry: off`.

@@ -64,7 +64,7 @@ package struct Estate: Sendable, Equatable {
     }
 
     package func host(named name: String) -> Host? { hosts.first { $0.name == name } }
-    package var hasUpdates: Bool { stacks.contains { $0.update != .off } }
+    package var hasUpdates: Bool { stacks.contains { $0.hasUpdates } }
 
     package func stack(named name: String) -> StackSpec? { stacks.first { $0.name == name } }
 }
@@ -137,6 +137,8 @@ package struct RegistryLogin: Sendable, Equatable {
     package var server: String
     package var user: String
     package var password: SecretReference
+    /// The paths below which images are the operator's own, or nil for the registry's default.
+    package var namespaces: [String]?
 
     package init(server: String, user: String, password: SecretReference) {
         self.server = server

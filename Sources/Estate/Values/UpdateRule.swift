@@ -9,10 +9,15 @@ package struct UpdateRule: Sendable, Equatable, Codable {
     package var window: DaySpan?
     /// How long an updated service is monitored for failures once all its tasks are running, in seconds.
     package var trial = 120
+    /// The settings that differ for single services, by service name.
+    package var services: [String: ServiceUpdateRule]?
 
     package init() {}
 
-    package func range(of service: String) -> TagRange? { tags[service] ?? tags[""] }
+    package func range(of service: String) -> TagRange? {
+        if let range = services?[service]?.tags { return range }
+        return tags[service] ?? tags[""]
+    }
 }
 
 /// A daily time range, in minutes since midnight. It may cross midnight.

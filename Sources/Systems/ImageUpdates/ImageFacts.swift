@@ -9,6 +9,8 @@ package struct ImageFacts: Sendable, Equatable, Codable {
     var source: String?
     var revision: String?
     var page: String?
+    /// Whether the version is that of a known product in the image, such as PostgreSQL. Older agents leave it nil.
+    var isProductVersion: Bool?
 
     /// Environment variables that hold an image's version. They override the OCI label, which may be inherited from a
     /// base image.
@@ -55,6 +57,7 @@ extension ImageFacts {
             .first
         let value = variable?.split { $0 == "=" || $0 == ":" }.last?.prefix { $0 != "+" }
         version = plain(value.map(String.init) ?? (label("ref.name") == "ubuntu" ? nil : label("version")), most: 40)
+        isProductVersion = variable != nil
         source = address("source")
         revision = plain(label("revision"), most: 64).map { $0.allSatisfy(\.isHexDigit) ? String($0.prefix(12)) : $0 }
         page = address("url")

@@ -140,7 +140,8 @@ extension ImageUpdateState {
             }
         } else {
             let withoutRoutes = isChecked ? "" : ", running but not health-checked"
-            outcome = change + (run.routes.isEmpty ? withoutRoutes : ", \(errors) failed requests")
+            let requests = errors == 1 ? "1 failed request" : "\(errors) failed requests"
+            outcome = change + (run.routes.isEmpty ? withoutRoutes : ", \(requests)")
             tell(
                 "\(unit) was updated: \(outcome)",
                 next: run.offer.link ?? "trivet update \(unit)",

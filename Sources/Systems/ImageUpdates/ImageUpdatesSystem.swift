@@ -50,14 +50,27 @@ package struct StackUpdates: Sendable, Equatable, Codable {
     package var units: [[String]]
     /// The databases that the stack can write to.
     package var databases: [String] = []
+    /// The services whose images the operator publishes. It is nil in files from older versions.
+    package var own: [String]?
+    /// The `http` watches on the stack's routes.
+    package var watches: [PageCheck]?
+
+    /// Returns the settings with the policy and rule of one service in place of the stack's.
+    func applied(to service: String) -> StackUpdates {
+        var settings = self
+        settings.policy = rule.services?[service]?.policy ?? policy
+        settings.rule = rule.applied(to: service)
+        return settings
+    }
 }
 
 extension StackUpdates {
     init?(_ stack: Stack, in estate: Estate) {
-        guard let spec = estate.stack(named: stack.name), spec.update != .off else { return nil }
+        guard let spec = estate.stack(named: stack.name), spec.hasUpdates else { return nil }
         let needs = stack.services.reduce(into: [:]) { $0[$1.name] = $1.needs }
         let rank = { (service: Stack.Service) in (Stack.needs(of: service.name, in: needs).count, service.name) }
-        let ordered = stack.services.filter { ImageReference($0.image).digest == nil }.sorted { rank($0) < rank($1) }
+        let enabled = stack.services.filter { spec.updatePolicy(of: $0.name) != .off }
+        let ordered = enabled.filter { ImageReference($0.image).digest == nil }.sorted { rank($0) < rank($1) }
         self.init(
             stack: stack.name,
             policy: spec.update,
@@ -65,6 +78,8 @@ extension StackUpdates {
             units: Dictionary(grouping: ordered, by: \.image).values.map { $0.map(\.name) }.sorted { $0[0] < $1[0] },
             databases: stack.databases(in: estate)
         )
+        own = ordered.filter { estate.owns(image: $0.image) }.map(\.name)
+        watches = PageCheck.watches(on: spec.routes.map(\.hostName), in: estate)
     }
 }
 

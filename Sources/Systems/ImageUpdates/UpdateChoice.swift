@@ -21,7 +21,7 @@ package struct UpdateChoice: Sendable {
         package static let recentBackup = 26 * 3600.0
     }
 
-    /// The default update window, 02:00 to 05:00, for services that have downtime during an update.
+    /// The default update window, 02:00 to 05:00, for third-party images whose update causes downtime.
     private static let nightWindow = DaySpan(from: 2 * 60, to: 5 * 60)
 
     package var memory: ImageUpdateState
@@ -98,14 +98,15 @@ package struct UpdateChoice: Sendable {
         if unit.lead.tasks?.desired == 0 { return "the service has no tasks, so an update cannot be verified" }
         let busy = memory.active.keys.min().map { "\($0) is being updated" }
         guard !offer.isAsked else { return busy }
-        if unit.settings.policy != .auto { return "the stack has `update: notify`" }
+        if unit.settings.policy != .auto { return "the service has `update: notify`" }
         if let risk = risk(unit, offer) { return risk }
         if isWithin(unit.isOwn ? Timeouts.retryOfOwnImage : Timeouts.retry, offer.problemAt) { return offer.problem }
         let left =
             Double(unit.settings.rule.wait ?? (unit.isOwn ? 0 : Timeouts.defaultWait))
             - max(0, now.timeIntervalSince(offer.since))
         if left > 0 { return "the waiting time for the new image ends in \(Age.text(Int(clamping: left)))" }
-        let window = unit.settings.rule.window ?? (unit.stopsFirst ? Self.nightWindow : .whole)
+        let waitsForNight = unit.stopsFirst && !unit.isOwn
+        let window = unit.settings.rule.window ?? (waitsForNight ? Self.nightWindow : .whole)
         if !window.contains(minute) { return "its update window is \(window)" }
         guard !unit.isOwn else { return busy }
         if memory.refusals.count(where: { isWithin(Timeouts.failurePeriod, $0.failed) }) >= 2 {
@@ -128,6 +129,8 @@ package struct UpdateChoice: Sendable {
 
     private func risk(_ unit: UpdateUnit, _ offer: ImageUpdateState.Offer) -> String? {
         guard !unit.written.isEmpty || !unit.settings.databases.isEmpty else { return nil }
+        // The operator's own version numbers say nothing about data, but a rebuild may bring in a newer database.
+        if unit.isOwn, offer.new?.isProductVersion == false { return nil }
         guard let old = ImageFacts.major(offer.old, offer.from), let new = ImageFacts.major(offer.new, offer.image)
         else {
             return unit.written.isEmpty ? nil : "the service has data, and the image's version cannot be determined"

@@ -50,8 +50,10 @@ package struct UpdateRun: Sendable, Equatable, Codable {
     package var known: [String] = []
     /// The number of server errors on the routes in the ten minutes before the update.
     package var errorsBefore = 0
-    /// The routes whose front page responded without a server error before the update.
+    /// The routes whose front page responded without a server error before the update. Older agents probe only these.
     package var probed: [String] = []
+    /// The pages that did not fail before the update, or nil if an older agent began it.
+    var pages: [PageCheck]?
     package var phase = Phase.updating
     /// The reason for the rollback.
     package var failure: String?
@@ -69,6 +71,15 @@ package struct UpdateRun: Sendable, Equatable, Codable {
         began = now
         trial = unit.settings.rule.trial
         isOwn = unit.isOwn
+    }
+
+    /// The pages to request while the update is monitored.
+    package var checks: [PageCheck] { pages ?? probed.map { PageCheck.frontPage(of: $0) } }
+
+    package mutating func setBaseline(_ checks: [PageCheck]) {
+        let addresses = checks.map(\.address)
+        pages = checks
+        probed = routes.filter { addresses.contains(PageCheck.frontPage(of: $0).address) }
     }
 
     /// The label that distinguishes a job's run in this update from its other runs.

@@ -11,6 +11,8 @@ package struct UpdateTrial: Sendable {
         static let probeIntervalAfterErrors = Duration.seconds(1)
         /// Errors within this time after the last task has started are attributed to the restart, not to the image.
         static let errorGrace = Duration.seconds(2)
+        /// A page may be worse than before for this long, for example while the application reconnects to its database.
+        static let pageGrace = Duration.seconds(30)
         /// The previous image is monitored for this long after a rollback, because it may fail on data that the new one
         /// has changed.
         static let rollbackTrial = Duration.seconds(15)
@@ -42,7 +44,7 @@ package struct UpdateTrial: Sendable {
         case wait(String?)
         case write(service: String)
         /// Request the routes, count their server errors over this period, and call
-        /// ``UpdateTrial/counted(errors:_:_:now:)``.
+        /// ``UpdateTrial/counted(errors:regression:_:_:now:)``.
         case countErrors(within: Duration)
         case conclude(Verdict)
     }
@@ -65,6 +67,8 @@ package struct UpdateTrial: Sendable {
     private var worked: Duration?
     private var probed: Duration?
     private var errors = 0
+    /// The time since which every probe has found a page that is worse than before the update.
+    private var regressedSince: Duration?
     private var isDisturbed = false
 
     package init(_ run: UpdateRun, now: Duration) {
@@ -95,18 +99,35 @@ package struct UpdateTrial: Sendable {
             servingSince = since
             // Probe the routes only while a task is serving, because a paused service returns 503 even with a good
             // image.
-            guard seen.tasks.contains(where: \.isServing), isProbeDue(now: now) else {
-                return watch(run, seen, now: now)
-            }
+            let isServing = seen.tasks.contains(where: \.isServing)
+            if !isServing { regressedSince = nil }
+            guard isServing, isProbeDue(now: now) else { return watch(run, seen, now: now) }
             return .countErrors(within: now - since - Timeouts.errorGrace)
         }
     }
 
-    package mutating func counted(errors count: Int, _ run: UpdateRun, _ seen: Observation, now: Duration) -> Action {
+    /// Takes the result of a probe. `regression` describes a page that is worse than before the update.
+    package mutating func counted(
+        errors count: Int,
+        regression: String? = nil,
+        _ run: UpdateRun,
+        _ seen: Observation,
+        now: Duration
+    ) -> Action {
         errors = count
         probed = now
-        guard run.isWorse(errors: count) else { return watch(run, seen, now: now) }
-        return fail("its routes responded with \(count) server errors", isSure: true)
+        if run.isWorse(errors: count) {
+            let example: String = regression.map { "; \($0)" } ?? ""
+            return fail("its routes responded with \(count) server errors\(example)", isSure: true)
+        }
+        // Only server errors count against a rollback. It may come days later, when the pages have other content.
+        guard let regression, phase == .updating else {
+            regressedSince = nil
+            return watch(run, seen, now: now)
+        }
+        let since = regressedSince ?? now
+        regressedSince = since
+        return now - since >= Timeouts.pageGrace ? fail(regression, isSure: true) : watch(run, seen, now: now)
     }
 
     private func isProbeDue(now: Duration) -> Bool {
@@ -119,8 +140,9 @@ package struct UpdateTrial: Sendable {
         // Find out whether the services store data. If they do, monitoring runs its full length even when a newer image
         // is pushed, because the data may need a rollback.
         let hasData = run.mark?.databases.isEmpty == false || seen.services.contains { !$0.written.isEmpty }
-        let isCutShort = seen.isOutdated && errors == 0 && !hasData
-        guard isCutShort || now - (servingSince ?? now) >= length else {
+        let isCutShort = seen.isOutdated && errors == 0 && regressedSince == nil && !hasData
+        let isOver = regressedSince == nil && now - (servingSince ?? now) >= length
+        guard isCutShort || isOver else {
             let image = phase == .updating ? "new image" : "previous image"
             return .wait("the \(image) is running; monitoring it for \(Age.text(Int(length.components.seconds)))")
         }

@@ -29,14 +29,17 @@ package struct UpdateUnit: Sendable {
                 }
                 guard let lead = members.first(where: { !$0.isJob }) else { return nil }
                 let image = lead.origin
-                let isOwn = logins[image.server].map {
+                let service = lead.spec.name.trimmingBytePrefix("\(settings.stack)_")
+                let isListed: Bool? = settings.own?.contains(service)
+                // Settings from older versions do not list the own images.
+                let isOwnByLogin = logins[image.server].map {
                     image.server != ImageReference.hub || image.path.hasBytePrefix("\($0.user)/")
                 }
                 return UpdateUnit(
-                    settings: settings,
+                    settings: settings.applied(to: service),
                     services: members.filter { $0.origin.repository == image.repository },
                     lead: lead,
-                    isOwn: isOwn ?? (image.server == registry)
+                    isOwn: isListed ?? isOwnByLogin ?? (image.server == registry)
                 )
             }
         }
@@ -56,12 +59,18 @@ package struct UpdateUnit: Sendable {
 
     package var written: [Docker.Service.Mount] { services.flatMap(\.written) }
 
-    package var routes: [String] {
-        services.flatMap { RouteLabel.parse($0.spec.labels?[Labels.routes] ?? "") }.map(\.host)
+    package var routes: [String] { services.flatMap(\.routeHosts) }
+
+    /// The pages by which an update is judged: up to three front pages, and the watches of the whole stack.
+    package var pages: [PageCheck] {
+        let frontPages: [PageCheck] = routes.prefix(3).map { PageCheck.frontPage(of: $0) }
+        return frontPages + (settings.watches ?? [])
     }
 }
 
 extension Docker.Service {
+    package var routeHosts: [String] { RouteLabel.parse(spec.labels?[Labels.routes] ?? "").map(\.host) }
+
     package var isJob: Bool { spec.labels?[Labels.run] != nil }
 
     package var origin: ImageReference { ImageReference(ImageReference.origin(of: image)) }

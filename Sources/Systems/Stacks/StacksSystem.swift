@@ -24,12 +24,14 @@ package enum StacksSystem: System {
     }
 
     /// Whether the plan resolves an image's tag again. Every plan does so for the operator's own images: those in the
-    /// estate's registry or in one with a login. On Docker Hub, only images under the login's user name count.
+    /// estate's registry or in one with a login. On Docker Hub, or if the login lists namespaces, only images in
+    /// its namespaces count.
     private static func isFollowed(_ image: String, in design: Design) -> Bool {
         let server = ImageReference.server(of: image)
         if design.isSingleStack || server == design.estate.registry?.server { return true }
         guard let login = design.estate.registries.first(where: { $0.server == server }) else { return false }
-        return server != ImageReference.hub || ImageReference(image).path.hasBytePrefix("\(login.user)/")
+        let coversRegistry = server != ImageReference.hub && login.namespaces == nil
+        return coversRegistry || login.owns(image)
     }
 
     /// Lists the stack of each service that carries the estate's label.

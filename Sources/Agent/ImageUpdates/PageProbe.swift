@@ -1,0 +1,62 @@
+import EngineTypes
+import Engines
+import Systems
+
+/// Requests the pages by which an update is judged. Every request goes to Caddy on this host, whatever its URL says.
+struct PageProbe: Sendable {
+    let context: AgentContext
+
+    /// Returns the checks that can judge an update, because they do not fail before it.
+    func baseline(of checks: [PageCheck]) async throws -> [PageCheck] {
+        guard !checks.isEmpty else { return [] }
+        let routes = try await estateRoutes()
+        var usable: [PageCheck] = []
+        for check in checks {
+            if let kept = check.withBaseline(try await outcome(of: check, routes: routes)) { usable.append(kept) }
+        }
+        return usable
+    }
+
+    /// Describes the first page that is worse than before the update, or returns nil if there is none.
+    func regression(among checks: [PageCheck]) async throws -> String? {
+        guard !checks.isEmpty else { return nil }
+        let routes = try await estateRoutes()
+        for check in checks {
+            if let problem = check.regression(in: try await outcome(of: check, routes: routes)) { return problem }
+        }
+        return nil
+    }
+
+    private func estateRoutes() async throws -> Set<String> {
+        let services = try await context.docker.services()
+        return Set(services.flatMap(\.routeHosts))
+    }
+
+    private func outcome(of check: PageCheck, routes: Set<String>) async throws -> PageCheck.Outcome {
+        // A route that the operator has removed in the meantime does not count against the image.
+        guard var visit = PageVisit(check, routes: routes) else { return .good }
+        while true {
+            let wire = edge(for: visit.target.host)
+            guard let response = try? await wire.send(.get, visit.target.path, headers: visit.headers) else {
+                try Task.checkCancellation()
+                return visit.withoutResponse
+            }
+            let result = visit.receive(
+                status: response.status,
+                location: response.header("Location"),
+                cookies: response.cookies,
+                body: response.text
+            )
+            if let result { return result }
+        }
+    }
+
+    private func edge(for route: String) -> Wire {
+        var address = "127.0.0.1"
+        // The tunnel's visitors arrive over loopback, so Caddy hides private names there.
+        if let ingress = context.settings.wayIn, ingress.hasTunnel, ingress.internalNames.contains(route) {
+            address = context.settings.address
+        }
+        return Wire(http: context.http, base: "http://\(address):\(context.settings.edgePort)", deadline: .seconds(16))
+    }
+}

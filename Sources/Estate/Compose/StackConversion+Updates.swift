@@ -1,0 +1,59 @@
+/// Checks a stack's `update` settings against its services.
+extension StackConversion {
+    /// - Parameter written: the names of all services in the Compose file, including those that are not deployed.
+    func checkUpdates(of services: [ServiceConversion], written: [String]) {
+        let rules: [String: ServiceUpdateRule] = spec.updateRule.services ?? [:]
+        for name in rules.keys.sorted() where !written.contains(name) {
+            let remedy = Spelling.remedy(for: name, among: written)
+            fault(inEstate: "update.services.\(name)", "`\(spec.compose)` has no service `\(name)`", remedy)
+        }
+        for service in services {
+            guard ImageReference(service.image).digest == nil else {
+                warnOfDigest(of: service)
+                continue
+            }
+            guard let rule = rules[service.name] else { continue }
+            if let range = rule.tags { checkTag(of: service, isIn: range) }
+            checkSharedImage(of: service, among: services)
+        }
+    }
+
+    private func warnOfDigest(of service: ServiceConversion) {
+        guard spec.updatePolicy(of: service.name) != .off else { return }
+        let problem = "`\(service.name)` is never updated, because its image is pinned to a digest."
+        let remedy = "Remove `@sha256:…` in \(spec.compose), or set `services: { \(service.name): off }` under `update`"
+        note(inEstate: "update", "\(problem) \(remedy)", level: .warning)
+    }
+
+    private func checkTag(of service: ServiceConversion, isIn range: TagRange) {
+        let tag = ImageReference(service.image).version
+        guard !range.allows(tag, from: tag) else { return }
+        fault(
+            inEstate: "update.services.\(service.name).tags",
+            "the tag of `\(service.name)` in \(spec.compose) is not within this range",
+            "set the image to the lowest version that you accept, such as `image: app:1.2` for `1.x`"
+        )
+    }
+
+    /// Reports services that are updated together but have different settings.
+    private func checkSharedImage(of service: ServiceConversion, among services: [ServiceConversion]) {
+        let name = service.name
+        let updated = services.filter { $0.image == service.image && spec.updatePolicy(of: $0.name) != .off }
+        // A job cannot stay behind, because the other services would then run without their migration.
+        let jobs = services.filter { $0.image == service.image && $0.isJob }
+        let together: [String] = (updated + jobs).map(\.name)
+        guard updated.contains(where: { !$0.isJob }), together.contains(name),
+            let other = together.first(where: { !hasSameUpdateSettings($0, name) })
+        else { return }
+        fault(
+            inEstate: "update.services.\(name)",
+            "`\(name)` and `\(other)` share an image and are updated together, but their settings differ",
+            "give both the same settings under `update.services`"
+        )
+    }
+
+    private func hasSameUpdateSettings(_ first: String, _ second: String) -> Bool {
+        spec.updatePolicy(of: first) == spec.updatePolicy(of: second)
+            && spec.updateRule.applied(to: first) == spec.updateRule.applied(to: second)
+    }
+}

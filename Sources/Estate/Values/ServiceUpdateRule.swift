@@ -1,0 +1,33 @@
+/// The update settings of one service. Each value that is nil falls back to that of the stack.
+package struct ServiceUpdateRule: Sendable, Equatable, Codable {
+    package var policy: UpdatePolicy?
+    package var tags: TagRange?
+    package var wait: Int?
+    package var window: DaySpan?
+    package var trial: Int?
+}
+
+extension UpdateRule {
+    /// Returns the stack's rule with the settings of one service in place of the defaults.
+    package func applied(to service: String) -> UpdateRule {
+        var rule = self
+        rule.services = nil
+        guard let own = services?[service] else { return rule }
+        if let range = own.tags { rule.tags[""] = range }
+        rule.wait = own.wait ?? wait
+        rule.window = own.window ?? window
+        rule.trial = own.trial ?? trial
+        return rule
+    }
+}
+
+extension StackSpec {
+    /// Whether Trivet looks for new images for any service of the stack.
+    package var hasUpdates: Bool {
+        if update != .off { return true }
+        guard let services = updateRule.services else { return false }
+        return services.keys.contains { updatePolicy(of: $0) != .off }
+    }
+
+    package func updatePolicy(of service: String) -> UpdatePolicy { updateRule.services?[service]?.policy ?? update }
+}
