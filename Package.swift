@@ -164,7 +164,7 @@ let package = Package(
             ["SystemsCommon", "RouterProtocol", "Planning", "Estate", "EngineTypes", "Escaping", "Timeouts"],
             files: [
                 "Backups/backups.sh", "Backups/repository.sh", "Database/dump.sh",
-                "Database/load.sh", "Database/member.sh", "Edge/links.sh", "Failover/lead.sh",
+                "Database/load.sh", "Database/member.sh", "Edge/links.sh", "Edge/relay.sh", "Failover/lead.sh",
                 "ImageUpdates/copies.sh", "Monitoring/Rules/alerts.yml", "Monitoring/Rules/galera-alerts.yml",
                 "Monitoring/Rules/mariadb-alerts.yml", "Registry/image.sh", "Servers/install.sh", "Servers/servers.sh",
                 "Stacks/seed.sh", "Storage/ceph.sh", "Storage/osd-disk.sh", "Storage/speaker.py",

@@ -47,6 +47,7 @@ nav:
           - guides/https.md
           - guides/cloudflare-tunnel.md
           - guides/publish-ports.md
+          - guides/uploads.md
       - Monitoring:
           - guides/console.md
           - guides/alerts.md

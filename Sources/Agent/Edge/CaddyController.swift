@@ -67,7 +67,7 @@ struct CaddyController: Service {
     /// Reloads Caddy only if its configuration differs, because each reload drops a request or two on a busy host. Task
     /// changes need no reload, since Caddy looks tasks up through DNS.
     func feed(_ memory: inout Memory) async throws {
-        guard let table = await keeper.current() else { return }
+        guard let table = await keeper.current()?.withoutPrivatePorts else { return }
         let known = certificates.certificates
         guard !wayIn.isSecure || known != nil else { return }
         let forwarded = Self.forwardedStacks()

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Glibc
+import Hosts
 import NIOCore
 import NIOPosix
 import Systems
@@ -17,8 +18,11 @@ struct UpstreamCheck: Sendable {
         let refusing = await refusing(table.routes.flatMap(\.upstreams))
         return zip(table.statuses, table.routes).map { status, route in
             var status = status
-            let hosts = route.upstreams.filter { refusing.contains($0.task) && !isYoung($0) }.map(\.node)
+            let hosts = route.upstreams.filter { refusing.contains($0) && !isYoung($0) }.map(\.node)
             if let first = hosts.first { status.problem = Self.problem(route, first: first, count: hosts.count) }
+            if let port = status.privatePort, !HostFile.exists(PrivatePortRelay.socketFile(for: port)) {
+                status.problem = "the private port is not set up on the hosts: run `trivet apply`"
+            }
             return status
         }
     }
@@ -32,14 +36,14 @@ struct UpstreamCheck: Sendable {
         return "\(route.service) on \(place) refuses connections: does it listen on its route's port, on all addresses?"
     }
 
-    /// Returns the tasks that refuse connections. Timeouts do not count, because dead hosts are reported elsewhere.
-    private func refusing(_ upstreams: [RoutingTable.Upstream]) async -> Set<String> {
-        await withTaskGroup(of: String?.self) { group in
+    /// Returns the upstreams that refuse connections. Timeouts do not count, because dead hosts are reported elsewhere.
+    private func refusing(_ upstreams: [RoutingTable.Upstream]) async -> [RoutingTable.Upstream] {
+        await withTaskGroup(of: RoutingTable.Upstream?.self) { group in
             for upstream in upstreams {
-                group.addTask { await refuses(upstream.address, upstream.port) ? upstream.task : nil }
+                group.addTask { await refuses(upstream.address, upstream.port) ? upstream : nil }
             }
-            return await group.reduce(into: []) { tasks, task in
-                if let task { tasks.insert(task) }
+            return await group.reduce(into: []) { all, upstream in
+                if let upstream { all.append(upstream) }
             }
         }
     }

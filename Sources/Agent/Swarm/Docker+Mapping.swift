@@ -48,7 +48,7 @@ extension Docker.Service {
             id: id,
             name: spec.name,
             stack: stack,
-            routes: RouteLabel.parse(spec.labels?[Labels.routes] ?? ""),
+            routes: [Labels.routes, Labels.privatePorts].compactMap { spec.labels?[$0] }.flatMap(RouteLabel.parse),
             isPaused: spec.labels?[Labels.paused] == nil ? nil : true,
             metrics: MetricsLabel(spec.labels?[Labels.metrics])
         )

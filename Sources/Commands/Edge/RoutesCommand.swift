@@ -15,7 +15,7 @@ struct RoutesCommand: AsyncParsableCommand {
         discussion: """
             This machine resolves each name and requests it from every address, as a browser would. The hosts report the
             state of certificates, Caddy and tasks. In a lab, the command uses the lab's own DNS and certificate
-            authority.
+            authority. Private ports are listed too, but only the hosts check them.
 
             Exits with code 1 if a route is broken.
 
@@ -47,7 +47,8 @@ struct RoutesCommand: AsyncParsableCommand {
         guard name == nil || !routes.isEmpty else {
             throw Failure(.invalid, "no route is called \(name ?? "")", next: "`trivet routes` lists them all")
         }
-        let looks = await visitor.looks(at: routes.map(\.host), of: spec)
+        let sites = routes.filter { $0.privatePort == nil }
+        let looks = await visitor.looks(at: sites.map(\.host), of: spec)
         let tunnels =
             spec.edge.cloudflare == nil ? [] : try await client.get(TunnelAPI.estate)
         let known = try await edges

@@ -69,6 +69,7 @@ package final class ServiceConversion {
         noteForeignRoutes(mapping)
         noteDeniedMounts(mapping["cap_add"])
         addOwnPorts()
+        publishPrivatePorts()
         finish()
         return true
     }

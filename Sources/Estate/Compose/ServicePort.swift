@@ -71,6 +71,8 @@ extension ServiceConversion {
             first.cursor.note("port \(written) is reachable only on the hosts that run the service")
         } else if routes.contains(where: { $0.port == first.target }) {
             first.cursor.note("port \(written) is reachable only from the estate's hosts; visitors use the route")
+        } else if privatePorts.contains(where: { $0.target == first.target }) {
+            first.cursor.note("port \(written) is reachable only from the estate's hosts; clients use the private port")
         } else {
             let line =
                 open.isEmpty

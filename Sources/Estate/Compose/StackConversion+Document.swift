@@ -69,7 +69,10 @@ extension StackConversion {
             + spec.updateRule.tags.keys.filter { !$0.isEmpty }.map {
                 (path: "update.tags.\($0)", service: $0, what: "its tags")
             }
-        for (path, service, what) in named where !services.contains(service) {
+        let forwarded = spec.privatePorts.map {
+            (path: "private_ports.\($0.number)", service: $0.service, what: "the private port")
+        }
+        for (path, service, what) in named + forwarded where !services.contains(service) {
             if written.contains(service) {
                 let remedy = "remove `profiles` from the service in \(spec.compose), or remove \(what)"
                 fault(inEstate: path, "the service `\(service)` belongs to a profile and is not deployed", remedy)

@@ -1,7 +1,9 @@
 import Escaping
 
 enum StacksReader {
-    private static let keys = ["compose", "routes", "update", "env", "volumes", "metrics", "from", "reads"]
+    private static let keys = [
+        "compose", "routes", "private_ports", "update", "env", "volumes", "metrics", "from", "reads",
+    ]
 
     static func read(_ cursor: Cursor) -> [StackSpec] {
         let stacks = (cursor.mapping("`site: { compose: stacks/site.yaml }`")?.entries ?? []).compactMap(stack)
@@ -38,6 +40,7 @@ enum StacksReader {
             metrics: (mapping["metrics"].map(metrics) ?? []).sorted { $0.service < $1.service }
         )
         stack.updateRule = update?.rule ?? UpdateRule()
+        stack.privatePorts = mapping["private_ports"].map(PrivatePortsReader.read) ?? []
         stack.reads = mapping["reads"]?.list("a list of paths, such as `reads: [stacks/\(entry.key)]`")?.compactMap {
             $0.text("a path")
         }

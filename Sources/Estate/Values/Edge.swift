@@ -23,6 +23,8 @@ package struct EdgeSpec: Sendable, Equatable {
 
     /// The port on which hosts serve HTTPS, or nil if TLS is unused or terminated by Cloudflare.
     package var securePort: Int? { acme == nil && internalNames.isEmpty ? nil : 443 }
+    /// Whether the hosts run a Cloudflare Tunnel. A tunnel without zones is being removed.
+    package var hasTunnel: Bool { cloudflare?.zones.isEmpty == false }
 }
 
 /// The settings for obtaining certificates from an ACME server such as Let's Encrypt.

@@ -189,6 +189,8 @@ package struct StackSpec: Sendable, Equatable {
     package var reads: [String]?
     /// The stack's routes, sorted by host name.
     package var routes: [Route]
+    /// The stack's private ports, sorted by number.
+    package var privatePorts: [PrivatePort] = []
     package var update: UpdatePolicy
     package var updateRule = UpdateRule()
     /// The SSH login of the server that the stack is being migrated from. If set, new services are created paused.

@@ -11,6 +11,8 @@ package enum Labels {
     package static let configuration = "trivet.configuration"
     /// Lists the service's routes as space-separated `hostname:containerPort` pairs.
     package static let routes = "trivet.routes"
+    /// Lists the service's private ports as space-separated `address:port:containerPort` entries.
+    package static let privatePorts = "trivet.private-ports"
     /// Holds the Prometheus endpoint of the service's tasks, as `containerPort/path`.
     package static let metrics = "trivet.metrics"
     /// Marks the Swarm node of a host that none of the other hosts can reach.

@@ -50,8 +50,9 @@ package struct DeploymentFollower: Sendable {
         guard failures.isEmpty, let host = hosts.reachable.first else { return failures }
         // Skip stacks that are still being migrated, because they are paused.
         let names = Set(changed.filter { $0.from == nil }.flatMap(\.routes).map(\.hostName))
+        let ports = Set(changed.filter { $0.from == nil }.flatMap(\.privatePorts).map(\.number))
         let follower = RouteFollower(asking: host, of: hosts, time: time)
-        for problem in await follower.problems(at: names, stopping: stopping, report: report) {
+        for problem in await follower.problems(at: names, privatePorts: ports, stopping: stopping, report: report) {
             await report("note: \(problem)")
         }
         return []

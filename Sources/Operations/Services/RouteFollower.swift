@@ -19,15 +19,20 @@ package struct RouteFollower: Sendable {
         self.time = time
     }
 
-    /// Returns the problems of the routes with these host names. The list is also empty if the agent does not respond.
+    /// Returns the problems of the routes with these host names, and of these private ports. The list is also empty if
+    /// the agent does not respond.
     package func problems(
         at names: Set<String>,
+        privatePorts: Set<Int> = [],
         stopping: @Sendable () -> Bool = { false },
         report: Reporter
     ) async -> [String] {
         var broken: [RouteStatus] = []
         try? await time.poll(within: Self.patience, every: .milliseconds(500), telling: report) {
-            broken = await look().filter { names.contains($0.host) && $0.problem != nil }
+            broken = await look().filter { route in
+                let isFollowed = route.privatePort.map { privatePorts.contains($0) } ?? names.contains(route.host)
+                return isFollowed && route.problem != nil
+            }
             guard let first = broken.first, !stopping() else { return .done(()) }
             return .waiting("waiting for \(first.host) to respond")
         } late: { _ in

@@ -25,7 +25,7 @@ package enum EdgeSystem: System {
             .packages(Packages("edge", ["caddy"], held: held)),
         ] + trust(in: design) + certificate(on: host, in: design) + [
             .unit(Unit("caddy.service", watches: [settings, dropIn]))
-        ]
+        ] + PrivatePortRelay.resources(of: design.estate)
     }
 
     package static func clusterStep(in design: Design) -> (any ClusterStep)? { OldServerLinks(design) }

@@ -75,7 +75,7 @@ package struct IngressSettings: Sendable, Equatable, Codable {
 
     /// Returns all host names that Caddy serves: the routes and the console.
     package func names(with table: RoutingTable?) -> Set<String> {
-        Set((table?.routes.map(\.host) ?? []) + [consoleName].compactMap(\.self))
+        Set((table?.withoutPrivatePorts.routes.map(\.host) ?? []) + [consoleName].compactMap(\.self))
     }
 
     package var isSecure: Bool { acme != nil || !internalNames.isEmpty }

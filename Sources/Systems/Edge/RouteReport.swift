@@ -72,6 +72,7 @@ package struct RouteReport: Sendable, Equatable, Codable {
     }
 
     package static func way(of name: String, in edge: EdgeSpec) -> Way {
+        if PrivatePort.number(inRouteName: name) != nil { return edge.hasTunnel ? .tunnel : .inside }
         if edge.internalNames.contains(name) { return .own }
         if Route.isLocalhost(name) { return .inside }
         if edge.acme != nil { return .certificate }

@@ -1,4 +1,5 @@
 import Escaping
+import Estate
 
 /// Maps host names to the tasks that currently serve them. The table does not depend on the order of its inputs.
 package struct RoutingTable: Sendable, Equatable, Codable {
@@ -57,7 +58,7 @@ package struct RoutingTable: Sendable, Equatable, Codable {
 
     static let metrics = "/metrics"
 
-    /// The routes, sorted by host name.
+    /// The routes, sorted by host name. They include the private ports, with names such as `10.77.255.1:2222`.
     package var routes: [Route]
 
     package init(routes: [Route] = []) {
@@ -83,6 +84,11 @@ package struct RoutingTable: Sendable, Equatable, Codable {
             }
         }
         return RoutingTable(routes: routes.values.sorted { $0.host < $1.host })
+    }
+
+    /// The table with only the HTTP routes, which Caddy serves.
+    package var withoutPrivatePorts: RoutingTable {
+        RoutingTable(routes: routes.filter { PrivatePort.number(inRouteName: $0.host) == nil })
     }
 
     /// Returns the table without the given stopping tasks, identified by task ID or container ID.

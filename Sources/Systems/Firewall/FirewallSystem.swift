@@ -97,11 +97,14 @@ package enum FirewallSystem: System {
         }.joined()
     }
 
-    /// Renders output rules that limit private traffic through the Cloudflare connector to SSH and Caddy.
+    /// Renders output rules that limit private traffic through the Cloudflare connector to SSH, Caddy and the
+    /// private ports.
     private static func connector(_ estate: Estate, sshPorts: [Int]) -> String {
         guard let spec = estate.edge.cloudflare, !spec.zones.isEmpty else { return "" }
         let ports = set(sshPorts + [estate.edge.port] + (estate.edge.securePort.map { [$0] } ?? []))
         let inside = spec.network ? "\t\tip daddr @hosts tcp dport \(ports) accept\n" : ""
+        let numbers = estate.privatePorts.map(\.number)
+        let relayed = numbers.isEmpty ? "" : "\t\tip daddr \(estate.network.service) tcp dport \(set(numbers)) accept\n"
         return """
 
             \tchain output {
@@ -115,6 +118,7 @@ package enum FirewallSystem: System {
             \t\tudp dport 53 accept
             \t\ttcp dport 53 accept
             \(inside)\
+            \(relayed)\
             \t\tip daddr { 127.0.0.0/8, \(estate.network.service), \(estate.hosts.map(\.address).joined(separator: ", ")) } reject
             \t\tudp dport 7844 accept
             \t\ttcp dport { 443, 7844 } accept
@@ -173,6 +177,14 @@ package enum FirewallSystem: System {
             )
         }
         if let failure = bridge(host, facts) { return failure }
+        if let port = estate.privatePorts.first(where: { facts.sshPorts.contains($0.number) }) {
+            return Failure(
+                .invalid,
+                "the host's SSH server already listens on the private port \(port.number)",
+                host: host.name,
+                next: "choose another port under `private_ports` in the estate file"
+            )
+        }
         guard let client = facts.client, !admits(client, to: estate, facts: facts) else { return nil }
         // Suggest the whole /64, because most clients change the second half of their IPv6 address daily.
         let entry = IPv6Range("\(client)/64").map { "\"\($0)\"" } ?? client

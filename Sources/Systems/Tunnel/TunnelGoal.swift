@@ -13,6 +13,8 @@ package struct TunnelGoal: Sendable, Equatable {
     package var protected: [ProtectedName]
     /// The private network range to expose to devices with Cloudflare's client, or nil to expose none.
     package var network: String?
+    /// The range that holds only the service address, or nil if the estate has no private ports.
+    package var privatePortsNetwork: String?
     /// The port on which Caddy listens on each host.
     package var port: Int
     package var hosts: [String]

@@ -55,7 +55,7 @@ package struct TunnelStep: ClusterStep {
         }.map(TunnelAction.unprotect)
         if state.tunnel == nil || state.ingress != goal.ingress(state) { actions.append(.configure) }
         actions += state.unconnected.map(TunnelAction.connect) + state.strangers.map(TunnelAction.disconnectConnector)
-        let wanted = goal.network.map { [$0] } ?? []
+        let wanted: [String] = [goal.network, goal.privatePortsNetwork].compactMap(\.self)
         actions += wanted.filter { !state.networks.map(\.network).contains($0) }.map(TunnelAction.open)
         actions += state.networks.filter { $0.comment == goal.mark && !wanted.contains($0.network) }.map(
             TunnelAction.close

@@ -38,7 +38,7 @@ package enum TunnelSystem: System {
     package static func clusterStep(in design: Design) -> (any ClusterStep)? {
         guard let spec = design.estate.edge.cloudflare, let api = design.cloudflare else { return nil }
         let estate = design.estate
-        let goal = TunnelGoal(
+        var goal = TunnelGoal(
             estate: estate.name,
             account: spec.account,
             zones: spec.zones,
@@ -53,6 +53,7 @@ package enum TunnelSystem: System {
             takesOver: design.takesOver,
             secrets: design.certificates.tunnel
         )
+        if !estate.privatePorts.isEmpty { goal.privatePortsNetwork = "\(estate.network.service)/32" }
         return TunnelStep(goal: goal, api: CloudflareTunnelClient(client: api))
     }
 

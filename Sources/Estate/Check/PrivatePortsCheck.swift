@@ -1,0 +1,121 @@
+import Escaping
+
+/// Finds private ports that would not work or would be public, and settings that are mistaken for a private port.
+struct PrivatePortsCheck {
+    /// The range from which Linux and Docker choose ports, including those through which tasks are reached.
+    private static let dynamicPorts = OpenPorts(32768...60999)
+    private static let uploadProtocols = [21: "FTP", 22: "SSH", 990: "FTP"]
+    private static let remedy = "use `private_ports: { 2222: SERVICE:22 }` in the stack, as in docs/guides/uploads.md"
+
+    private let estate: Estate
+    private let stacks: [Stack]
+    private let places: KeyPositions
+    private var faults: [Fault] = []
+    private var warnings: [Note] = []
+
+    init(_ estate: Estate, stacks: [Stack], places: KeyPositions) {
+        self.estate = estate
+        self.stacks = stacks
+        self.places = places
+        for stack in estate.stacks {
+            checkPorts(of: stack)
+            checkRoutes(of: stack)
+        }
+        for open in estate.network.open {
+            checkExposure(by: open)
+            checkSources(of: open)
+        }
+    }
+
+    func add(to result: inout CheckResult) {
+        result.faults += faults
+        result.notes += warnings
+    }
+
+    private mutating func checkPorts(of stack: StackSpec) {
+        let path = "stacks.\(stack.name).private_ports"
+        for port in stack.privatePorts {
+            guard let problem = conflict(on: port.number, in: stack) else { continue }
+            faults.append(
+                places.fault(at: "\(path).\(port.number)", "port \(port.number) \(problem.what)", problem.remedy)
+            )
+        }
+        // A missing tunnel is not an error, because the copy of an estate in a lab never has one.
+        guard !stack.privatePorts.isEmpty, !estate.edge.hasTunnel else { return }
+        let text =
+            "only the estate's hosts can reach private ports: set up `edge.cloudflare`, as in docs/guides/uploads.md"
+        warnings.append(places.note(at: path, text, level: .warning))
+    }
+
+    private func conflict(on number: Int, in stack: StackSpec) -> (what: String, remedy: String)? {
+        let port = OpenPorts(number...number)
+        let another = "choose another port"
+        if let owner = estate.owner(of: port) { return ("is reserved for \(owner)", another) }
+        if Self.dynamicPorts.overlaps(port) {
+            return ("is in the range from which Docker chooses ports", "choose a port below 32768")
+        }
+        let first = estate.stacks.first { other in other.privatePorts.contains { $0.number == number } }
+        if let first, first.name != stack.name { return ("is already a private port of `\(first.name)`", another) }
+        for other in stacks {
+            for service in other.services where service.fixedPorts.contains(where: port.overlaps) {
+                return (
+                    "is published by `\(other.name)/\(service.name)`", "remove it from `ports` there, or \(another)"
+                )
+            }
+        }
+        if estate.network.open.contains(where: port.overlaps) {
+            return ("is public, because it is in `network.open`", "remove it there, or \(another)")
+        }
+        for case .ports(let vpn) in estate.network.vpn ?? [] where vpn.overlaps(port) {
+            return ("is public, because it is in `network.vpn`", another)
+        }
+        return nil
+    }
+
+    /// Reports routes to SSH and FTP. A web server may listen on their ports, so the port alone is only a warning.
+    private mutating func checkRoutes(of stack: StackSpec) {
+        let services = stacks.first { $0.name == stack.name }?.services ?? []
+        for route in stack.routes {
+            guard let name = Self.uploadProtocols[route.port] else { continue }
+            let image = services.first { $0.name == route.service }?.image ?? ""
+            let names = "\(route.service) \(image)".lowercased()
+            report(
+                "a route carries only HTTP, but port \(route.port) is for \(name)",
+                at: "stacks.\(stack.name).routes.\(route.hostName)",
+                isCertain: names.containsBytes("ftp") || names.containsBytes("ssh")
+            )
+        }
+    }
+
+    private mutating func checkExposure(by open: OpenPorts) {
+        guard !estate.privatePorts.isEmpty, open.overlaps(Self.dynamicPorts) else { return }
+        let problem = "opening port \(open) could expose a private port, because Docker may choose it for that service"
+        faults.append(places.fault(at: "network.open", problem, "use TCP ports outside \(Self.dynamicPorts)"))
+    }
+
+    /// Reports a port that seems to be opened for the tunnel's clients. The entry can still serve other machines on the
+    /// private network, so it is an error only if it admits nothing but hosts.
+    private mutating func checkSources(of open: OpenPorts) {
+        guard estate.edge.cloudflare?.network == true, let range = estate.network.privateRange,
+            let sources = open.sources, !sources.isEmpty
+        else { return }
+        let isInside = sources.allSatisfy {
+            $0.length >= range.length && range.contains($0.description.bytes(before: "/"))
+        }
+        guard isInside else { return }
+        let hosts = estate.hosts.compactMap { AddressRange($0.address) }
+        report(
+            "clients of the tunnel cannot reach port \(open), even with the private network in `from`",
+            at: "network.open",
+            isCertain: sources.allSatisfy { hosts.contains($0) }
+        )
+    }
+
+    private mutating func report(_ problem: String, at path: String, isCertain: Bool) {
+        if isCertain {
+            faults.append(places.fault(at: path, problem, Self.remedy))
+        } else {
+            warnings.append(places.note(at: path, "\(problem): \(Self.remedy)", level: .warning))
+        }
+    }
+}
