@@ -82,6 +82,7 @@ package struct Workspace: Sendable {
         var source = FileSource { try GrafanaFiles.all[$0] ?? guarded.read(absolute($0)).map(FileText.text) }
         source.isDirectory = { GuardedFiles.realPath(absolute($0)).map(FileSystem.isDirectory) ?? false }
         source.check = { try guarded.refuseKey(at: absolute($0)) }
+        source.list = { try FileSystem.names(in: absolute($0)) }
         source.realPath = { GuardedFiles.realPath(absolute($0)) }
         return source
     }

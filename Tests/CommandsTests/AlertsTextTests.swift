@@ -17,6 +17,15 @@ struct AlertsTextTests {
         #expect(!text.contains("→ trivet alerts"))
     }
 
+    @Test(arguments: ["idle for 3m", "Idle: idle for 3m"])
+    func `an alert is listed with its name and the time since it fired`(summary: String) {
+        let start = Date(timeIntervalSince1970: 0)
+        let alert = AlertsReport.Alert(name: "Idle", severity: "warning", summary: summary, next: "", since: start)
+        let text = AlertsText.render(AlertsReport(alerts: [alert], silences: []), now: start.addingTimeInterval(21))
+        #expect(text.contains(" Idle: idle for 3m (fired 21 s ago)"))
+        #expect(!text.contains("Idle: Idle"))
+    }
+
     @Test func `a test message without anybody to tell is a fault of the estate file`() async throws {
         let directory = FileManager.default.temporaryDirectory.appending(path: "trivet-told-\(UUID().uuidString)")
         try FileManager.default.createDirectory(at: directory, withIntermediateDirectories: true)

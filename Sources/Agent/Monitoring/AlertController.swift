@@ -59,14 +59,19 @@ struct AlertController: Service {
             + over.map { JournalNote(what: JournalEntry.What.alertOver, subject: $0) }
     }
 
-    /// Returns the summaries of alerts about the estate file's watches and about notifications, for `trivet status`.
+    /// Returns the summaries of alerts about watches, the operator's rules and notifications, for `trivet status`.
     /// Other alerts are left out, because that command detects engine, host and service problems itself.
     static func problems(_ alerts: [Alertmanager.Alert]) -> [String] {
         let own = [
             DefaultAlert.watchFailed, .watchStale, .watchUnreadable, .heartbeatMissed, .notificationsFailing,
         ].map(\.rawValue)
-        return alerts.filter { own.contains($0.labels["alertname"] ?? "") && $0.status?.silencedBy.isEmpty != false }
-            .compactMap { $0.annotations["summary"] }.sorted()
+        return alerts.compactMap { alert -> String? in
+            let name = alert.labels["alertname"] ?? ""
+            let isListed = own.contains(name) || name == RuleGroup.watchAlert || name == RuleGroup.failureAlert
+            let isCriticalRule = alert.labels[CustomRules.label] != nil && alert.labels["severity"] == "critical"
+            guard isListed || isCriticalRule, alert.status?.silencedBy.isEmpty != false else { return nil }
+            return alert.annotations["summary"]?.visible
+        }.sorted()
     }
 
     /// Creates or renews a silence for each drained host. The silences expire if no agent renews them.

@@ -11,19 +11,11 @@ struct FreshnessSources: Sendable {
 
     func time(of watch: FreshnessWatch) async throws -> Int {
         switch watch.source {
-        case .file(let volume, let path): try await file("\(VolumeConfig.root)/volumes/\(volume)/\(path)")
+        case .file(let volume, let path):
+            try await NewestFile.time(of: path, inVolume: "\(VolumeConfig.root)/volumes/\(volume)")
         case .page(let address, let value): try await page(address, value)
         case .query(let database, let sql): try await query(database, sql, watch.user ?? "")
         }
-    }
-
-    /// Reads a file's modification time in a subprocess, so that a hung file system cannot block the agent.
-    private func file(_ path: String) async throws -> Int {
-        let result = try await Shell.run(Command("stat", ["-L", "-c", "%Y", "--", path], timeout: 5))
-        guard result.succeeded, let time = result.lines.first.flatMap({ Int($0) }) else {
-            throw Unreadable(description: Planning.Failure.tail(result.errors, lines: 1))
-        }
-        return time
     }
 
     private func page(_ address: String, _ value: String?) async throws -> Int {

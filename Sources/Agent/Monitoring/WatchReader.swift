@@ -29,11 +29,13 @@ struct WatchReader: Sendable {
 
     func all() async -> [AlertsReport.Watch] {
         async let probed = probed()
+        async let evaluated = rulesAndScrapes()
         async let others = peers.ask(MonitoringAPI.watches)
         // Collect freshness results from all hosts. Only the Swarm leader has them, but just after an election two
         // hosts may.
         let looked = await [local()] + others.compactMap { $0.value }
-        return await probed + (looked.max { $0.count < $1.count } ?? []) + jobs()
+        let fromPrometheus = await probed + evaluated
+        return await fromPrometheus + (looked.max { $0.count < $1.count } ?? []) + jobs()
     }
 
     /// Returns the results of the freshness checks that this agent runs.
@@ -102,6 +104,15 @@ struct WatchReader: Sendable {
             } catch { continue }
         }
         return nil
+    }
+
+    private func rulesAndScrapes() async -> [AlertsReport.Watch] {
+        let response = await firstResponse(of: prometheuses) { prometheus -> [AlertsReport.Watch] in
+            let rules = try await prometheus.rules()
+            let targets = try await prometheus.targets()
+            return AlertsReport.Watch.evaluated(rules) + AlertsReport.Watch.failedScrapes(targets)
+        }
+        return response.answer ?? []
     }
 
     private func probed() async -> [AlertsReport.Watch] {

@@ -1,6 +1,7 @@
 import AgentAPI
 import ArgumentParser
 import Engines
+import Escaping
 import Estate
 import FoundationEssentials
 import Operations
@@ -64,9 +65,11 @@ enum AlertsText {
             let sign =
                 alert.quiet != nil ? Paint.dim("·") : alert.severity == "critical" ? Paint.red("✗") : Paint.yellow("!")
             let since = Age.text(max(0, Int(now.timeIntervalSince(alert.since))))
-            lines.append(
-                "\(sign) \(Terminal.visible(alert.summary)), for \(since)\(alert.quiet.map { " (\($0))" } ?? "")"
-            )
+            // The summaries of the operator's rules already start with the name.
+            let summary = alert.summary.trimmingBytePrefix("\(alert.name): ")
+            let quiet = alert.quiet.map { "; \($0)" } ?? ""
+            let text = Terminal.visible("\(alert.name): \(summary) (fired \(since) ago\(quiet))")
+            lines.append("\(sign) \(text)")
             if alert.next != AlertsReport.command { lines.append("    → \(Terminal.visible(alert.next))") }
         }
         if !report.watches.isEmpty {

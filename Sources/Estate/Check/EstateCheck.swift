@@ -39,6 +39,7 @@ package enum EstateCheck {
         // Fall back to the partly parsed estate, so that errors in its Compose files are reported in the same run.
         guard let estate = reading.value ?? parsed.draft else { return result }
         result.faults += missingRootCertificate(of: estate, files: files, places: reading.places)
+        addRules(of: estate, files: files, places: reading.places, to: &result)
         let placeholders = Dictionary(reading.secretUses.map { ($0.name, Secret("secret-\($0.name)")) }) { first, _ in
             first
         }
@@ -63,6 +64,18 @@ package enum EstateCheck {
         result.faults += unusedOpenPorts(of: estate, result.stacks, places: reading.places)
         if estate.storage.engine == .ceph { result.faults += foreignExclusiveMounts(result.stacks) }
         return result
+    }
+
+    private static func addRules(
+        of estate: Estate,
+        files: FileSource,
+        places: KeyPositions,
+        to result: inout CheckResult
+    ) {
+        guard let spec = estate.monitoring else { return }
+        let rules = EstateRules(spec, files: files, places: places)
+        result.estate?.monitoring?.ruleGroups = rules.groups
+        result.faults += rules.faults
     }
 
     private static func missingRootCertificate(of estate: Estate, files: FileSource, places: KeyPositions) -> [Fault] {

@@ -7,6 +7,8 @@ package struct FileSource: Sendable {
     package var read: @Sendable (String) throws -> String?
 
     package var isDirectory: @Sendable (String) -> Bool
+    /// Returns the names in a directory, in any order.
+    package var list: @Sendable (String) throws -> [String] = { _ in [] }
     /// Throws a ``FileRefusal`` for a file or directory that stacks are never allowed to read.
     package var check: @Sendable (String) throws -> Void = { _ in }
     /// Returns the absolute path with symbolic links resolved, or nil if the path is not on disk.
@@ -23,6 +25,7 @@ package struct FileSource: Sendable {
     /// Creates a source from in-memory file contents, keyed by path.
     package init(_ files: [String: String]) {
         self.init({ files[$0] }) { path in path.isEmpty || files.keys.contains { $0.hasBytePrefix("\(path)/") } }
+        list = { directory in files.keys.filter { Paths.directory(of: $0) == directory }.map { Paths.name(of: $0) } }
     }
 
     /// Returns a source in which the given in-memory files override this source's files.

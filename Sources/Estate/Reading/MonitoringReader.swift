@@ -12,14 +12,39 @@ enum MonitoringReader {
             return nil
         }
         var spec = root["monitoring"].map(settings) ?? MonitoringSpec()
+        if let cursor = root["monitoring"] { addRulesAndLimits(cursor, to: &spec) }
         spec.watches = root["watch"].map(WatchReader.read) ?? []
         spec.notify = root["notify"].flatMap(NotifyReader.read)
         return spec
     }
 
+    private static func addRulesAndLimits(_ cursor: Cursor, to spec: inout MonitoringSpec) {
+        if let rules = cursor.mappingValue("rules") {
+            var paths = [rules]
+            if case .list = rules.node.content { paths = rules.items }
+            spec.rulePaths = paths.compactMap {
+                $0.text("the path of a rule file or directory, such as `rules: rules`")
+            }
+        }
+        let smallest: Int = 512 << 20
+        let size = cursor.mappingValue("keep_size")?.text(
+            "a size of 512M or more, such as `keep_size: 10G`",
+            where: { (ByteCount.parse($0) ?? 0) >= smallest },
+            { "`\($0)` is not a valid retention size" }
+        )
+        if let size, let bytes = ByteCount.parse(size) { spec.keepBytes = bytes }
+        let limit = cursor.mappingValue("sample_limit")?.text(
+            "a number from 1 to 1000000, such as `sample_limit: 50000`",
+            where: { (1...1_000_000).contains(Int($0) ?? 0) },
+            { "`\($0)` is not a valid sample limit" }
+        )
+        if let limit, let count = Int(limit) { spec.sampleLimit = count }
+    }
+
     private static func settings(_ cursor: Cursor) -> MonitoringSpec {
         let example = "`monitoring: { keep: 90d }`, or `monitoring: off`"
-        guard let mapping = cursor.mapping(example, known: ["keep", "alerts", "grafana"]) else {
+        let known = ["keep", "keep_size", "sample_limit", "alerts", "rules", "grafana"]
+        guard let mapping = cursor.mapping(example, known: known) else {
             return MonitoringSpec()
         }
         let keep = mapping["keep"]?.text(

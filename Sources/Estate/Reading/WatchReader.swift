@@ -5,7 +5,7 @@ enum WatchReader {
     /// The kinds of check, each with the option keys that it accepts.
     private static let kinds: KeyValuePairs = [
         "http": ["status", "contains", "under", "certificate"], "tcp": [], "dns": ["is", "server"], "fresh": ["within"],
-        "heartbeat": ["runs"],
+        "heartbeat": ["runs"], "metric": ["for"],
     ]
     private static let example = "`- { name: front page, http: https://weather.example/ }`"
 
@@ -22,7 +22,9 @@ enum WatchReader {
 
     private static func watch(_ cursor: Cursor) -> Watch? {
         let conditions = kinds.flatMap(\.value)
-        guard let mapping = cursor.mapping(example, known: ["name"] + kinds.map(\.key) + conditions) else { return nil }
+        guard let mapping = cursor.mapping(example, known: ["name", "severity"] + kinds.map(\.key) + conditions) else {
+            return nil
+        }
         let name = mapping.require("name", "add `name: front page`")?.text(
             "a name to show in alerts, such as `name: front page`",
             where: {
@@ -42,8 +44,9 @@ enum WatchReader {
         for key in conditions where !own.contains(key) {
             mapping[key]?.fault("`\(key)` does not apply to `\(kind)` watches", "remove it")
         }
+        let severity = mapping["severity"]?.oneOf(Watch.Severity.self)
         guard let name, let value = mapping[kind] else { return nil }
-        return check(kind, value, mapping).map { Watch(name: name, check: $0) }
+        return check(kind, value, mapping).map { Watch(name: name, check: $0, severity: severity) }
     }
 
     private static func check(_ kind: String, _ value: Cursor, _ mapping: MappingCursor) -> Watch.Check? {
@@ -56,12 +59,23 @@ enum WatchReader {
                 { "`\($0)` does not have the form `host:port`" }
             ).map(Watch.Check.port)
         case "dns": name(value, mapping)
+        case "metric": metric(value, mapping)
         case "heartbeat":
             period(value, "heartbeat: 25h", least: 60).map { within in
                 .heartbeat(within: within, runs: mapping["runs"].flatMap { period($0, "runs: 3h", least: 60) })
             }
         default: fresh(value, mapping)
         }
+    }
+
+    private static func metric(_ value: Cursor, _ mapping: MappingCursor) -> Watch.Check? {
+        let duration = mapping["for"]?.text(
+            "a duration such as `for: 5m` or `for: 0s`",
+            where: { Periods.seconds($0) != nil },
+            { "`\($0)` is not a valid duration" }
+        )
+        guard let query = QuerySyntax.read(value) else { return nil }
+        return .metric(query, lasting: duration.flatMap(Periods.seconds) ?? 60)
     }
 
     private static func name(_ value: Cursor, _ mapping: MappingCursor) -> Watch.Check? {
@@ -153,11 +167,12 @@ enum WatchReader {
             where: { $0.splitBytes(at: "/", keepingEmpty: true).count == 2 },
             { "`\($0)` does not have the form `stack/volume`" }
         )
-        let path = source.require("path", "add the file's path on the volume, such as `path: latest.csv`")?.text(
-            "a path on the volume, such as `path: wxsim/latest.csv`",
-            where: { Paths.staysInside($0) && !$0.isEmpty },
-            { "`\($0)` is not a relative path inside the volume" }
-        )
+        let path = source.require("path", "add a file, directory or pattern on the volume, such as `path: latest.csv`")?
+            .text(
+                "a path on the volume, such as `path: wxsim/latest.csv`",
+                where: { Paths.staysInside($0) && !$0.isEmpty },
+                { "`\($0)` is not a relative path inside the volume" }
+            )
         return volume.flatMap { volume in path.map { .file(volume: volume.replacingBytes("/", with: "_"), path: $0) } }
     }
 }

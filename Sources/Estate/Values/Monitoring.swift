@@ -6,6 +6,14 @@ package struct MonitoringSpec: Sendable, Equatable {
     package var tunings: [String: AlertTuning]
     /// The checks that the operator has defined, in file order.
     package var watches: [Watch]
+    /// The disk space for metrics on each Prometheus host, in bytes.
+    package var keepBytes: Int = 2 << 30
+    /// The maximum number of series that one task may expose.
+    package var sampleLimit = 25_000
+    /// The files and directories in `monitoring.rules`.
+    package var rulePaths: [String] = []
+    /// The rules from those files and from the `metric` watches. They are set only when all files are checked.
+    package var ruleGroups: [RuleGroup] = []
     package var notify: NotifySpec?
     /// The host name of Grafana, or nil if Grafana is not deployed.
     package var grafana: String?
@@ -26,6 +34,9 @@ package struct MonitoringSpec: Sendable, Equatable {
         self.grafana = grafana
         self.grafanaImage = grafanaImage
     }
+
+    /// The first words of the names of the platform's metrics. Applications and recording rules must not use them.
+    package static let platformMetrics = ["trivet", "node", "mysql", "probe", "prometheus", "alertmanager"]
 
     /// The secrets that hosts need for monitoring and notifications.
     package var secrets: [SecretReference] {
@@ -54,13 +65,20 @@ package struct Watch: Sendable, Equatable {
         case freshness(Freshness, within: Int)
         /// Checks that a job calls its heartbeat URL at least every `within` seconds, and takes at most `runs` seconds.
         case heartbeat(within: Int, runs: Int?)
+        /// Alerts once a PromQL query has returned a series for `lasting` seconds.
+        case metric(String, lasting: Int)
     }
+    package enum Severity: String, Sendable, CaseIterable { case critical, warning }
+
     package var name: String
     package var check: Check
+    /// The severity of the watch's alerts, or nil for the default of its kind.
+    package var severity: Severity?
 
-    package init(name: String, check: Check) {
+    package init(name: String, check: Check, severity: Severity? = nil) {
         self.name = name
         self.check = check
+        self.severity = severity
     }
 }
 
@@ -108,7 +126,7 @@ package struct NameWatch: Sendable, Equatable {
 
 /// The source of the timestamp for a check that data is updated regularly.
 package enum Freshness: Sendable, Equatable, Codable {
-    /// The modification time of a file on a volume, which is identified by its Docker name.
+    /// The modification time of the newest file at or below a path or pattern. `volume` is the Docker name.
     case file(volume: String, path: String)
     /// A URL's `Last-Modified` header, or a timestamp in its JSON response at a path such as `run.time`.
     case page(String, value: String?)

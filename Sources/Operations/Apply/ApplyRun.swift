@@ -42,7 +42,12 @@ struct ApplyRun: Workflow {
             survey = try await makeSurvey()
             try Self.compare(survey.plan, with: agreed, asShownBy: dialogue)
         }
-        let failures = await execute(survey)
+        var failures = await execute(survey)
+        if failures.isEmpty, survey.plan.warnings?.contains(RuleCheck.postponed) == true {
+            failures = await RuleCheck.run(intent, on: hosts).failures
+            // The exit code for invalid input would promise that nothing was changed.
+            for index in failures.indices { failures[index].kind = .refused }
+        }
         await note(survey, what: what, failures: failures)
         guard failures.isEmpty, survey.plan.unseen.isEmpty else { throw Failures(all: failures + survey.plan.unseen) }
         say("Done.")

@@ -50,11 +50,14 @@ package struct Survey: Sendable {
         plan.steps.sort { $0.stage < $1.stage }
         plan.obstacles += AllSystems.obstacles(to: plan, in: design)
         plan.obstacles += await PreflightCheck.obstacles(to: plan, blueprint, in: design, hosts)
+        let rules = await RuleCheck.run(design, on: hosts)
+        plan.obstacles += rules.failures
         let planned = design.stacks.filter { design.selection.stack ?? $0.name == $0.name }
         let warnings =
             await NetworkMTUCheck.warnings(in: design, hosts) + planned.flatMap(\.outsideWarnings).map(\.visible)
             + FirewallSystem.vpnWarnings(about: plan, in: design)
-        let all = warnings + PasswordChange(design).warnings(about: plan) + (plan.warnings ?? [])
+        let all: [String] =
+            warnings + rules.warnings + PasswordChange(design).warnings(about: plan) + (plan.warnings ?? [])
         plan.warnings = all.isEmpty ? nil : all
         return Survey(blueprint: blueprint, plan: plan)
     }

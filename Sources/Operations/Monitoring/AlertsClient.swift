@@ -13,7 +13,9 @@ package struct AlertsClient: Workflow {
     package init(_ context: OperationContext) { self.context = context }
 
     package func silence(_ what: String, for seconds: Int, because why: String) async throws {
-        guard let label = SilenceRequest.label(of: what, in: try workspace.estate()) else {
+        // Only the full check reads the rule files.
+        let withRules = try workspace.check(secrets: nil).estate ?? workspace.estate()
+        guard let label = SilenceRequest.label(of: what, in: withRules) else {
             throw Failure(
                 .invalid,
                 "the estate has no host, alert or watch called `\(what)`",

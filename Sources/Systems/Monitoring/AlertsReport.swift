@@ -67,7 +67,7 @@ package struct AlertsReport: Sendable, Equatable, Codable {
     /// The alerts, sorted with critical ones first and then by start time.
     package var alerts: [Alert]
     package var silences: [Silence]
-    /// The results of the checks that the estate file defines, sorted by name.
+    /// The results of the checks that the estate file defines, and any failing rules and scrapes, sorted by name.
     package var watches: [Watch]
 
     package init(alerts: [Alert], silences: [Silence], watches: [Watch] = []) {
@@ -83,7 +83,7 @@ package struct SilenceRequest: Sendable, Equatable, Codable {
     package enum Label: String, Sendable, Codable {
         case alert = "alertname"
         case host = "instance"
-        /// The label that names a data freshness or job heartbeat check. HTTP and port checks use the `instance` label,
+        /// The label that names a freshness, heartbeat or metric check. HTTP and port checks use the `instance` label,
         /// like hosts.
         case watch
     }
@@ -106,10 +106,12 @@ package struct SilenceRequest: Sendable, Equatable, Codable {
     /// Returns the label that identifies a host, alert or watch, or nil if the estate has none with this name.
     package static func label(of name: String, in estate: Estate) -> Label? {
         if estate.hosts.contains(where: { $0.name == name }) { return .host }
-        if DefaultAlert(rawValue: name) != nil { return .alert }
+        if DefaultAlert(rawValue: name) != nil || name == RuleGroup.failureAlert { return .alert }
+        let rules: [RuleGroup.Rule] = estate.monitoring?.ruleGroups.flatMap(\.rules) ?? []
+        if rules.contains(where: { $0.isAlert && $0.name == name }) { return .alert }
         guard let watch = estate.monitoring?.watches.first(where: { $0.name == name }) else { return nil }
         switch watch.check {
-        case .freshness, .heartbeat: return .watch
+        case .freshness, .heartbeat, .metric: return .watch
         case .page, .port, .name: return .host
         }
     }

@@ -113,6 +113,8 @@ package enum MonitoringSystem: System {
         /// The configuration files that the program rereads on a reload.
         var files: [File] = []
         var environment: [String] = []
+        /// Further lines for the `[Service]` section of its unit.
+        var serviceLines: [String] = []
 
         var package: String { name }
     }
@@ -154,6 +156,7 @@ package enum MonitoringSystem: System {
 
             [Service]
             \(program.environment.map { "Environment=\($0)\n" }.joined())\
+            \(program.serviceLines.map { "\($0)\n" }.joined())\
             ExecStart=
             ExecStart=/usr/bin/\(program.name)\(arguments.joined())
             Restart=always
@@ -219,20 +222,30 @@ extension MonitoringSystem {
     private static func prometheus(_ host: Host, _ spec: MonitoringSpec, _ design: Design) -> Program {
         let settings = "\(directory)/prometheus.yml"
         let rules = "\(directory)/rules.yml"
-        return Program(
+        let megabytes = spec.keepBytes >> 20
+        let size = megabytes.isMultiple(of: 1024) ? "\(megabytes / 1024)GB" : "\(megabytes)MB"
+        // Go collects garbage continuously above this soft limit, so it must leave room for the applications' series.
+        let scrapesApplications = design.estate.stacks.contains { !$0.metrics.isEmpty }
+        let memory: Int = scrapesApplications ? 100 + spec.sampleLimit / 100 : 100
+        var program = Program(
             name: "prometheus",
             arguments: [
                 "--web.listen-address=\(host.address):\(prometheusPort)", "--web.config.file=\(web)",
                 "--config.file=\(settings)",
                 "--storage.tsdb.path=/var/lib/prometheus/metrics2", "--storage.tsdb.retention.time=\(spec.keepDays)d",
-                "--storage.tsdb.retention.size=2GB",
+                "--storage.tsdb.retention.size=\(size)",
             ],
             files: [
                 File(rules, SealedText(DefaultAlerts.render(spec, database: design.estate.database?.engine))),
                 File(settings, SealedText(PrometheusFiles.settings(on: host, spec, design, rules: rules))),
             ],
-            environment: ["GOGC=50", "GOMEMLIMIT=100MiB"]
+            environment: ["GOGC=50", "GOMEMLIMIT=\(memory)MiB"]
         )
+        guard !spec.ruleGroups.isEmpty else { return program }
+        program.files.append(File(CustomRules.source, SealedText(CustomRules.render(spec.ruleGroups))))
+        program.files.append(File(CustomRules.loader, SealedText(CustomRules.loaderScript)))
+        program.serviceLines = CustomRules.serviceLines
+        return program
     }
 
     private static func alertmanager(

@@ -6,15 +6,17 @@ enum PrometheusFiles {
     static func settings(on host: Host, _ spec: MonitoringSpec, _ design: Design, rules: String) -> String {
         let estate = design.estate
         let alertmanagers = MonitoringSystem.alertmanagers(of: estate)
+        let ruleFiles = spec.ruleGroups.isEmpty ? rules : "\(rules), \(CustomRules.loaded)"
+        let severities: String = AlertSeverities.steps(spec).map { "\n  - \($0)" }.joined()
         return """
             global:
               scrape_interval: 30s
               evaluation_interval: 15s
               external_labels: { estate: \(estate.name), replica: \(host.name) }
-            rule_files: [\(rules)]
+            rule_files: [\(ruleFiles)]
             alerting:
               alert_relabel_configs:
-              - { regex: replica, action: labeldrop }
+              - { regex: replica, action: labeldrop }\(severities)
               alertmanagers:
               - scheme: https
                 tls_config: \(trust)
@@ -22,21 +24,21 @@ enum PrometheusFiles {
                 - targets: [\(alertmanagers.map { "'\($0.address):\(MonitoringSystem.alertmanagerPort)'" }.joined(separator: ", "))]
             scrape_configs:
             \(design.scrapeTargets.map(job).joined(separator: "\n"))
-            \(services(estate))\(watches(spec))
+            \(services(estate, limit: spec.sampleLimit))\(watches(spec))
             """
     }
 
     /// Renders the scrape job for applications. Containers are untrusted, so limits stop them from filling the disk or
     /// spoofing the platform's metrics.
-    private static func services(_ estate: Estate) -> String {
+    private static func services(_ estate: Estate, limit: Int) -> String {
         guard estate.stacks.contains(where: { !$0.metrics.isEmpty }) else { return "" }
         return """
             - job_name: services
-              sample_limit: 5000
-              body_size_limit: 5MB
+              sample_limit: \(limit)
+              body_size_limit: \(max(5, limit / 2500))MB
               file_sd_configs: [{ files: [\(MonitoringSystem.tasks)] }]
               metric_relabel_configs:
-              - { source_labels: [__name__], regex: '(trivet|node|mysql|probe|prometheus|alertmanager)_.*|up|ALERTS.*', action: drop }
+              - { source_labels: [__name__], regex: '(\(MonitoringSpec.platformMetrics.joined(separator: "|")))_.*|up|ALERTS.*', action: drop }
 
             """
     }
@@ -77,7 +79,7 @@ enum PrometheusFiles {
             case .name(let name):
                 address = name.server
                 target = name.name
-            case .freshness, .heartbeat: return nil
+            case .freshness, .heartbeat, .metric: return nil
             }
             let labels =
                 "{ instance: \(Quote.yaml(watch.name)), target: \(Quote.yaml(target)), __param_module: watch\(number) }"
@@ -108,7 +110,7 @@ enum PrometheusFiles {
         case .page(let page): module(page, estate)
         case .port: "{ prober: tcp, timeout: 5s, tcp: { preferred_ip_protocol: ip4 } }"
         case .name(let name): module(name)
-        case .freshness, .heartbeat: nil
+        case .freshness, .heartbeat, .metric: nil
         }
     }
 

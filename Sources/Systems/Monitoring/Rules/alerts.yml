@@ -152,7 +152,7 @@ groups:
     labels: { severity: warning, follows: host }
     annotations:
       summary: "cannot scrape metrics from {{ $labels.instance }}"
-      next: "trivet logs {{ $labels.service }}"
+      next: "trivet alerts"
   - alert: EdgeStale
     expr: trivet_agent_edge_fed == 0
     for: 2m
@@ -253,7 +253,7 @@ groups:
       summary: "Alertmanager on {{ $labels.instance }} cannot send notifications via {{ $labels.integration }}"
       next: '{{ if eq $labels.integration "telegram" }}trivet alerts test{{ else }}trivet host shell {{ $labels.instance }} -- journalctl -u prometheus-alertmanager -n20{{ end }}'
   - alert: MonitoringBroken
-    expr: prometheus_config_last_reload_successful == 0 or increase(prometheus_rule_evaluation_failures_total[5m]) > 0 or alertmanager_config_last_reload_successful == 0
+    expr: prometheus_config_last_reload_successful == 0 or increase(prometheus_rule_evaluation_failures_total{rule_group!~".*/custom-rules.yml;.*"}[5m]) > 0 or alertmanager_config_last_reload_successful == 0
     for: 10m
     labels: { severity: warning }
     annotations:
