@@ -4,6 +4,12 @@ package import Systems
 package enum MonitoringAPI {
     package static let alerts = AgentRoute<NoContent, AlertsReport>(.get, "/v1/estate/alerts")
     package static let day = AgentRoute<NoContent, DailyMetrics>(.get, "/v1/estate/day")
+    /// Runs the PromQL in `query`. The parameters `seconds` and `step` select a period.
+    package static let query = AgentRoute<NoContent, MetricResult>(.get, "/v1/estate/query")
+    /// The seconds that Prometheus may spend on ``query``.
+    package static let queryTimeout = 30
+    /// Plots the PromQL in `query` over the last `seconds`. An empty query selects the metric watches.
+    package static let graphs = AgentRoute<NoContent, [MetricGraph]>(.get, "/v1/estate/graphs")
     package static let watches = AgentRoute<NoContent, [AlertsReport.Watch]>(.get, "/v1/watches")
     package static let silence = AgentRoute<SilenceRequest, NoContent>(.post, "/v1/alerts/silences", bodyLimit: 1 << 16)
     package static let endSilence = AgentRoute<NoContent, NoContent>(.post, "/v1/alerts/silences/:id/end")

@@ -79,8 +79,11 @@ package struct Workspace: Sendable {
 
     package var files: FileSource {
         let guarded = guardedFiles
-        var source = FileSource { try GrafanaFiles.all[$0] ?? guarded.read(absolute($0)).map(FileText.text) }
+        var source = FileSource { try guarded.read(absolute($0)).map(FileText.text) }
         source.isDirectory = { GuardedFiles.realPath(absolute($0)).map(FileSystem.isDirectory) ?? false }
+        source.generate = { estate, files, places in
+            GrafanaFiles.generate(for: estate, files: files, places: places) { try FileSystem.names(in: absolute($0)) }
+        }
         source.check = { try guarded.refuseKey(at: absolute($0)) }
         source.list = { try FileSystem.names(in: absolute($0)) }
         source.realPath = { GuardedFiles.realPath(absolute($0)) }

@@ -117,7 +117,8 @@ struct WatchTests {
             monitoring: { grafana: dashboards.weather.internal }
             edge: { internal: [dashboards.weather.internal] }
             """
-        let files = FileSource(GrafanaFiles.all)
+        var files = FileSource([:])
+        files.generate = { GrafanaFiles.generate(for: $0, files: $1, places: $2, names: { _ in [] }) }
         let result = EstateCheck.check(estateText: text, file: "trivet.yaml", files: files, secretNames: ["grafana"])
         #expect(result.faults.isEmpty, "\(result.faults)")
         let stack = try #require(result.stacks.first)

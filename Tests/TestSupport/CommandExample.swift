@@ -37,7 +37,7 @@ package struct CommandExample: Sendable {
             lines: [
                 "status --format json", "storage --format json", "jobs --format json", "alerts list --format json",
                 "events --limit 1 --format json", "init --name weather-watch", "check --format json",
-                "check --show site", "check --notes",
+                "check --show site", "check --notes", "metrics up --since 1h --step 10m --format json",
                 "plan --only base --skip firewall --host kestrel --allow-low-memory --exit-code --full --take-over --format json",
                 "apply --only base --skip firewall --host kestrel --allow-low-memory --take-over --yes --timeout 60",
                 "deploy almanac --yes --timeout 60", "secret set tried --from /etc/hostname",

@@ -19,6 +19,7 @@ struct MonitoringPart: AgentPart {
     let peerPostPaths: Set<String> = [MonitoringAPI.shareHeartbeats.path]
     private let alertmanagers: Alertmanagers
     private let watches: WatchReader
+    private let queries: MetricQueryRunner
     private let table: RoutingTableController
     private let disks = ObservableValue<[DiskHealth.Disk]>([])
     private let files = ObservableValue<StorageStatus?>(nil)
@@ -30,6 +31,7 @@ struct MonitoringPart: AgentPart {
         let settings = context.settings
         alertmanagers = Alertmanagers(http: context.http, addresses: settings.alertmanagers ?? [])
         watches = WatchReader(context)
+        queries = MetricQueryRunner(context)
         table = context.table
         guard settings.alertmanagers != nil else {
             services = []
@@ -70,6 +72,8 @@ struct MonitoringPart: AgentPart {
             }
             return AlertsReport(alerts, silences, routes: await table.current()?.routes ?? [], watches: await known)
         }
+        queries.addQueryRoute(to: router)
+        queries.addGraphsRoute(to: router)
         router.serve(MonitoringAPI.day) { _ in
             guard let day = await watches.day(now: Date()) else {
                 throw AgentResponses.Refusal(.serviceUnavailable, "no Prometheus server responds")
@@ -107,6 +111,7 @@ struct MonitoringPart: AgentPart {
     func addConsoleRoutes(to router: Router<BasicRequestContext>) {
         let watches = watches
         let heartbeats = watches.heartbeats
+        queries.addGraphsRoute(to: router)
         router.get(RouterPath("\(MonitoringAPI.prometheus.path)/**")) { request, _ in
             let path = request.uri.path.dropFirst(MonitoringAPI.prometheus.path.utf8.count)
             guard let login = HostFile.text(MonitoringSystem.login), request.headers[.authorization] == login else {

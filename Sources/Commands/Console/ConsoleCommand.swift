@@ -101,6 +101,10 @@ private struct EstateSource: ConsoleSource {
         try await Shell.follow(own(words)) { hear($0) }
     }
 
+    func text(at target: String) async throws -> String {
+        try await view.withAny(fallback: true) { try await $0.text(at: target) }
+    }
+
     func log(_ target: String, _ hear: @escaping @Sendable (LogEntry) async -> Void) async throws {
         // There is no fallback, because another host cannot continue a partly sent log.
         try await view.withAny(fallback: false) { try await LogReader.live(target, $0.log, hear) }

@@ -35,7 +35,7 @@ package struct TrivetCommand: AsyncParsableCommand {
                 subcommands: [
                     StatusCommand.self, ConsoleCommand.self, RoutesCommand.self, PsCommand.self, LogsCommand.self,
                     ExecCommand.self, ServiceCommand.self, UpdateCommand.self, RebalanceCommand.self, JobsCommand.self,
-                    EventsCommand.self, AlertsCommand.self,
+                    EventsCommand.self, AlertsCommand.self, MetricsCommand.self,
                     VolumeCommand.self, DbCommand.self, StorageCommand.self, HostCommand.self, ServerCommand.self,
                 ]
             ),

@@ -12,6 +12,8 @@ package import Systems
 package protocol ConsoleSource: Sendable {
     /// Streams snapshots of the estate until the host is lost or the callback returns false.
     func follow(_ hear: @escaping @Sendable (Snapshot) async -> Bool) async throws
+    /// Sends a GET request to an agent, and returns the response body.
+    func text(at target: String) async throws -> String
     /// Streams a log's recent lines, and then follows new ones.
     ///
     /// - Parameter target: the query string for the agent, such as `service=site_web`.
@@ -41,6 +43,7 @@ struct ConsoleServer: Sendable {
         /// All actions started so far. The index is the number in `/done/NUMBER`.
         var runs: [ActionRun] = []
         var terminals: [Terminals.Terminal] = []
+        var graphs: [CachedGraphs] = []
         /// The number of open event streams, by session.
         var streams: [String: Int] = [:]
         /// When a user last had a page open.
@@ -142,7 +145,8 @@ struct ConsoleServer: Sendable {
         router.get("trivet.css") { _, _ in Self.answer(Assets.style, type: "text/css; charset=utf-8") }
         router.get("trivet.js") { _, _ in Self.answer(Assets.script, type: "text/javascript; charset=utf-8") }
         router.get("favicon.ico") { _, _ in Self.answer(Assets.icon, type: "image/svg+xml") }
-        for page in Frame.pages {
+        router.get(RouterPath(MetricsPage.path)) { request, _ in try await showMetrics(to: request) }
+        for page in Frame.pages where !(page is MetricsPage) {
             router.get(RouterPath(type(of: page).path)) { request, _ in try await show(page, to: request) }
         }
         router.get("find") { request, _ in

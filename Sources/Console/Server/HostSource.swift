@@ -17,6 +17,8 @@ struct HostSource: ConsoleSource {
         try await Snapshot.follow(ask: { try await agent.send(.get, $0).text }, hear: hear)
     }
 
+    func text(at target: String) async throws -> String { try await agent.send(.get, target).text }
+
     func log(_ target: String, _ hear: @escaping @Sendable (LogEntry) async -> Void) async throws {
         try await LogReader.live(target, lines, hear)
     }

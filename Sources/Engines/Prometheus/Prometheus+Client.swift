@@ -22,6 +22,15 @@ extension Prometheus {
             try await wire.send(.get, path)
         }
 
+        /// Sends a request whose response may be large.
+        ///
+        /// - Throws: `NIOTooManyBytesError` if the response has more than `limit` bytes.
+        package func ask(_ path: String, _ query: [(String, String)], limit: Int) async throws -> Wire.Response {
+            var limited = wire
+            limited.limit = limit
+            return try await limited.send(.get, path, query: query)
+        }
+
         /// Runs a PromQL instant query.
         package func query(_ text: String) async throws -> [Sample] {
             try await find("/query", [("query", text)])

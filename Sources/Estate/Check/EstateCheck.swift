@@ -43,18 +43,8 @@ package enum EstateCheck {
         let placeholders = Dictionary(reading.secretUses.map { ($0.name, Secret("secret-\($0.name)")) }) { first, _ in
             first
         }
-        for stack in estate.stacks where !stack.compose.isEmpty {
-            let compose = ComposeReader.read(
-                stack: stack,
-                of: estate,
-                files: files,
-                secrets: placeholders.merging(values) { $1 },
-                places: reading.places
-            )
-            result.stacks += compose.stack.map { [$0] } ?? []
-            result.faults += compose.faults
-            result.notes += compose.notes
-        }
+        let secrets = placeholders.merging(values) { $1 }
+        addStacks(of: estate, files: files, secrets: secrets, places: reading.places, to: &result)
         let made = Set(result.stacks.flatMap(\.networks))
         for index in result.stacks.indices { result.stacks[index].proxyNetworks.removeAll(where: made.contains) }
         result.notes += unmatchedNamespaces(of: estate, result.stacks, places: reading.places)
@@ -76,6 +66,25 @@ package enum EstateCheck {
         let rules = EstateRules(spec, files: files, places: places)
         result.estate?.monitoring?.ruleGroups = rules.groups
         result.faults += rules.faults
+    }
+
+    private static func addStacks(
+        of estate: Estate,
+        files: FileSource,
+        secrets: [String: Secret],
+        places: KeyPositions,
+        to result: inout CheckResult
+    ) {
+        let generated = files.generate(estate, files, places)
+        result.faults += generated.faults
+        result.notes += generated.notes
+        let all = files.below(generated.texts)
+        for stack in estate.stacks where !stack.compose.isEmpty {
+            let compose = ComposeReader.read(stack: stack, of: estate, files: all, secrets: secrets, places: places)
+            result.stacks += compose.stack.map { [$0] } ?? []
+            result.faults += compose.faults
+            result.notes += compose.notes.filter { generated.texts[$0.file] == nil }
+        }
     }
 
     private static func missingRootCertificate(of estate: Estate, files: FileSource, places: KeyPositions) -> [Fault] {

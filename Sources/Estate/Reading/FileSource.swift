@@ -11,6 +11,10 @@ package struct FileSource: Sendable {
     package var list: @Sendable (String) throws -> [String] = { _ in [] }
     /// Throws a ``FileRefusal`` for a file or directory that stacks are never allowed to read.
     package var check: @Sendable (String) throws -> Void = { _ in }
+    /// Generates the files of the built-in stacks, reading the operator's files from the given source.
+    package var generate: @Sendable (Estate, FileSource, KeyPositions) -> GeneratedFiles = { _, _, _ in
+        GeneratedFiles()
+    }
     /// Returns the absolute path with symbolic links resolved, or nil if the path is not on disk.
     package var realPath: @Sendable (String) -> String? = { _ in nil }
 

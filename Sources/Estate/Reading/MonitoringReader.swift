@@ -13,6 +13,8 @@ enum MonitoringReader {
         }
         var spec = root["monitoring"].map(settings) ?? MonitoringSpec()
         if let cursor = root["monitoring"] { addRulesAndLimits(cursor, to: &spec) }
+        let dashboards = root["monitoring"]?.mappingValue("grafana")?.mappingValue("dashboards")
+        spec.grafanaDashboards = dashboards?.text("a directory of JSON files, such as `dashboards: dashboards`")
         spec.watches = root["watch"].map(WatchReader.read) ?? []
         spec.notify = root["notify"].flatMap(NotifyReader.read)
         return spec
@@ -61,7 +63,7 @@ enum MonitoringReader {
         )
     }
 
-    /// Parses `grafana:`, which is either a host name or a mapping with `name` and `image`.
+    /// Parses `grafana:`, which is either a host name or a mapping with `name`, `image` and `dashboards`.
     private static func grafana(_ cursor: Cursor) -> (name: String?, image: String?) {
         cursor.faults.note(secret: StackSpec.grafanaSecret.name, path: cursor.path, at: cursor.position)
         let example = "a host name for Grafana, such as `grafana: dashboards.weather.example`"
@@ -70,7 +72,7 @@ enum MonitoringReader {
             return cursor.text(example, where: isValid, { "`\($0)` is not a host name" })?.lowercased()
         }
         guard case .mapping = cursor.node.content else { return (hostName(cursor), nil) }
-        let mapping = cursor.mapping(example, known: ["name", "image"])
+        let mapping = cursor.mapping(example, known: ["name", "image", "dashboards"])
         let image = mapping?["image"]?.text(
             "an image, such as `image: \(StackSpec.grafanaImage)`",
             where: { ImageReference.parts(of: $0) != nil },

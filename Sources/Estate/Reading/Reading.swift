@@ -49,7 +49,7 @@ package struct KeyPositions: Sendable, Equatable {
         )
     }
 
-    func note(at path: String, _ text: String, level: Note.Level) -> Note {
+    package func note(at path: String, _ text: String, level: Note.Level) -> Note {
         let position = positions[path]
         return Note(file: file, line: position?.line, column: position?.column, path: path, text: text, level: level)
     }

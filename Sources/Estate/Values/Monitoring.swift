@@ -18,6 +18,8 @@ package struct MonitoringSpec: Sendable, Equatable {
     /// The host name of Grafana, or nil if Grafana is not deployed.
     package var grafana: String?
     package var grafanaImage: String
+    /// The directory of the operator's dashboards, relative to the estate file.
+    package var grafanaDashboards: String?
 
     package init(
         keepDays: Int = 90,

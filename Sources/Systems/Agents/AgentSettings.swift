@@ -31,6 +31,8 @@ package struct AgentSettings: Sendable, Equatable, Codable {
     /// The addresses of the Alertmanagers, or nil if monitoring is off.
     package var alertmanagers: [String]?
     package var prometheuses: [String]?
+    /// The metric watches that the console plots, or nil if there are none.
+    package var plottedWatches: [MetricWatch]?
     /// The address at which Caddy accepts requests for Trivet itself, or nil if no feature needs it.
     package var console: String?
     /// Overrides the default disk space thresholds. Only tests set this; `trivet apply` does not.

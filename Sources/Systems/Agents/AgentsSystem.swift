@@ -63,6 +63,7 @@ package enum AgentsSystem: System {
             console: ConsoleSystem.address(in: estate),
             upgradeWindow: estate.upgradeHosts
         )
+        settings.plottedWatches = estate.metricWatches.isEmpty ? nil : estate.metricWatches
         settings.hasUpdates = estate.hasUpdates ? true : nil
         settings.registry = estate.registry?.server
         settings.rebalance = estate.rebalance

@@ -1,46 +1,109 @@
 import EngineTypes
 import Escaping
-import Estate
+package import Estate
 import FoundationEssentials
 
-/// The files of the built-in Grafana stack. It is provisioned entirely from Swarm configs, so it needs no volume and
-/// can run on any host.
+/// The files of the built-in Grafana stack. Swarm configs hold the provisioned dashboards, and a volume holds Grafana's
+/// database.
 package enum GrafanaFiles {
-    private static let source = JSONValue.object(["type": "prometheus", "uid": "trivet-prometheus"])
+    static let sourceUID = "trivet-prometheus"
+    private static let source = JSONValue.object(["type": "prometheus", "uid": .string(sourceUID)])
+    private static let provisioning = "/etc/grafana/provisioning"
+    private static let ownDashboards = "/etc/grafana/own-dashboards"
+    /// The host label that keeps Grafana with its data if each host has its own volumes.
+    private static let hostLabel = "grafana"
 
-    /// The contents of the stack's files, keyed by path. `StackSpec.grafana` supplies the Compose file's `${…}`
-    /// variables.
-    package static let all: [String: String] = {
-        let directory = StackSpec.grafanaFile.replacingBytes("compose.yaml", with: "")
-        let own = configs.map { ("\(directory)\($0.name)", text($0.content)) }
-        return Dictionary([(StackSpec.grafanaFile, text(compose))] + own) { first, _ in first }
-    }()
+    /// Generates the stack's files. `StackSpec.grafana` supplies the Compose file's `${…}` variables.
+    ///
+    /// - Parameter names: lists the names in a directory of the estate.
+    package static func generate(
+        for estate: Estate,
+        files: FileSource,
+        places: KeyPositions,
+        names: @escaping (String) throws -> [String]
+    ) -> GeneratedFiles {
+        var generated = GeneratedFiles()
+        guard let spec = estate.monitoring, spec.grafana != nil else { return generated }
+        var configs = builtInConfigs
+        if let path = spec.grafanaDashboards {
+            let directory = DashboardDirectory(path: Paths.join("", path), files: files, names: names)
+            configs += ownConfigs(directory.read(places: places, faults: &generated.faults))
+        }
+        var service = server
+        service["configs"] = .array(configs.map(\.mount))
+        if estate.storage.engine == .directory, estate.hosts.count > 1 {
+            let values: [String] = estate.hosts.compactMap { $0.labels[hostLabel] }
+            if values.count == 1 {
+                let constraint = Escape.dollars("node.labels.\(hostLabel) == \(values[0])")
+                service["deploy"]["placement"]["constraints"] = .array([.string(constraint)])
+            } else {
+                generated.notes = [unpinnedWarning(places)]
+            }
+        }
+        var compose: JSONValue = ["services": ["server": service], "volumes": ["data": ["driver": "trivet"]]]
+        for config in configs {
+            compose["configs"][config.name]["file"] = .string("./\(config.name)")
+            generated.texts[StackSpec.grafanaFile.replacingBytes("compose.yaml", with: config.name)] = config.content
+        }
+        generated.texts[StackSpec.grafanaFile] = text(compose)
+        return generated
+    }
 
-    private static let compose: JSONValue = [
-        "services": ["server": server],
-        "configs": .object(configs.reduce(into: [:]) { $0[$1.name] = ["file": .string("./\($1.name)")] }),
-    ]
+    private static func unpinnedWarning(_ places: KeyPositions) -> Note {
+        places.note(
+            at: "monitoring.grafana",
+            "without Ceph, what you save in Grafana does not follow it to another host; "
+                + "set `labels: { \(hostLabel): here }` for exactly one host to keep Grafana there",
+            level: .warning
+        )
+    }
 
+    /// A Swarm config and its mount path in the Grafana container.
     private struct Config {
         var name: String
         var target: String
-        var content: JSONValue
+        var content: String
+
+        var mount: JSONValue { ["source": .string(name), "target": .string(Escape.dollars(target))] }
     }
 
-    /// The Swarm configs and their mount paths in the Grafana container.
-    private static let configs: [Config] =
-        [
-            Config(name: "sources", target: "/etc/grafana/provisioning/datasources/trivet.yaml", content: sources),
-            Config(name: "folder", target: "/etc/grafana/provisioning/dashboards/trivet.yaml", content: folder),
-        ]
-        + Dashboards.all.map {
-            Config(name: $0.name, target: "/etc/grafana/dashboards/\($0.name).json", content: dashboard($0))
+    private static var builtInConfigs: [Config] {
+        let dashboards: [Config] = Dashboards.all.map {
+            Config(name: $0.name, target: "/etc/grafana/dashboards/\($0.name).json", content: text(dashboard($0)))
         }
+        return [
+            Config(name: "sources", target: "\(provisioning)/datasources/trivet.yaml", content: text(sources)),
+            Config(name: "folder", target: "\(provisioning)/dashboards/trivet.yaml", content: text(folder)),
+        ] + dashboards
+    }
+
+    private static func ownConfigs(_ dashboards: [DashboardFile]) -> [Config] {
+        let options: JSONValue = ["path": .string(ownDashboards), "foldersFromFilesStructure": true]
+        let provider: JSONValue = [
+            "apiVersion": 1, "providers": [["name": "Own", "type": "file", "options": options]],
+        ]
+        var configs = [Config(name: "own", target: "\(provisioning)/dashboards/own.yaml", content: text(provider))]
+        for (index, file) in dashboards.enumerated() {
+            configs.append(Config(name: "own-\(index)", target: "\(ownDashboards)/\(file.path)", content: file.content))
+        }
+        return configs
+    }
+
+    /// The container's start script. Grafana reads the `admin` password only when it creates its database, so later
+    /// starts must set it.
+    private static let start = """
+        if [ -s /var/lib/grafana/grafana.db ]; then \
+        printenv GF_SECURITY_ADMIN_PASSWORD \
+        | grafana cli --homepath /usr/share/grafana admin reset-admin-password --password-from-stdin \
+        || echo 'Setting the admin password failed. The previous password is still valid.' >&2; \
+        fi; exec /run.sh
+        """
 
     private static let health = "http://127.0.0.1:3000/api/health"
 
     private static let server: JSONValue = [
         "image": "${IMAGE}",
+        "entrypoint": ["/bin/sh", "-c", .string(start)],
         "environment": [
             "GF_SERVER_ROOT_URL": "https://${NAME}/",
             "GF_SECURITY_ADMIN_PASSWORD": "${PASSWORD}",
@@ -48,18 +111,22 @@ package enum GrafanaFiles {
             "GF_ANALYTICS_REPORTING_ENABLED": "false",
             "GF_ANALYTICS_CHECK_FOR_UPDATES": "false",
             "GF_ANALYTICS_CHECK_FOR_PLUGIN_UPDATES": "false",
+            // Use the image's data source plugins, instead of downloading newer ones at each start.
+            "GF_PLUGINS_PREINSTALL_DISABLED": "true",
             "GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH": "/etc/grafana/dashboards/estate.json",
             "PROMETHEUS": "${ADDRESS}",
             "PROMETHEUS_PASSWORD": "${PASSWORD}",
         ],
-        "configs": .array(configs.map { ["source": .string($0.name), "target": .string($0.target)] }),
+        // Docker gives an empty volume the owner of this directory in the image.
+        "volumes": ["data:/var/lib/grafana"],
         "healthcheck": [
             // A Grafana image contains either wget or curl.
             "test": ["CMD-SHELL", .string("wget -qO /dev/null \(health) || curl -fsSo /dev/null \(health)")],
             "interval": "10s",
-            "start_period": "60s",
+            // The first start runs hundreds of database migrations, and each waits for the storage.
+            "start_period": "300s",
         ],
-        "mem_limit": "512M",
+        "mem_limit": "768M",
     ]
 
     /// Grafana's data source. It queries the local Caddy, which proxies to a working Prometheus server. Grafana expands
@@ -68,7 +135,7 @@ package enum GrafanaFiles {
         "apiVersion": 1,
         "datasources": [
             [
-                "name": "Trivet", "type": "prometheus", "uid": "trivet-prometheus", "access": "proxy",
+                "name": "Trivet", "type": "prometheus", "uid": .string(sourceUID), "access": "proxy",
                 "isDefault": true,
                 "url": "http://$PROMETHEUS/prometheus", "basicAuth": true, "basicAuthUser": "grafana",
                 "secureJsonData": ["basicAuthPassword": "$PROMETHEUS_PASSWORD"],
