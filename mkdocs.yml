@@ -46,6 +46,7 @@ nav:
       - Ingress:
           - guides/https.md
           - guides/cloudflare-tunnel.md
+          - guides/visitor-addresses.md
           - guides/publish-ports.md
           - guides/uploads.md
       - Monitoring:

@@ -17,6 +17,7 @@ extension EndToEnd.FromOutside {
                 }
             }
         }
+        try await Self.expectVisitorAddress(lab, at: lab.hosts[1].outside, root: root)
         let plain = try await lab.visit("http://weather.example/a?b=c", at: lab.hosts[1].outside, root: root)
         #expect(plain.code == 308)
         #expect(plain.headers.contains("location: https://weather.example/a?b=c"))
@@ -67,6 +68,23 @@ extension EndToEnd.FromOutside {
         }
     }
 
+    /// The almanac's Apache logs `X-Forwarded-For`, which the edge copies from `X-Real-IP`.
+    private static func expectVisitorAddress(_ lab: TestLab, at address: String, root: String) async throws {
+        let path = "/?visit=\(UUID().uuidString)"
+        let options = [
+            "-H", "X-Real-IP: 203.0.113.66", "-H", "X-Forwarded-For: 203.0.113.66", "-w", "\n%{local_ip}\n%{http_code}",
+        ]
+        let visit = try await lab.visit("https://almanac.weather.example\(path)", at: address, root: root, options)
+        try #require(visit.code == 200, "\(visit.headers) \(visit.problem)")
+        let own = String(visit.body.split(separator: "\n").dropLast().last ?? "unknown")
+        try await eventually("the almanac logs the visitor as \(own)", within: .seconds(10)) {
+            let log = try await lab.trivet("logs", "almanac_app", "--tail", "50").output
+            return log.contains("\(own) \"GET \(path)") && !log.contains("203.0.113.66")
+        } orSaying: {
+            (try? await lab.trivet("logs", "almanac_app", "--tail", "20").words) ?? ""
+        }
+    }
+
     static func logIn(_ lab: TestLab, at address: String, root: String) async throws {
         let site = "https://blog.weather.example"
         let closed = try await lab.visit("\(site)/wp-admin/", at: address, root: root)
@@ -94,6 +112,7 @@ extension EndToEnd.FromOutside {
                 try await cloud.moveIn()
                 try await eventually("visitors are served", within: .seconds(20)) { try await cloud.serves() }
                 try await Self.logIn(lab, at: cloud.address, root: cloud.root)
+                try await Self.expectVisitorAddress(lab, at: cloud.address, root: cloud.root)
                 #expect(try await cloud.visit("https://weather.example/metrics").code == 404)
                 let open = try await EndToEnd.Serving.scan(
                     lab.hosts.map(\.outside),

@@ -34,13 +34,19 @@ extension CaddyConfiguration {
     /// Removes forwarding headers that a client could forge. See docs/internals/security.md, "The visitor's address".
     ///
     /// A proxy on the loopback address appends the address that it saw to `X-Forwarded-For`, so only the last entry is
-    /// trustworthy. For other peers, Caddy replaces the header anyway.
+    /// trustworthy. Any other peer is itself the visitor.
     static var withoutForgedHeaders: Route {
         let changes: JSONValue = [
             // The placeholder joins multiple X-Forwarded-For lines into one value.
-            "set": ["X-Forwarded-For": ["{http.request.header.X-Forwarded-For}"]],
+            "set": [
+                "X-Forwarded-For": ["{http.request.header.X-Forwarded-For}"],
+                "X-Real-IP": ["{http.request.remote.host}"],
+            ],
             // Delete the spellings with underscores too, because CGI, PHP and WSGI treat them as the same header.
-            "delete": ["X-Forwarded-Host", "X_Forwarded_For", "X-Forwarded_For", "X_Forwarded-For"],
+            "delete": [
+                "X-Forwarded-Host", "X_Forwarded_For", "X-Forwarded_For", "X_Forwarded-For", "X_Real_IP", "X-Real_IP",
+                "X_Real-IP",
+            ],
             "replace": [
                 "X-Forwarded-For": [["search_regexp": #"^.*,\s*"#, "replace": ""]],
                 // Rename X-Forwarded-* entries in `Connection`. Caddy drops any header listed there, which would let a
@@ -49,6 +55,21 @@ extension CaddyConfiguration {
             ],
         ]
         return Route(handle: [Handler(handler: "headers", request: changes)])
+    }
+
+    /// Takes the visitor's address from a proxy on the loopback address. It must follow ``withoutForgedHeaders``.
+    static var visitorBehindProxy: Route {
+        let isAddress: JSONValue = ["X-Forwarded-For": ["pattern": "^[0-9A-Fa-f:.]+$"]]
+        let changes: JSONValue = ["set": ["X-Real-IP": ["{http.request.header.X-Forwarded-For}"]]]
+        let match = Route.Match(remote: .init(ranges: [loopback]), headerPatterns: isAddress)
+        return Route(handle: [Handler(handler: "headers", request: changes)], match: [match])
+    }
+
+    /// The headers that tell an application the visitor's address. Caddy's proxy sets them after it has appended its
+    /// peer to `X-Forwarded-For` and dropped the headers that `Connection` lists.
+    static var visitorHeaders: JSONValue {
+        let address: JSONValue = ["{http.request.header.X-Real-IP}"]
+        return ["request": ["set": ["X-Forwarded-For": address, "X-Real-IP": address]]]
     }
 
     private static var loginRequired: [Handler] {

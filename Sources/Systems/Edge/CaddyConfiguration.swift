@@ -124,7 +124,7 @@ package enum CaddyConfiguration {
             // uploads and streams can last for hours.
             maxHeaderBytes: 65536,
             readHeaderTimeout: "10s",
-            routes: [withoutForgedHeaders] + routes
+            routes: [withoutForgedHeaders, visitorBehindProxy] + routes
         )
     }
 
@@ -167,7 +167,8 @@ package enum CaddyConfiguration {
                 resolver: resolver
             ),
             // cloudflared and servers being migrated connect over loopback, and their forwarding headers are trusted.
-            trustedProxies: ["127.0.0.0/8"]
+            trustedProxies: ["127.0.0.0/8"],
+            headers: visitorHeaders
         )
         return Route(
             handle: [handler],
@@ -269,13 +270,13 @@ package enum CaddyConfiguration {
 
     private static let privateRanges = ["10.0.0.0/8", "127.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"]
 
-    static func plain(status: Int, body: String, headers: [String: [String]] = [:]) -> Handler {
-        let type = ["Content-Type": ["text/plain; charset=utf-8"], "Cache-Control": ["no-store"]]
+    static func plain(status: Int, body: String, headers: [String: JSONValue] = [:]) -> Handler {
+        let type: [String: JSONValue] = ["Content-Type": ["text/plain; charset=utf-8"], "Cache-Control": ["no-store"]]
         return Handler(
             handler: "static_response",
             statusCode: status,
             body: body,
-            headers: headers.merging(type) { first, _ in first }
+            headers: JSONValue.object(headers.merging(type) { first, _ in first })
         )
     }
 }

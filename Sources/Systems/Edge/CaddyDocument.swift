@@ -85,6 +85,7 @@ extension CaddyConfiguration {
             enum CodingKeys: String, CodingKey {
                 case expression, host, method, not, path
                 case remote = "remote_ip"
+                case headerPatterns = "header_regexp"
             }
             var expression: String?
             var host: [String]?
@@ -92,6 +93,7 @@ extension CaddyConfiguration {
             var not: [Match]?
             var path: [String]?
             var remote: Remote?
+            var headerPatterns: JSONValue?
         }
         var handle: [Handler]
         var match: [Match]?
@@ -118,7 +120,8 @@ extension CaddyConfiguration {
         var longestBuffer: Int?
         var statusCode: Int?
         var body: String?
-        var headers: [String: [String]]?
+        /// The headers of a static response, or the changes that a proxy makes to headers.
+        var headers: JSONValue?
         /// The changes that the handler `headers` makes to a request.
         var request: JSONValue?
     }
