@@ -190,6 +190,26 @@ struct StackOutputTests {
         #expect(["on-failure", "trivet.ended: t1", "failure_action: continue"].allSatisfy(changed.contains))
     }
 
+    @Test func `a deployed migration does not start to loop when the default becomes to restart it`() {
+        func restarts(_ deploy: String, configuration: String, ended: String) -> Bool {
+            var there = Stack.Observed.Service(
+                name: "feeder",
+                image: "feeder",
+                replicas: 1,
+                configuration: configuration
+            )
+            there.restart = "on-failure"
+            there.ended = ended
+            let text = deployed("services: { feeder: { deploy: { \(deploy) } } }", over: [there]) ?? ""
+            return !text.contains("on-failure")
+        }
+        #expect(!restarts("replicas: 1", configuration: "c", ended: ""))
+        #expect(!restarts("replicas: 1", configuration: "old", ended: "t1"))
+        #expect(restarts("replicas: 1", configuration: "old", ended: ""))
+        #expect(restarts("replicas: 2", configuration: "old", ended: "t1"))
+        #expect(restarts("restart_policy: { condition: any }", configuration: "old", ended: "t1"))
+    }
+
     @Test func `a stack that comes back at once waits for its new network`() {
         let stack = Stack(name: "trial", text: "", attachments: [], services: [])
         func lacks(_ errors: String, status: Int32 = 1) -> Bool {

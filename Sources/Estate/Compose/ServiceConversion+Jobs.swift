@@ -25,16 +25,26 @@ extension ServiceConversion {
     }
 
     /// Defaults the restart condition to `on-failure` for a service that does not look like a server: one replica, no
-    /// ports and no health check. As in Compose, it then stays stopped after a successful exit.
+    /// ports and no health check. As in Compose, it then stays stopped after a successful exit. A service that was
+    /// written for Swarm keeps Swarm's default, `any`.
     ///
     /// - Returns: whether the restart condition is `on-failure`.
     func allowSuccessfulExit() -> Bool {
         guard !isJob else { return false }
         let hasCheck = output["healthcheck"].map { $0["disable"] != .flag(true) } ?? false
         if replicas == 1, ports.isEmpty, !hasCheck, cursor.node["deploy"]?["restart_policy"] == nil {
-            deploy["restart_policy"]?.setDefault("condition", .text("on-failure"))
+            if !isWrittenForSwarm {
+                deploy["restart_policy"]?.setDefault("condition", .text("on-failure"))
+            } else if deploy["restart_policy"]?["condition"] == nil {
+                cursor.note("restarts after every exit, as in Swarm; set `restart: on-failure` if it should run once")
+            }
         }
         return deploy["restart_policy"]?["condition"]?.text == "on-failure"
+    }
+
+    /// Whether the service has `deploy` settings other than `resources`, which files for plain Compose also use.
+    private var isWrittenForSwarm: Bool {
+        (cursor.node["deploy"]?.entries ?? []).contains { $0.key != "resources" }
     }
 }
 

@@ -74,6 +74,8 @@ package struct StackDocument: Sendable {
     /// - Parameter condition: the deployed restart condition, if the service is otherwise unchanged. Changing it would
     ///   replace the tasks.
     package mutating func preserveExitState(of service: String, label: String?, condition: String?, isIdle: Bool) {
+        let hasFinished = label?.isEmpty == false
+        if hasFinished || label != nil && condition != nil { keepSuccessfulExit(of: service) }
         guard var deploy = root["services"]?[service]?["deploy"], deploy["labels"]?[Labels.ended] != nil else { return }
         if label != nil || condition != nil { deploy["labels"]?[Labels.ended] = label.map(YAMLValue.text) }
         if let condition { deploy["restart_policy"]?["condition"] = .text(condition) }
@@ -81,6 +83,20 @@ package struct StackDocument: Sendable {
         // and roll the service back.
         if isIdle { deploy["update_config"]?["failure_action"] = .text("continue") }
         root["services"]?[service]?["deploy"] = deploy
+    }
+
+    /// Lets a deployed service stay stopped after a successful exit, although its default is now to restart. A migration
+    /// would otherwise start to loop. This ends when the service gets a restart condition or looks like a server.
+    private mutating func keepSuccessfulExit(of name: String) {
+        guard let service = root["services"]?[name], var deploy = service["deploy"] else { return }
+        let hasCheck: Bool = service["healthcheck"].map { $0["disable"]?.text != "true" } ?? false
+        let replicas: String = deploy["replicas"]?.text ?? "1"
+        guard deploy["restart_policy"]?["condition"] == nil, service["ports"] == nil, !hasCheck, replicas == "1",
+            deploy["mode"]?.text != "global"
+        else { return }
+        deploy.set(["restart_policy", "condition"], to: .text("on-failure"))
+        deploy.set(["labels", Labels.ended], to: .text(""))
+        root["services"]?[name]?["deploy"] = deploy
     }
 
     /// Replaces an external network with an overlay network that the stack creates.
