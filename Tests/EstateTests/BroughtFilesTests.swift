@@ -88,8 +88,15 @@ import Testing
         ("tty: true", "on-failure"), ("restart: always", "any"), ("ports: [80]", nil),
         ("healthcheck: { test: a }", nil),
         ("deploy: { replicas: 2 }", nil), ("deploy: { restart_policy: { delay: 1h } }", nil),
+        ("deploy: { replicas: 1 }", nil), ("deploy: { resources: { limits: { memory: 1G } } }", "on-failure"),
+        ("deploy: { mode: replicated-job }", "none"),
     ])
     func `restarts a program that ends well only where it looks like a server`(keys: String, condition: String?) {
         #expect(web(keys)["web"]?["deploy"]?["restart_policy"]?["condition"]?.text == condition)
+    }
+
+    @Test func `gets a warning for an image that only Discourse's launcher has`() {
+        let result = checked(["compose.yaml": "services: { web: { image: local_discourse/app } }"])
+        #expect(result.notes.contains { $0.level == .warning && $0.text.contains("docs/guides/discourse.md") })
     }
 }

@@ -27,6 +27,12 @@ import Testing
         )
     }
 
+    @Test func `refuses a file for Discourse's launcher with one error`() throws {
+        let file = "templates: [templates/web.template.yml]\nexpose: ['80:80']\nrun: [{ exec: cd $home }]"
+        let faults = try add(["app/compose.yaml": file]).0.faults
+        #expect(faults.map(\.problem) == ["this is a file for Discourse's launcher, not a Compose file"])
+    }
+
     @Test func `makes passwords, asks for other values, and puts a route in the place of a port`() throws {
         let compose = """
             services:

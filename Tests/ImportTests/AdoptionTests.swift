@@ -56,6 +56,16 @@ struct AdoptionTests {
         )
     }
 
+    @Test func `the nginx of a Discourse learns its visitors' addresses from the edge`() throws {
+        let adoption = try Self.adopted { container, _ in
+            container["Config"]["Env"] = ["DISCOURSE_HOSTNAME=wiki.example"]
+        }
+        let settings: String = adoption.files["stacks/wiki/real-ip.conf"] ?? ""
+        #expect(settings.hasSuffix("set_real_ip_from 172.30.0.0/16;\nreal_ip_header X-Real-IP;\n"))
+        let all: String = adoption.files.values.joined()
+        #expect(all.contains("./real-ip.conf:/etc/nginx/conf.d/outlets/server/real-ip-header.conf:ro"))
+    }
+
     @Test func `a Compose project keeps its file, and gets its route, database and job, with no password in any file`()
         throws
     {

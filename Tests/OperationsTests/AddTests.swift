@@ -3,6 +3,7 @@ import FoundationEssentials
 import Hosts
 import Import
 import Planning
+import TestSupport
 import Testing
 import Workspace
 
@@ -53,5 +54,27 @@ struct AddTests {
             try AddedStack(addition, from: foreign, into: workspace, secrets: [:])
         }
         #expect(failure?.what == "the downloaded file refers to /etc/passwd on this machine")
+    }
+
+    @Test func `a mounted private key becomes a secret, and one in a mounted directory is reported`() async throws {
+        let key = "-----BEGIN PRIVATE KEY-----\nc3Vu\n-----END PRIVATE KEY-----"
+        let root = try ScratchDirectory([
+            "estate/trivet.yaml": "estate: tern\nhosts: { box: local }\n", "old/key": "\(key)\n", "old/tls/a.pem": key,
+            "old/compose.yaml": "services: { web: { image: a, volumes: ['./key:/etc/ssh/key', './tls:/tls'] } }",
+        ])
+        let workspace = try Workspace(named: root["estate"])
+        let source = try AddSource(root["old"], for: workspace)
+        let addition = StackAddition(
+            name: "site",
+            compose: try await source.composeFile(),
+            to: try workspace.estate(),
+            from: source.files,
+            answers: .init()
+        )
+        var added = try AddedStack(addition, from: source, into: workspace, secrets: [:])
+        try await added.reportKeysInDirectories()
+        #expect(added.layout.files["stacks/site/key"] == "${trivet:TRIVET_SECRET_1}\n")
+        #expect(added.secrets["site-secret-1"]?.reveal() == key)
+        #expect(added.remarks.last?.hasSuffix(root["old/tls/a.pem"]) == true)
     }
 }

@@ -1,7 +1,7 @@
 import Escaping
 
-/// Converts bind mounts with relative paths, which exist only on the operator's machine. A file becomes a Swarm config,
-/// and a directory becomes a volume.
+/// Converts bind mounts with relative paths, which exist only on the operator's machine. A file becomes a Swarm config
+/// or secret, and a directory becomes a volume.
 extension ServiceConversion {
     private static let fileEndings: Set<Substring> = [
         "cfg", "cnf", "conf", "crt", "css", "env", "html", "ini", "js", "json", "key", "pem", "php", "properties", "py",
@@ -97,13 +97,15 @@ extension ServiceConversion {
         }
         let key =
             "\(stack.name(of: stack.resolvePath(source, at: cursor)))_\(stack.secrets.digest(of: content, length: 12))"
-        if parts.configs[key] == nil {
-            stack.attachments.append(Stack.Attachment(path: "configs/\(key)", content: sealed))
-            let name = "\(stack.spec.name)_\(key.suffix(62 - min(40, stack.spec.name.count)))"
-            parts.configs[key] = .texts(["name": name, "file": "./configs/\(key)"])
-        }
         // Detect executables by content, because a downloaded or recovered file has lost its permissions.
         let isProgram = bytes.starts(with: "#!".utf8) || bytes.starts(with: "\u{7f}ELF".utf8)
+        stack.warnOfPlainKey(in: content, named: source, cursor)
+        let fitsSecret = bytes.count < StackConversion.AttachmentKind.secret.limit
+        if !isProgram, fitsSecret, PrivateKeyText.find(in: sealed.reveal()) != nil {
+            if parts.secrets[key] == nil { parts.secrets[key] = stack.attach(sealed, as: key, kind: .secret) }
+            return mountPrivateKey(key, named: source, at: target, cursor)
+        }
+        if parts.configs[key] == nil { parts.configs[key] = stack.attach(sealed, as: key, kind: .config) }
         var config = YAMLValue.texts(["source": key, "target": target])
         config["mode"] = .number(String(isProgram ? 0o555 : 0o444))
         fileMounts.append(config)
@@ -118,6 +120,14 @@ extension ServiceConversion {
 }
 
 extension StackConversion {
+    /// Adds a mounted file to the stack's attachments, and returns its top-level declaration.
+    fileprivate func attach(_ content: SealedText, as key: String, kind: AttachmentKind) -> YAMLValue {
+        let path = "\(kind.folder)/\(key)"
+        attachments.append(Stack.Attachment(path: path, content: content))
+        let name = "\(spec.name)_\(key.suffix(62 - min(40, spec.name.count)))"
+        return .texts(["name": name, "file": "./\(path)"])
+    }
+
     /// Derives a volume or config name from a path relative to the Compose file, such as `data-db` from `./data/db`.
     fileprivate func name(of path: String) -> String {
         let slug = Paths.slug(

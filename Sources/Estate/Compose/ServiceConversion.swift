@@ -15,6 +15,8 @@ package final class ServiceConversion {
     package var mounts: [YAMLValue] = []
     /// The Swarm configs that replace bind mounts of single files.
     var fileMounts: [YAMLValue] = []
+    /// The Swarm secrets that replace bind mounts of private keys.
+    var keyMounts: [YAMLValue] = []
     package var ports: [ServicePort] = []
     package var usedNetworks: Set<String> = []
     var usedVolumes: Set<String> = []
@@ -114,6 +116,11 @@ package final class ServiceConversion {
             let next = command(for: build.value).map { "; `\($0)` builds and pushes a new one" } ?? ""
             build.name.note("ignored: the image `\(image)` is pulled from its registry\(next)")
         }
+        if DiscourseLauncher.isLocalImage(image) {
+            cursor.warn(
+                "`\(image)` exists only on the machine where Discourse's launcher built it; push it to a registry, as in \(DiscourseLauncher.guide)"
+            )
+        }
         if let diagnosis = ImageReference.diagnosis(with: image, in: stack.estate) {
             cursor.fault(diagnosis.problem, diagnosis.remedy)
         }
@@ -183,6 +190,7 @@ package final class ServiceConversion {
     private func finish() {
         if !mounts.isEmpty { output["volumes"] = .list(mounts.unique) }
         if !fileMounts.isEmpty { output["configs"] = .list((output["configs"]?.items ?? []) + fileMounts) }
+        if !keyMounts.isEmpty { output["secrets"] = .list((output["secrets"]?.items ?? []) + keyMounts) }
         if !ports.isEmpty { output["ports"] = .list(ports.map(\.rendered).unique) }
         output["deploy"] = deploy
     }

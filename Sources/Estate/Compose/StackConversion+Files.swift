@@ -86,7 +86,16 @@ extension StackConversion {
             let own = FaultList(file: path, budget: faults.budget)
             defer { faults.add(own) }
             projects[path] = projects[path] ?? project
-            return YAMLText.read(text, faults: own, anchors: &anchors).map { interpolate($0, path: "") }
+            guard let root = YAMLText.read(text, faults: own, anchors: &anchors) else { return nil }
+            guard !DiscourseLauncher.isDefinition(root) else {
+                own.add(
+                    "this is a file for Discourse's launcher, not a Compose file",
+                    "build an image from it and run that image, as in \(DiscourseLauncher.guide)",
+                    at: root.position
+                )
+                return nil
+            }
+            return interpolate(root, path: "")
         } catch {
             report(Diagnosis(problem: error.problem, remedy: error.remedy))
             return nil

@@ -64,6 +64,7 @@ extension StackConversion {
                 return .mapping([])
             }
             checkSize(of: content, mapping, name, kind)
+            if let source = mapping["file"] { warnOfPlainKey(in: content, named: source.node.text ?? "", source) }
             let file = "\(kind.folder)/\(name)"
             attachments.append(Stack.Attachment(path: file, content: secrets.seal(content)))
             // Swarm configs and secrets are immutable, so the name includes a digest of the content.

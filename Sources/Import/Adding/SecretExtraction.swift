@@ -1,3 +1,4 @@
+import Escaping
 package import Estate
 
 /// Moves plain-text passwords from a new stack's files and variables into named secrets.
@@ -28,6 +29,13 @@ package struct SecretExtraction {
         return known.replacingMatches(in: text) { match in
             SecretPlaceholder.text(for: variable(holding: isParsed ? match.spelling.inCompose : match.spelling.written))
         }
+    }
+
+    /// Returns a file's content with its private keys replaced by a placeholder.
+    package mutating func extractPrivateKeys(from text: String) -> String {
+        // A placeholder would no longer be filled once it is part of a secret.
+        guard let keys = PrivateKeyText.find(in: text), !keys.containsBytes("${") else { return text }
+        return text.replacingBytes(keys, with: SecretPlaceholder.text(for: variable(holding: keys)))
     }
 
     /// Stores a variable's entire value as a secret if it contains a known password, as a database URL may.

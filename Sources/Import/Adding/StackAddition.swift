@@ -74,7 +74,7 @@ package final class StackAddition {
         self.answers = answers
         for (variable, value) in answers.values { set(variable, to: value, isSecret: Passwords.isSecret(variable)) }
         takeGivenRoutes()
-        if let text = try? source.text(compose), let root = YAMLNode.read(text) {
+        if let text = try? source.text(compose), let root = YAMLNode.read(text), !DiscourseLauncher.isDefinition(root) {
             let isOfCatalogue = readUmbrel(root) || readDokploy() || readCoolify(root, text)
             findValues()
             if !isOfCatalogue || !self.answers.routes.isEmpty { findRoutes(convert().services) }

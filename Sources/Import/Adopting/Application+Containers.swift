@@ -53,7 +53,7 @@ extension Application {
         for entry in service.keys.entries { keys[entry.key] = hiding(entry.value) }
         keys["volumes"] = .texts(mounts(of: service, old))
         keys["ports"] = .texts(ports(of: service, old))
-        routeDiscourse(service)
+        adaptDiscourse(service, keys: &keys, in: estate)
         return keys
     }
 
@@ -158,16 +158,6 @@ extension Application {
             }
             return "\(port.published):\(port.target)"
         }.unique
-    }
-
-    private mutating func routeDiscourse(_ service: OldService) {
-        guard let hostName = service.environment["DISCOURSE_HOSTNAME"] else { return }
-        if spec.routes.isEmpty, plan.web.isEmpty {
-            spec.routes.append(Route(hostName: hostName, service: service.name, port: 80))
-        }
-        plan.decisions.append(
-            "the Discourse image contains passwords and must be built without the `web.ssl` templates; keep using Discourse's launcher for updates"
-        )
     }
 
     /// Records the containers or the Swarm service that the move must stop on the old server.

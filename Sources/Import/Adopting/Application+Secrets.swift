@@ -31,7 +31,9 @@ extension Application {
         let parsed = read(in: estate).parsedFiles
         var extraction = SecretExtraction(spec: spec, secrets: secrets)
         for (file, text) in files.sorted(by: <) {
-            files[file] = extraction.extract(known, from: text, isParsed: parsed.contains("stacks/\(name)/\(file)"))
+            let isParsed = parsed.contains("stacks/\(name)/\(file)")
+            let rest = isParsed ? text : extraction.extractPrivateKeys(from: text)
+            files[file] = extraction.extract(known, from: rest, isParsed: isParsed)
         }
         var jobVariables = YAMLValue.mapping([])
         for (index, job) in jobs.enumerated() {

@@ -1,3 +1,4 @@
+import Escaping
 package import Estate
 import Hosts
 import Import
@@ -48,7 +49,10 @@ package struct AddedStack {
         spec.overrides = spec.overrides?.map(layout.placed)
         spec.reads = layout.reads
         remarks = addition.remarks.map(knownSecrets.redacted)
-        extractSecrets(parsed: Set(addition.parsedFiles.map(layout.placed)))
+        extractSecrets(
+            parsed: Set(addition.parsedFiles.map(layout.placed)),
+            volumes: source.directories.map(layout.placed)
+        )
         // Keep existing secrets, because the application's data may already use one from an earlier attempt.
         remarks += secrets.keys.filter { known[$0] != nil }.sorted().map { "the secret \($0) keeps its current value" }
         secrets = secrets.filter { known[$0.key] == nil }
@@ -72,15 +76,31 @@ package struct AddedStack {
         return fault
     }
 
-    private mutating func extractSecrets(parsed: Set<String>) {
+    private mutating func extractSecrets(parsed: Set<String>, volumes: [String]) {
         var extraction = SecretExtraction(spec: spec, secrets: secrets)
         extraction.extractFromEnvironment(knownSecrets)
         for (path, text) in layout.files.sorted(by: { $0.key < $1.key }) {
-            layout.files[path] = extraction.extract(knownSecrets, from: text, isParsed: parsed.contains(path))
+            // Placeholders are not filled in a directory that becomes a volume.
+            let keepsKeys = parsed.contains(path) || volumes.contains { Paths.isWithin(path, $0) }
+            let rest = keepsKeys ? text : extraction.extractPrivateKeys(from: text)
+            layout.files[path] = extraction.extract(knownSecrets, from: rest, isParsed: parsed.contains(path))
             if layout.files[path] != text { remarks.append("\(path) has a placeholder where the source has a secret") }
         }
         spec = extraction.spec
         secrets = extraction.secrets
+    }
+
+    /// Adds a remark about private keys in the copied directories. They must stay files, because the application may
+    /// replace them in its volume.
+    mutating func reportKeysInDirectories() async throws {
+        let directories: [String] = layout.directories.values.map { "/" + $0 }
+        let files = try await DirectorySearch.files(in: directories, containing: [PrivateKeyText.marker])
+        guard !files.isEmpty else { return }
+        let names = files.prefix(5).joined(separator: ", ").visible
+        let more = files.count > 5 ? " and \(files.count - 5) more" : ""
+        remarks.append(
+            "private keys in mounted directories are copied unencrypted, so do not commit the copies of \(names)\(more)"
+        )
     }
 
     /// Throws if any file that is about to be written still contains the value of a secret.

@@ -40,8 +40,9 @@ package struct StackAdder: Workflow {
         }
         try await source.download { _ = addition(asking: false) }
         let made = addition(asking: !dialogue.assumeYes && dialogue.isInteractive)
-        let added = try AddedStack(made, from: source, into: workspace, secrets: secrets)
+        var added = try AddedStack(made, from: source, into: workspace, secrets: secrets)
         try confirm(added.grants)
+        try await added.reportKeysInDirectories()
         try await added.write()
         return added
     }

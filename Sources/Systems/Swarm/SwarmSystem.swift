@@ -91,7 +91,7 @@ package enum SwarmSystem: System {
         let options = mtu.map { "\"overlay\": { \"com.docker.network.driver.mtu\": \"\($0)\" }" }
         return """
             {
-              "default-address-pools": [{ "base": "172.30.0.0/16", "size": 24 }],\(options.map { "\n  \"default-network-opts\": { \($0) }," } ?? "")
+              "default-address-pools": [{ "base": "\(Network.dockerBridges)", "size": 24 }],\(options.map { "\n  \"default-network-opts\": { \($0) }," } ?? "")
               "log-driver": "local",
               "log-opts": { "max-file": "5", "max-size": "20m" },
               "shutdown-timeout": 60
