@@ -56,6 +56,7 @@ nav:
       - Backups:
           - guides/backups.md
           - guides/restore.md
+          - guides/stack-databases.md
           - guides/disaster-recovery.md
       - Hosts:
           - guides/provision-servers.md

@@ -9,6 +9,21 @@ import Testing
 /// The scheduled restore test of a volume, with a real restic repository.
 @Suite(.enabled(if: Repository.isPossible, "needs root and restic, which scripts/prepare installs"))
 struct VolumeVerificationTests {
+    @Test func `excluded paths are skipped, but an excluded directory itself is kept`() async throws {
+        let repository = try Repository()
+        defer { repository.remove() }
+        try await repository.make()
+        var config = VolumeConfig(engine: .directory)
+        config.root = "\(repository.directory)/files"
+        let fill = "mkdir -p $0/old $0/sub && cd $0 && touch old/.a sub/old 'b [1]'"
+        try await Shell.check(Command("sh", ["-c", fill, "\(config.root)/volumes/pages"]))
+        let item = BackupItem(.volume, "pages")
+        let save = VolumeScripts(config: config).save(item, estate: "tern", host: "kestrel", without: ["old", "b [1]"])
+        #expect(try await repository.run(save).succeeded)
+        let files = try await repository.run(Command(BackupsSystem.program, ["ls", "latest"])).lines
+        #expect(files.filter { $0.hasPrefix("/pages/") } == ["/pages/old", "/pages/sub", "/pages/sub/old"])
+    }
+
     @Test func `an empty backup passes the restore test, but one that cannot be listed fails it`() async throws {
         let repository = try Repository()
         defer { repository.remove() }

@@ -162,6 +162,10 @@ package struct CommandExample: Sendable {
             ]
         ),
         Self(
+            test: "a stack's own MariaDB and PostgreSQL are restored from their dumps",
+            lines: ["backup dump NAME --at TIME"]
+        ),
+        Self(
             test: "an estate of which nothing is left comes back from its recovery sheet",
             lines: [
                 "backup check", "backup prune --yes", "backup sheet --check", "recover PLACE --into PATH --yes",

@@ -30,6 +30,8 @@ actor BackupController: Service {
         var removeStaleLocks: @Sendable () async -> Void = {}
         var repository = RepositoryReader()
         var stores = AllStores.all
+        /// Lists the stacks' database servers on this host, or returns nil if that fails.
+        var dumps: @Sendable (BackupSettings) async -> [BackupItem]? = { _ in [] }
     }
 
     nonisolated let problems = ObservableValue<[String]>([])
@@ -49,6 +51,9 @@ actor BackupController: Service {
     private var place = ""
     private var offers: Timestamped<[BackupItem]>?
     private var inventories: [BackupItem.Kind: StoreInventory] = [:]
+    /// When each running database server of a stack was first seen on this host, by item.
+    private var dumpsSince: [String: Date] = [:]
+    private var failedDumps: [BackupRecord] = []
 
     init(runner: BackupRunner, dependencies: Dependencies) {
         self.runner = runner
@@ -86,15 +91,26 @@ actor BackupController: Service {
 
     func own() async -> HostBackups {
         let leads = await dependencies.leader.isLeader()
-        return HostBackups(
+        let records = await runner.records()
+        expireOffers(after: records)
+        var report = HostBackups(
             host: runner.host,
             offers: await offered() + swarmOffered(),
             burden: (leads ? 1 : 0) + (await dependencies.isWriter() ? 2 : 0),
-            records: await runner.records(),
+            records: records,
             wishes: wishes.map { HostBackups.BackupRequest(item: $0, since: $1) },
             shelf: retriesReading ? nil : shelf,
             changes: inventories[.database]?.changesSince
         )
+        report.offeredSince = dumpsSince.isEmpty ? nil : dumpsSince
+        return report
+    }
+
+    /// Discards the cached items when a dump fails. Its service may just have been paused, which is not a problem.
+    private func expireOffers(after records: [BackupRecord]) {
+        let failed = records.filter { $0.job.item?.kind == .dump && $0.problem != nil }
+        if failed != failedDumps { offers = nil }
+        failedDumps = failed
     }
 
     func estate() async -> EstateBackups {
@@ -178,6 +194,12 @@ actor BackupController: Service {
             }
         }
         var items = dependencies.stores.flatMap { inventories[$0.kind]?.items ?? [] }
+        if let dumps = await dependencies.dumps(settings) {
+            let known = dumpsSince
+            dumpsSince = [:]
+            for dump in dumps { dumpsSince[dump.rawValue] = known[dump.rawValue] ?? Date() }
+        }
+        items += dumpsSince.keys.sorted().compactMap { BackupItem(rawValue: $0) }
         if hasRegistry() { items.append(BackupItem(.registry)) }
         offers = Timestamped(value: items)
         return items

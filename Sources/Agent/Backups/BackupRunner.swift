@@ -132,13 +132,19 @@ struct BackupRunner: Sendable {
         switch job {
         case .tidy: return BackupCommands.tidy(settings)
         case .check(let part): return BackupCommands.check(part: part)
+        case .save(let item) where item.kind == .dump: return StackDumps.save(item, settings: settings)
+        case .prove(let item, _) where item.kind == .dump: return StackDumps.prove(item, settings: settings)
+        case .restore(let restore) where restore.item.kind == .dump:
+            return StackDumps.restore(restore, settings: settings)
         case .save(let item): return try saveCommand(for: item, estate: settings.estate)
         case .prove(let item, let rows): return try store(of: item).testCommand(for: item, rows: rows, on: storeHost)
         case .restore(let restore): return try restoreCommand(for: restore)
         }
     }
 
-    var storeHost: StoreHost { StoreHost(name: host, isAlone: isAlone, volumes: volumes) }
+    var storeHost: StoreHost {
+        StoreHost(name: host, isAlone: isAlone, volumes: volumes, excluded: settings()?.without ?? [])
+    }
 
     private func saveCommand(for item: BackupItem, estate: String) throws -> Command {
         switch item.kind {

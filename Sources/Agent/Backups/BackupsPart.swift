@@ -58,7 +58,8 @@ struct BackupsPart: AgentPart {
                 removeStaleLocks: {
                     lockRemover.requests.raise()
                     await peers.tell(BackupsAPI.removeStaleLocks, NoContent())
-                }
+                },
+                dumps: { await DumpInventory.items($0) }
             )
         )
         self.lockRemover = lockRemover

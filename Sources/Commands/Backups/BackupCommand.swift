@@ -21,7 +21,7 @@ struct BackupCommand: AsyncParsableCommand {
             """,
         subcommands: [
             BackupStatusCommand.self, BackupInitCommand.self, BackupRunCommand.self, BackupListCommand.self,
-            BackupCheckCommand.self, BackupPruneCommand.self, BackupSheetCommand.self,
+            BackupCheckCommand.self, BackupPruneCommand.self, BackupSheetCommand.self, BackupDumpCommand.self,
         ],
         defaultSubcommand: BackupStatusCommand.self
     )
@@ -198,7 +198,7 @@ struct BackupCheckCommand: AsyncParsableCommand {
             and volume each month.
 
             To test a database, a host loads it into a separate server and counts its rows. To test a volume, it
-            restores and compares 200 files.
+            restores and compares 200 files. The dump of a stack's own database is read to its end, but not loaded.
 
             EXAMPLES
               trivet backup check                 check the repository for damage

@@ -20,6 +20,7 @@ struct RestoreCommand: AsyncParsableCommand {
               trivet restore forum --table posts --replace  replace one table
               trivet restore site_pages --at 2026-12-16     restore a volume as it was on that day
               trivet restore site_pages/wxsim/latest.csv    restore one file into its volume
+              trivet restore dump/wiki_db --replace         load the dump of a stack's own database
               trivet restore --all                          restore everything that is missing, after `trivet recover`
             """
     )

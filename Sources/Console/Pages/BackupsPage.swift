@@ -32,7 +32,9 @@ struct BackupsPage: Page {
         let proof = backups.proof(of: item).map {
             $0.problem == nil ? PageText.good(PageText.ago($0.began, now)) : PageText.bad("failed")
         }
-        let actions = ((item.kind.isData ? [.restore] : []) + [ConsoleAction.save]).filter {
+        // The console restores only copies, and a stack's dump can only replace the current data.
+        let hasCopies = item.kind.isData && item.kind != .dump
+        let actions = ((hasCopies ? [.restore] : []) + [ConsoleAction.save]).filter {
             $0.isPossible(item.rawValue, "", snapshot)
         }
         return """

@@ -10,6 +10,9 @@ extension BackupJob {
         if let item, let store = item.store, !store.isValid(item) {
             return "`\(item.name)` is not a valid \(store.noun) name"
         }
+        if let item, item.kind == .dump, !VolumeName.isValid(item.name.replacingBytes("@", with: "_")) {
+            return "`\(item.name)` is not a valid service name"
+        }
         return switch self {
         case .check(let part) where !(0..<30).contains(part):
             "the backup repository is checked in parts 0 to 29, not \(part)"
@@ -28,7 +31,7 @@ extension BackupRestore {
             return "`\(snapshot.folder)` is not a valid backup folder"
         }
         if let path, Self.components(of: path) == nil { return "`\(path)` is not a valid path in a volume" }
-        let isNamed = item.store?.isValidTarget(of: self) ?? true
+        let isNamed = item.store?.isValidTarget(of: self) ?? (item.kind != .dump || VolumeName.isValid(into))
         return isNamed ? nil : "`\(into)` is not a valid name for the restored data"
     }
 }

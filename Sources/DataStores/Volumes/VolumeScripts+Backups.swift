@@ -17,9 +17,11 @@ extension VolumeScripts {
         )
     }
 
-    package func save(_ item: BackupItem, estate: String, host: String) -> Command {
+    package func save(_ item: BackupItem, estate: String, host: String, without paths: [String] = []) -> Command {
         // Back up a host-local volume under its host's name, because another host may have one with the same path.
-        let arguments = [item.volume, item.volume == item.name ? estate : host, "\(item)"]
+        let arguments = [
+            item.volume, item.volume == item.name ? estate : host, "\(item)", paths.joined(separator: "\n"),
+        ]
         return saving.keeping(config.engine == .ceph ? "save_snapshot" : "save_directory", arguments, within: 0)
     }
 

@@ -30,7 +30,8 @@ package struct VolumeStore: DataStore {
     }
 
     package func saveCommand(for item: BackupItem, estate: String, on host: StoreHost) throws -> Command {
-        try host.scripts().save(item, estate: estate, host: host.name)
+        let paths = BackupSpec.paths(in: item.volume, among: host.excluded)
+        return try host.scripts().save(item, estate: estate, host: host.name, without: paths)
     }
 
     package func testCommand(for item: BackupItem, rows: Int?, on host: StoreHost) throws -> Command {

@@ -23,6 +23,7 @@ need_room() {
 
 # back_up PLACE FOLDER OPTIONS…: backs up FOLDER in the current directory, which corresponds to PLACE under the storage
 # root. A repository inside it is excluded entry by entry, because it may be at the top level of a volume.
+# Each line of $without is a further path to exclude.
 back_up() {
     within=$1 folder=$2
     shift 2
@@ -30,19 +31,30 @@ back_up() {
         pattern=$(printf %s "$PWD/$folder${TRIVET_REPOSITORY#"$within"}" | sed 's/[][*?\]/\\&/g')
         for part in config data index keys locks snapshots; do set -- "$@" --exclude "$pattern/$part"; done ;;
     esac
+    while IFS= read -r skipped; do
+        [ -n "$skipped" ] || continue
+        pattern=$(printf %s "$PWD/$folder/$skipped" | sed 's/[][*?\]/\\&/g')
+        # Keep a directory itself, so that a restore recreates it with its owner and mode.
+        [ ! -d "$folder/$skipped" ] || pattern="$pattern/*"
+        set -- "$@" --exclude "$pattern"
+    done << END
+${without-}
+END
     exec "$restic" backup --json "$@" -- "$folder"
 }
 
-# save_directory NAME HOST TAG: backs up a volume that is a plain directory.
+# save_directory NAME HOST TAG WITHOUT: backs up a volume that is a plain directory.
 save_directory() {
+    without=${4-}
     [ -d "volumes/$1" ] || exit 84
     cd volumes && back_up "volumes/$1" "$1" --host "$2" --tag "$3"
 }
 
-# save_snapshot NAME HOST TAG: backs up a volume from a CephFS snapshot, so that its files are consistent. Each backup
+# save_snapshot NAME HOST TAG WITHOUT: backs up a volume from a CephFS snapshot, for consistent files. Each backup
 # has its own snapshot, because another host may have been given the same job while this one did not respond. The
 # snapshot is always mounted at the same path, so that restic recognises unchanged files.
 save_snapshot() {
+    without=${4-}
     [ -d "volumes/$1" ] || exit 84
     now=$(date +%s) own="volumes/$1/.snap/trivet-backup-" saved="/run/trivet/saved/$1"
     # Remove snapshots that interrupted backups left more than two days ago.

@@ -72,7 +72,8 @@ extension StackConversion {
         let forwarded = spec.privatePorts.map {
             (path: "private_ports.\($0.number)", service: $0.service, what: "the private port")
         }
-        for (path, service, what) in named + forwarded where !services.contains(service) {
+        let dumped = spec.dumps.keys.sorted().map { (path: "dumps.\($0)", service: $0, what: "its dump") }
+        for (path, service, what) in named + dumped + forwarded where !services.contains(service) {
             if written.contains(service) {
                 let remedy = "remove `profiles` from the service in \(spec.compose), or remove \(what)"
                 fault(inEstate: path, "the service `\(service)` belongs to a profile and is not deployed", remedy)

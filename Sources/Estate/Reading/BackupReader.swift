@@ -36,7 +36,7 @@ enum BackupReader {
             databaseEvery: mapping["database"]?.mapping("`database: { every: 1h }`", known: ["every"])?["every"]
                 .flatMap(period) ?? every,
             keep: mapping["keep"].map(keep) ?? usual.keep,
-            without: (mapping["without"]?.list("a list, such as `without: [site/cache]`") ?? []).compactMap(volume),
+            without: (mapping["without"]?.list("a list, such as `without: [site/cache]`") ?? []).compactMap(exclusion),
             appendOnly: appendOnly,
             drill: mapping["drill"].map { $0.isOff ? nil : period($0) } ?? usual.drill
         )
@@ -80,11 +80,35 @@ enum BackupReader {
         return keep
     }
 
-    private static func volume(_ cursor: Cursor) -> String? {
-        cursor.text(
+    /// Parses a stack's `dumps`.
+    static func dumps(_ cursor: Cursor) -> [String: DumpEngine] {
+        var engines: [String: DumpEngine] = [:]
+        for entry in cursor.mapping("`dumps: { db: postgres }`")?.entries ?? [] {
+            engines[entry.key] = entry.value.isOff ? DumpEngine.off : entry.value.oneOf(DumpEngine.self)
+        }
+        return engines
+    }
+
+    /// Parses `stack/volume` or `stack/volume/path`.
+    private static func exclusion(_ cursor: Cursor) -> String? {
+        let text = cursor.text(
             "a stack's volume, such as `site/cache`",
-            where: { $0.splitBytes(at: "/", keepingEmpty: true).count == 2 },
+            where: { $0.splitBytes(at: "/", keepingEmpty: true).count >= 2 },
             { "`\($0)` does not have the form `stack/volume`" }
-        )?.replacingBytes("/", with: "_")
+        )
+        guard let text else { return nil }
+        let parts = text.splitBytes(at: "/", maxSplits: 2, keepingEmpty: true)
+        let volume = "\(parts[0])_\(parts[1])"
+        guard parts.count == 3 else { return volume }
+        let path = parts[2].splitBytes(at: "/")
+        let isLiteral = !text.utf8.contains { $0 < 32 || "*?".utf8.contains($0) }
+        guard isLiteral, !parts.contains(""), !path.isEmpty, !path.contains("."), !path.contains("..") else {
+            cursor.fault(
+                "`\(text)` is not a valid path in a volume",
+                "use `stack/volume/path` without wildcards or `..`, such as `forum/shared/backups`"
+            )
+            return nil
+        }
+        return ([volume] + path).joined(separator: "/")
     }
 }

@@ -2,7 +2,7 @@ import Escaping
 
 enum StacksReader {
     private static let keys = [
-        "compose", "routes", "private_ports", "update", "env", "volumes", "metrics", "from", "reads",
+        "compose", "routes", "private_ports", "update", "env", "volumes", "metrics", "from", "reads", "dumps",
     ]
 
     static func read(_ cursor: Cursor) -> [StackSpec] {
@@ -41,6 +41,7 @@ enum StacksReader {
         )
         stack.updateRule = update?.rule ?? UpdateRule()
         stack.privatePorts = mapping["private_ports"].map(PrivatePortsReader.read) ?? []
+        stack.dumps = mapping["dumps"].map(BackupReader.dumps) ?? [:]
         stack.reads = mapping["reads"]?.list("a list of paths, such as `reads: [stacks/\(entry.key)]`")?.compactMap {
             $0.text("a path")
         }

@@ -24,7 +24,7 @@ package struct BackupSpec: Sendable, Equatable {
     /// The interval between database backups, in seconds.
     package var databaseEvery: Int
     package var keep: Keep
-    /// The Docker names of the volumes that are excluded from backups.
+    /// The Docker names of the volumes that are excluded from backups, and excluded paths as `VOLUME/PATH`.
     package var without: [String]
     /// Whether hosts may only add to the repository, and cannot change or delete existing backups.
     package var appendOnly: Bool
@@ -51,6 +51,11 @@ package struct BackupSpec: Sendable, Equatable {
         self.without = without
         self.appendOnly = appendOnly
         self.drill = drill
+    }
+
+    /// Returns the paths inside a volume that the entries of ``without`` exclude.
+    package static func paths(in volume: String, among without: [String]) -> [String] {
+        without.filter { $0.bytes(before: "/") == volume }.compactMap { $0.bytes(after: "/") }
     }
 }
 

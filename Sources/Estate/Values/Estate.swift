@@ -201,6 +201,8 @@ package struct StackSpec: Sendable, Equatable {
     package var volumes: [VolumeSpec]
     /// The services' Prometheus endpoints, sorted by service.
     package var metrics: [ServiceMetrics]
+    /// How services are dumped for backups, by service. Other services are recognised by their image.
+    package var dumps: [String: DumpEngine] = [:]
 
     package init(
         name: String,

@@ -57,10 +57,13 @@ package struct BackupRestoring: Workflow {
                 next: "run `trivet backup list` to see all backups"
             )
         }
+        if first.item.kind == .dump { return try await restoreDump(first) }
         for restore in restores { try restore.item.store?.check(restore) }
         let replacer = replace ? try replacer(for: first) : nil
         for restore in restores { say("  + \(Self.plan(restore))") }
         for warning in restores.compactMap(catalog.warning) { say("  ! \(warning)") }
+        let without = try workspace.estate().backup?.without ?? []
+        for warning in restores.flatMap({ Self.omissions(of: $0, without: without) }) { say("  ! \(warning)") }
         if let replacer { say("  ~ \(replacer.plan)") }
         try dialogue.agree("Restore it?", otherwise: "nothing was restored")
         try await backups.restore(restores, skipsPresent: what == nil)
@@ -74,6 +77,28 @@ package struct BackupRestoring: Workflow {
         try await replacer?.run()
     }
 
+    private func restoreDump(_ restore: BackupRestore) async throws {
+        let restoring = DumpRestoring(context, item: restore.item, snapshot: restore.snapshot)
+        guard replace, name == nil, table == nil else {
+            throw Failure(
+                .invalid,
+                "\(restore.item) can only be restored as a whole, in place of the current data",
+                next: "run `\(restoring.command)`, or get the SQL with `trivet backup dump \(restore.item) > dump.sql`"
+            )
+        }
+        try await restoring.confirmAndRun()
+    }
+
+    /// Returns a warning for each path that the restore covers but that backups skip.
+    static func omissions(of restore: BackupRestore, without: [String]) -> [String] {
+        guard restore.item.kind == .volume else { return [] }
+        let paths = BackupSpec.paths(in: restore.item.volume, among: without).filter { path in
+            guard let wanted = restore.path else { return true }
+            return "\(path)/".hasBytePrefix("\(wanted)/") || wanted.hasBytePrefix("\(path)/")
+        }
+        return paths.map { "`backup.without` excludes \($0) in \(restore.item.volume), so its contents may be missing" }
+    }
+
     private func choose(from catalog: BackupCatalog) async throws -> [BackupRestore] {
         let snapshots = catalog.backups.filter { $0.time <= moment?.time ?? .distantFuture }
         var newest: [BackupItem: Restic.Snapshot] = [:]
@@ -81,7 +106,12 @@ package struct BackupRestoring: Workflow {
             for item in snapshot.tags.compactMap(BackupItem.init) where newest[item] == nil { newest[item] = snapshot }
         }
         let every = try workspace.estate().backup?.every ?? 0
-        guard let what else { return Self.everything(newest, among: snapshots, every: every) }
+        guard let what else {
+            for item in newest.keys.sorted() where item.kind == .dump && item.name == item.service {
+                say("  ! \(item) is not loaded; restore it separately if its database's volume has no usable backup")
+            }
+            return Self.everything(newest, among: snapshots, every: every)
+        }
         let restore = try named(find(what, among: newest))
         guard let moment, restore.item.store?.replaysChanges == true else { return [restore] }
         return [pointInTimeRestore(restore, to: min(moment.time, Date()), by: try await backups.report().hosts)]
@@ -97,6 +127,8 @@ package struct BackupRestoring: Workflow {
     private func find(_ text: String, among newest: [BackupItem: Restic.Snapshot]) throws -> BackupRestore {
         let items = newest.keys.filter(\.kind.isData).sorted()
         var found = BackupItem.named(text, among: items)
+        // A database service often has the same name as its volume. The short name then means the volume.
+        if found.contains(where: { $0.kind != .dump }) { found.removeAll { $0.kind == .dump } }
         var path: String?
         // The text may be a path in a volume, such as `site_pages/wxsim/latest.csv`.
         if found.isEmpty, let rest = text.bytes(after: "/") {
@@ -177,7 +209,7 @@ package struct BackupRestoring: Workflow {
             Set(all.filter { $0.time > time }.map { Int($0.time.timeIntervalSince1970 / 86_400) }).count
         }
         let recent = newest.filter { item, snapshot in
-            guard ![.estate, .users].contains(item.kind) else { return false }
+            guard ![.estate, .users, .dump].contains(item.kind) else { return false }
             let others = newest.filter { other, _ in
                 other.kind == item.kind && other.volume == item.volume
                     && (other.name == other.volume) != (item.name == item.volume)

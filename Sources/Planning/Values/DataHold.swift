@@ -18,6 +18,8 @@ package struct PendingSwap: Sendable, Hashable, Codable {
     package var databases: [String] = []
     /// The stacks that must not run at all during a rollback.
     package var stacks: [String] = []
+    /// The command that finishes the rollback, if it restores a dump instead of undoing an update.
+    package var restoreCommand: String?
 
     package static func replacement(of volume: String, by other: String?, on host: String? = nil) -> PendingSwap {
         PendingSwap(kind: .replacement, name: volume, other: other, host: host, volumes: [volume])
@@ -34,7 +36,7 @@ package struct PendingSwap: Sendable, Hashable, Codable {
     /// The `trivet` command that the operator runs to finish this volume replacement or data rollback.
     package var command: String {
         switch kind {
-        case .rollback: "trivet update rollback \(name ?? "SERVICE") --with-data"
+        case .rollback: restoreCommand ?? "trivet update rollback \(name ?? "SERVICE") --with-data"
         case .replacement:
             "trivet volume replace \(name ?? "VOLUME") \(other ?? "OTHER")" + (host.map { " --host \($0)" } ?? "")
         }

@@ -24,6 +24,8 @@ package enum BackupCommands {
         package static let ahead = 96
         /// The repository could not be read for a restore or a restore test.
         package static let away = 97
+        /// The restore of a stack's dump failed before it changed any data.
+        package static let unchanged = 98
     }
 
     package static let restic = BackupsSystem.program

@@ -13,6 +13,8 @@ package struct BackupItem: Sendable, Hashable, Codable, RawRepresentable {
         case registry
         /// The TLS certificates that the hosts have obtained.
         case certificates
+        /// The SQL dump of a database server that runs in a stack. It is named after the service.
+        case dump
 
         /// Whether the item is application data, such as a volume or database, as opposed to configuration, accounts,
         /// images or certificates.
@@ -38,6 +40,9 @@ package struct BackupItem: Sendable, Hashable, Codable, RawRepresentable {
 
     /// The volume's name in Docker, without the `@host` suffix of a host-local volume.
     package var volume: String { name.split(separator: "@").first.map(String.init) ?? name }
+
+    /// The service that a dump belongs to, without the `@before-…` suffix of data that a restore has replaced.
+    package var service: String { name.bytes(before: "@") }
 
     /// The host of a host-local volume, taken from the `@host` suffix of the name.
     package var host: String? {

@@ -33,6 +33,7 @@ extension BackupJob: CustomStringConvertible {
         case .tidy: "pruning the repository"
         case .check: "checking the repository"
         case .prove(let item, _): "testing the backup of \(item)"
+        case .restore(let restore) where restore.item.kind == .dump: "restoring \(restore.item)"
         case .restore(let restore): "restoring \(restore.item) as \(restore.into)"
         }
     }
@@ -43,6 +44,7 @@ package struct BackupRestore: Sendable, Equatable, Codable {
     package var item: BackupItem
     package var snapshot: Restic.Snapshot
     /// The name of the volume or database to create. For a single path, it is the new file name within the volume.
+    /// For a dump, it is the suffix of ``previousDump``.
     package var into: String
     /// The path to restore within a volume, or nil for the whole volume.
     package var path: String?

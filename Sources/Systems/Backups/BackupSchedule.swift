@@ -84,6 +84,9 @@ package struct BackupSchedule: Sendable {
     /// Whether the item's backup is more than two hours overdue.
     package func isLate(_ item: BackupItem, in estate: EstateBackups, now: Date) -> Bool {
         guard let saved = estate.saved(item) else { return false }
+        // A paused database cannot be dumped, so give it time to catch up after it is resumed.
+        let resumed = estate.hosts.compactMap { $0.offeredSince?[item.rawValue] }.min()
+        if let resumed, now.timeIntervalSince(resumed) < 7200 { return false }
         return now.timeIntervalSince(saved) > Double(settings.every(item)) + 7200
     }
 

@@ -13,6 +13,8 @@ package struct BackupSettings: Sendable, Equatable, Codable {
     package var drill: Int?
     /// True if the backup target is inside the estate and would be lost with it, and nil otherwise.
     package var isInsideEstate: Bool?
+    /// The stacks' `dumps` settings by full service name, or nil if there are none.
+    package var dumps: [String: DumpEngine]?
 
     package init(_ spec: BackupSpec, estate: String, isInsideEstate: Bool = false) {
         self.isInsideEstate = isInsideEstate ? true : nil
@@ -35,7 +37,9 @@ package struct BackupSettings: Sendable, Equatable, Codable {
     /// The repository's path, or nil if it is on a server.
     package var directory: String? { if case .directory(let path) = BackupTarget(target) { path } else { nil } }
 
-    package func every(_ item: BackupItem) -> Int { item.kind == .database ? databaseEvery : every }
+    package func every(_ item: BackupItem) -> Int {
+        item.kind == .database || item.kind == .dump ? databaseEvery : every
+    }
 
     var text: String {
         let encoder = JSONEncoder()

@@ -15,7 +15,12 @@ package enum BackupsSystem: System {
     package static func resources(for host: Host, in design: Design) -> [Resource] {
         guard let spec = design.estate.backup else { return [] }
         let access = ResticAccess(directory: directory, target: spec.target, appendOnly: spec.appendOnly)
-        let values = BackupSettings(spec, estate: design.estate.name, isInsideEstate: design.estate.storesOwnBackups)
+        var values = BackupSettings(spec, estate: design.estate.name, isInsideEstate: design.estate.storesOwnBackups)
+        var dumps: [String: DumpEngine] = [:]
+        for stack in design.estate.stacks {
+            for (service, engine) in stack.dumps { dumps["\(stack.name)_\(service)"] = engine }
+        }
+        values.dumps = dumps.isEmpty ? nil : dumps
         var files = [
             File(settings, SealedText(values.text)),
             File(

@@ -45,6 +45,8 @@ package struct HostBackups: Sendable, Equatable, Codable {
     package var shelf: RepositoryListing?
     /// The start time of the oldest binary log on the host's database member.
     package var changes: Date?
+    /// When the agent first saw each running database server of a stack, by item.
+    package var offeredSince: [String: Date]?
 
     package init(
         host: String,
