@@ -167,7 +167,8 @@ let package = Package(
                 "Backups/backups.sh", "Backups/repository.sh", "Database/dump.sh",
                 "Database/load.sh", "Database/member.sh", "Edge/links.sh", "Edge/relay.sh", "Failover/lead.sh",
                 "ImageUpdates/copies.sh", "Monitoring/Rules/alerts.yml", "Monitoring/Rules/galera-alerts.yml",
-                "Monitoring/Rules/mariadb-alerts.yml", "Registry/image.sh", "Servers/install.sh", "Servers/servers.sh",
+                "Monitoring/Rules/mariadb-alerts.yml", "Registry/cleanup.sh", "Registry/image.sh", "Servers/install.sh",
+                "Servers/servers.sh",
                 "Stacks/seed.sh", "Storage/ceph.sh", "Storage/osd-disk.sh", "Storage/speaker.py",
                 "Volumes/fsync-guard.bt", "Volumes/transfer.sh",
             ]

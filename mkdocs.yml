@@ -41,6 +41,7 @@ nav:
           - guides/jobs.md
           - guides/send-mail.md
           - guides/automatic-updates.md
+          - guides/remove-images.md
           - guides/rename-stack.md
           - guides/migrate-server.md
       - Ingress:

@@ -116,6 +116,7 @@ struct MonitoringFilesTests {
         Case(alert: .storageBroken, firing: ["trivet_ceph_health 2"], well: ["trivet_ceph_health 1"]),
         Case(alert: .storageWarns, firing: ["trivet_ceph_health 1"], well: ["trivet_ceph_health 0"]),
         Case(alert: .storageFull, firing: ceph(75), well: ceph(60)),
+        Case(alert: .registryFull, firing: registry(85), well: registry(75)),
         Case(alert: .volumeFull, firing: volume(95), well: volume(80)),
         Case(alert: .watchFailed, firing: [probe(0)], well: [probe(1)]),
         Case(alert: .watchStale, firing: stale(within: 60), well: stale(within: 90_000)),
@@ -333,6 +334,9 @@ struct MonitoringFilesTests {
     }
     private static func ceph(_ used: Int) -> [String] {
         ["trivet_ceph_used_bytes \(used)", "trivet_ceph_size_bytes 100"]
+    }
+    private static func registry(_ used: Int) -> [String] {
+        ["trivet_registry_used_bytes \(used)", "trivet_registry_quota_bytes 100"]
     }
     private static func volume(_ used: Int) -> [String] {
         ["trivet_volume_used_bytes{volume=\"a\"} \(used)", "trivet_volume_quota_bytes{volume=\"a\"} 100"]

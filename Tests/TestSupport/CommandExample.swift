@@ -110,6 +110,10 @@ package struct CommandExample: Sendable {
     /// Only the commands and options count here, because the tests choose their own values.
     private static let runByOtherTests = [
         Self(
+            test: "images that nothing needs are removed, and can be pushed again",
+            lines: ["image prune --dry-run", "image prune --format json", "image remove NAME --yes --format json"]
+        ),
+        Self(
             test: "visitors reach every route by HTTPS through any host, and HTTP leads them there",
             lines: ["routes --root FILE --format json"]
         ),

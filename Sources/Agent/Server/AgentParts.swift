@@ -39,6 +39,7 @@ struct AgentParts {
             JobsPart(context, heartbeats: monitoring.heartbeats),
             ConsolePart(context),
             imageUpdates,
+            RegistryPart(context, volumes: volumes.files),
             BalancePart(context: context, store: imageUpdates.store, volumes: volumes.files),
             BackupsPart(context, volumes: volumes.files, isWriter: { await writer.writer == context.settings.host }),
         ]

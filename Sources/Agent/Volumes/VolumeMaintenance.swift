@@ -13,6 +13,8 @@ struct VolumeMaintenance: Service {
     let logger: Logger
     let full: ObservableValue<[FullVolume]>
     let leader: LeaderTask
+    /// The registry's size and quota. Only the Swarm leader's agent knows them.
+    var registryUsage = ObservableValue<VolumeFiles.Measure?>(nil)
     var now: @Sendable () -> Date = { Date() }
     var clock: any Clock<Duration> = ContinuousClock()
 
@@ -29,11 +31,16 @@ struct VolumeMaintenance: Service {
     private func pause(_ duration: Duration) async -> Bool { (try? await clock.sleep(for: duration)) != nil }
 
     func pass() async {
-        await leader.runOnce("maintaining volumes", leading: maintain, following: { full.put([]) })
+        await leader.runOnce("maintaining volumes", leading: maintain, following: { forget() })
+    }
+
+    private func forget() {
+        full.put([])
+        registryUsage.put(nil)
     }
 
     private func maintain() async {
-        guard let config = try? files.config(), config.engine == .ceph else { return full.put([]) }
+        guard let config = try? files.config(), config.engine == .ceph else { return forget() }
         var filled: [FullVolume] = []
         await logger.attempt("measuring volumes") {
             let seen = try await files.measure(within: 60)
@@ -41,7 +48,10 @@ struct VolumeMaintenance: Service {
             try await setQuotas(config, seen)
         }
         await logger.attempt("measuring the registry") {
-            guard let registry = config.registry, let seen = try await files.measureRegistry(within: 60) else { return }
+            guard let registry = config.registry, let seen = try await files.measureRegistry(within: 60) else {
+                return registryUsage.put(nil)
+            }
+            registryUsage.put(seen.files)
             filled += [FullVolume(nil, size: seen.files.size, quota: seen.files.quota)].compactMap(\.self)
             guard !Self.isKept(seen.files.quota, registry, of: seen.total) else { return }
             try await files.setRegistryQuota(bytes: registry.quota(of: seen.total))

@@ -15,6 +15,7 @@ struct VolumesPart: AgentPart, StatusContributor {
     private let api: VolumeHandlers
     private let meter: VolumeMeter
     private let full = ObservableValue<[FullVolume]>([])
+    private let registryUsage = ObservableValue<VolumeFiles.Measure?>(nil)
 
     init(_ context: AgentContext, gate: any VolumeGate) {
         let runner = VolumeRunner()
@@ -44,7 +45,8 @@ struct VolumesPart: AgentPart, StatusContributor {
             journal: context.journal,
             logger: context.logger,
             full: full,
-            leader: context.leader
+            leader: context.leader,
+            registryUsage: registryUsage
         )
         services = [runner, meter] + Self.driverServices(context, keeper: keeper, trash: trash) + [chores]
     }
@@ -73,6 +75,13 @@ struct VolumesPart: AgentPart, StatusContributor {
         for (name, measure) in volumes { if let size = measure.size { page.sample([("volume", name)], size) } }
         page.family("trivet_volume_quota_bytes", "gauge", "Quota of a volume in bytes.")
         for (name, measure) in volumes { if let quota = measure.quota { page.sample([("volume", name)], quota) } }
+        guard let registry = registryUsage.value, let size = registry.size, let quota = registry.quota, quota > 0 else {
+            return
+        }
+        page.family("trivet_registry_used_bytes", "gauge", "Bytes in the estate's registry.")
+        page.sample([], size)
+        page.family("trivet_registry_quota_bytes", "gauge", "Quota of the estate's registry in bytes.")
+        page.sample([], quota)
     }
 
     /// Adds the full volumes to the status. Only the Swarm leader's agent measures and reports them.

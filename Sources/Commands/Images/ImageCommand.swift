@@ -7,8 +7,11 @@ import Workspace
 struct ImageCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "image",
-        abstract: "Build, push and list images in the estate's registry.",
-        subcommands: [ImageBuildCommand.self, ImagePushCommand.self, ListCommand.self]
+        abstract: "Build, push, list and remove images in the estate's registry.",
+        subcommands: [
+            ImageBuildCommand.self, ImagePushCommand.self, ListCommand.self, ImageRemoveCommand.self,
+            ImagePruneCommand.self,
+        ]
     )
 
     struct ListCommand: AsyncParsableCommand {

@@ -1,7 +1,9 @@
 import Agent
+import AgentAPI
 import ArgumentParser
 import Hosts
 import Planning
+import Systems
 
 /// The process that Trivet starts on a host over SSH to handle its requests.
 struct HostSessionCommand: AsyncParsableCommand {
@@ -22,7 +24,8 @@ private struct AgentBridge: AgentGateway {
         guard HostFile.exists("/etc/trivet/agent.json") else {
             throw Failure(.refused, "the host has not been set up yet", next: "run `trivet plan`, then `trivet apply`")
         }
-        let client = AgentClient()
+        let isSlow = request.path == RegistryAPI.remove.path
+        let client = isSlow ? AgentClient(deadline: .seconds(RegistryAPI.removalTimeout)) : AgentClient()
         do {
             guard request.method == "GET" else {
                 let answer = try await client.post(request.path, body: Array((request.body ?? "").utf8))

@@ -248,6 +248,7 @@ package enum DefaultAlert: String, Sendable, CaseIterable {
     case storageWarns = "StorageWarns"
     case storageFull = "StorageFull"
     case volumeFull = "VolumeFull"
+    case registryFull = "RegistryFull"
     case watchFailed = "WatchFailed"
     case watchStale = "WatchStale"
     case watchUnreadable = "WatchUnreadable"
@@ -263,7 +264,7 @@ package enum DefaultAlert: String, Sendable, CaseIterable {
     package var share: Double? {
         switch self {
         case .diskFull, .inodesFull: 0.92
-        case .databaseConnections: 0.8
+        case .databaseConnections, .registryFull: 0.8
         case .storageFull: 0.7
         case .volumeFull: 0.9
         default: nil

@@ -28,6 +28,8 @@ package enum RegistryListing {
 
     /// The separator around curl's status line for each response. It cannot occur in JSON.
     private static let mark: Character = "\u{1e}"
+    /// The largest page of the catalog that the registry allows.
+    private static let pageSize = 1000
     private static let kinds = [
         "application/vnd.docker.distribution.manifest.v2+json", "application/vnd.oci.image.manifest.v1+json",
         "application/vnd.docker.distribution.manifest.list.v2+json", "application/vnd.oci.image.index.v1+json",
@@ -42,7 +44,7 @@ package enum RegistryListing {
     ) async throws -> [Image] {
         func get(_ paths: [String]) async throws -> [RegistryResponse] {
             guard !paths.isEmpty else { return [] }
-            let result = try await ask(command(paths, of: registry))
+            let result = try await ask(command(paths, of: registry).whileProgressing)
             guard result.succeeded else {
                 throw Failure(
                     .refused,
@@ -53,7 +55,7 @@ package enum RegistryListing {
             }
             return answers(in: result.output)
         }
-        let names = try await get(["_catalog?n=1000"]).flatMap { $0.read(Catalog.self)?.repositories ?? [] }
+        let names = try await repositories { try await get([$0]).first }
             .filter { !$0.hasBytePrefix("\(ImageReference.copies)/") }
         let tags = try await get(names.map { "\($0)/tags/list" }).compactMap { $0.read(Tags.self) }
             .flatMap { list in (list.tags ?? []).sorted().map { (name: list.name, tag: $0) } }
@@ -67,6 +69,26 @@ package enum RegistryListing {
                 digest: answer.digest,
                 bytes: blobs?.reduce(0) { $0 + $1.size }
             )
+        }
+    }
+
+    /// Reads all pages of the catalog. The result may include names that are not repositories.
+    private static func repositories(_ fetch: (String) async throws -> RegistryResponse?) async throws -> [String] {
+        var names: Set<String> = []
+        var last = ""
+        while true {
+            let response = try await fetch("_catalog?n=\(pageSize)&last=\(last)")
+            guard let catalog = response?.read(Catalog.self) else {
+                let words = response.map { String($0.body.prefix(300)) }
+                throw Failure(.refused, "the registry cannot list its images", words: words, next: "trivet status")
+            }
+            let page = catalog.repositories ?? []
+            names.formUnion(page)
+            guard page.count == pageSize, let end = page.last, end != last else { return names.sorted() }
+            last = end
+            // The registry lists `site/2` before `site`, and skips `site` if a page ends between them.
+            let parts = end.splitBytes(at: "/")
+            for count in parts.indices.dropFirst() { names.insert(parts[..<count].joined(separator: "/")) }
         }
     }
 

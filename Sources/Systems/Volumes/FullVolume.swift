@@ -25,7 +25,8 @@ package struct FullVolume: Sendable, Equatable, Codable {
     package var problem: String {
         let room = "\(ByteCount.text(size)) of \(ByteCount.text(quota))"
         guard let name else {
-            return "the registry is full: \(room), so no image can be pushed; raise `registry.quota` in the estate file"
+            return
+                "the registry is full: \(room), so no image can be pushed; run `trivet image prune`, or raise `registry.quota` in the estate file"
         }
         return "the volume \(name) is full: \(room); raise its `quota` in the estate file"
     }

@@ -195,6 +195,13 @@ groups:
     annotations:
       summary: "volume {{ $labels.volume }} is {{ $value | humanizePercentage }} full"
       next: "trivet volume quota {{ $labels.volume }} SIZE"
+  - alert: RegistryFull
+    expr: max(trivet_registry_used_bytes / trivet_registry_quota_bytes) > SHARE
+    for: 15m
+    labels: { severity: warning }
+    annotations:
+      summary: "the registry has used {{ $value | humanizePercentage }} of its quota"
+      next: "trivet image prune"
   - alert: WatchFailed
     expr: min by (instance, target) (probe_success{job="watch"}) == 0
     for: 90s
